@@ -10,7 +10,6 @@ use crate::member::Member;
 use crate::network::{OPEN_TIMEOUT, within};
 use crate::peers::{PeerError, Purpose};
 use crate::repair::Repair;
-use crate::schema::SchemaLevel;
 use crate::store::blocking;
 use crate::store::entry::membership_to_wire;
 use crate::transfer;
@@ -25,12 +24,7 @@ pub enum NotAdmitted {
     /// The node's log does not come from this cluster.
     #[error("its storage.dir holds the log of another cluster: empty it, and restart the node")]
     OtherLog,
-    /// A member would drop the disk id.
-    #[error(
-        "node {0} runs an earlier release, or has not reported its release: upgrade and start that node first"
-    )]
-    UpgradeNeeded(NodeId),
-    /// The node belongs to another cluster, has another id, or runs an earlier release.
+    /// The node belongs to another cluster, has another id, or runs a release with another schema version.
     #[error("it does not accept this cluster ({0}): check its cluster.name, node.id and release")]
     Refuses(String),
 }
@@ -86,7 +80,7 @@ pub(crate) async fn describe(
 ) -> Result<Description, PeerError> {
     let any_disk = RaftId {
         node,
-        disk: DiskId::LEGACY,
+        disk: DiskId::ANY,
     };
     let peer = context.network.peer(any_disk, member, Purpose::Heartbeat);
     let request = DescribeRequest {
@@ -106,12 +100,10 @@ pub(crate) fn check_admissible(
         return Err(NotAdmitted::OtherKey);
     }
     let membership = context.membership();
-    let others = || {
-        membership
-            .nodes()
-            .map(|(id, _)| *id)
-            .filter(|id| id.node != node)
-    };
+    let mut others = membership
+        .nodes()
+        .map(|(id, _)| *id)
+        .filter(|id| id.node != node);
     // Two clusters both begin with term 1, so Raft would take the entries of one for those of the other.
     let known = description
         .membership
@@ -122,18 +114,10 @@ pub(crate) fn check_admissible(
             .iter()
             .any(|one| one.id == id.node && one.disk == id.disk.0)
     };
-    if !known.is_empty() && !others().any(is_known) {
+    if !known.is_empty() && !others.any(is_known) {
         return Err(NotAdmitted::OtherLog);
     }
-    match others().find(|id| is_earlier_release(context, *id)) {
-        Some(id) => Err(NotAdmitted::UpgradeNeeded(id.node)),
-        None => Ok(()),
-    }
-}
-
-/// Whether a member may run a release without disk ids and descriptions.
-pub(crate) fn is_earlier_release(context: &NodeContext, id: RaftId) -> bool {
-    id.disk == DiskId::LEGACY && context.levels.of(id.node) < SchemaLevel::DISKS
+    Ok(())
 }
 
 /// Notes a repair for this node's next start, or cancels it.

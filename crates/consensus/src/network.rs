@@ -305,12 +305,8 @@ impl Connection {
             report: None,
             snapshot: outgoing.checksum(),
         };
-        let offset = match within(OPEN_TIMEOUT + APPEND_TIMEOUT, peer.describe(request)).await {
-            Ok(description) => description.snapshot_bytes,
-            // Earlier releases do not know the request.
-            Err(PeerError::Refused(_)) => 0,
-            Err(error) => return Err(error),
-        };
+        let description = within(OPEN_TIMEOUT + APPEND_TIMEOUT, peer.describe(request)).await?;
+        let offset = description.snapshot_bytes;
         let bytes = outgoing.bytes();
         tracing::debug!(node = self.target.node, offset, bytes, "sending a snapshot");
         let time_limit = INSTALL_TIMEOUT + transfer_time(bytes);

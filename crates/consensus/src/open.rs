@@ -13,7 +13,6 @@ use tokio::time::sleep;
 
 use crate::config::{ConsensusConfig, OpenError, Retention, Start, Timing};
 use crate::context::NodeContext;
-use crate::describe::is_earlier_release;
 use crate::findings::Findings;
 use crate::freshness::Freshness;
 use crate::hashes::JournalHashes;
@@ -186,22 +185,13 @@ pub(crate) async fn abstain_while_full(context: Arc<NodeContext>) {
 /// Tells the pace whether the voters are in several regions. Runs until it is aborted.
 pub(crate) async fn follow_regions(context: Arc<NodeContext>) {
     let mut metrics = context.raft.server_metrics();
-    let mut levels = context.levels.watch();
     loop {
         let membership = Arc::clone(&metrics.borrow_and_update().membership_config);
-        let voters = || membership.voter_ids();
-        let members = voters().filter_map(|id| membership.membership().get_node(&id));
+        let voters = membership.voter_ids();
+        let members = voters.filter_map(|id| membership.membership().get_node(&id));
         let regions: BTreeSet<_> = members.map(|member| &member.region).collect();
-        // An earlier release has only the fast timeouts, and would take slow heartbeats for missing ones.
-        let is_mixed = voters().any(|id| is_earlier_release(&context, id));
-        context
-            .pace
-            .set_spans_regions(regions.len() > 1 && !is_mixed);
-        let is_open = tokio::select! {
-            changed = metrics.changed() => changed.is_ok(),
-            changed = levels.changed() => changed.is_ok(),
-        };
-        if !is_open {
+        context.pace.set_spans_regions(regions.len() > 1);
+        if metrics.changed().await.is_err() {
             return;
         }
     }

@@ -125,7 +125,7 @@ fn check_snapshot(log: &Log, in_snapshot: Option<LogId>) -> Result<(), OpenError
     Ok(())
 }
 
-/// Without a watermark, as after an upgrade, only the journal can show that the log has lost entries. It is the weaker
+/// If the watermark is lost, only the journal can show that the log has lost entries. It is the weaker
 /// evidence: a follower may apply an entry just before it has stored it.
 fn check_against_journal(
     log: &Log,
@@ -151,15 +151,13 @@ fn identify(
     let identity = Identity::read(&config.dir).map_err(classify("the identity"))?;
     let (id, is_stored) = match (identity, log.vote()) {
         // The loss of entries could not be noticed. A single node goes on, as no other has a better copy.
-        (Some(identity), Some(_))
-            if config.start == Start::Member && watermark.is_lost(identity.id.disk) =>
-        {
+        (Some(_), Some(_)) if config.start == Start::Member && watermark.found().is_none() => {
             return Err(damaged("the watermark", "it is corrupt or missing"));
         }
         (Some(identity), Some(_)) => (check_owner(identity, config)?, true),
         // The first start has ended between the first entry, which names this id, and the first vote.
         (Some(identity), None) if log.has_entries() => (check_owner(identity, config)?, true),
-        // Earlier releases have no watermark, and wrote the identity with the first vote.
+        // The watermark is synced before the identity is written. It is lost, so the log may have had a vote.
         (Some(_), None) if watermark.found().is_none() => {
             return Err(damaged("the log", "it is empty"));
         }
@@ -186,13 +184,13 @@ fn check_owner(identity: Identity, config: &ConsensusConfig) -> Result<RaftId, O
             expected: config.node_id,
         });
     }
-    match identity.cluster.filter(|found| *found != config.cluster) {
-        Some(found) => Err(OpenError::OtherCluster {
-            found,
+    if identity.cluster != config.cluster {
+        return Err(OpenError::OtherCluster {
+            found: identity.cluster,
             expected: config.cluster.clone(),
-        }),
-        None => Ok(identity.id),
+        });
     }
+    Ok(identity.id)
 }
 
 /// Tells damaged content from errors that an operator can mend, such as missing permissions or a later release's data.

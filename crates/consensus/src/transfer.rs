@@ -120,6 +120,9 @@ impl Incoming {
     ) -> io::Result<Self> {
         let offer = offer.ok_or_else(|| broken("a snapshot has no header"))?;
         let vote = offer.vote.ok_or_else(|| broken("a snapshot has no vote"))?;
+        if offer.checksum.is_empty() {
+            return Err(broken("a snapshot has no checksum"));
+        }
         if offer.bytes > MAX_SNAPSHOT_BYTES {
             return Err(broken("a snapshot is too large"));
         }
@@ -130,10 +133,8 @@ impl Incoming {
             }
             let path = snapshots.partial(&offer.checksum);
             snapshots.remove_other_partials(&path)?;
-            // Without a checksum, the file may hold a part of another snapshot.
-            let is_unknown = offer.checksum.is_empty();
             let mut options = OpenOptions::new();
-            let options = options.write(true).create(true).truncate(is_unknown);
+            let options = options.write(true).create(true).truncate(false);
             Ok(Self {
                 file: Arc::new(options.open(&path)?),
                 path,

@@ -25,8 +25,8 @@ pub type NodeId = u64;
 pub struct DiskId(pub(crate) u64);
 
 impl DiskId {
-    /// The id of all directories that releases without disk ids have created.
-    pub(crate) const LEGACY: Self = Self(0);
+    /// Stands in a call that a node answers whatever its disk is. No directory has this id.
+    pub(crate) const ANY: Self = Self(0);
 
     pub(crate) fn random() -> Self {
         Self(runtime::random().max(1))
@@ -67,7 +67,7 @@ impl RaftId {
 #[cfg(test)]
 impl From<u64> for RaftId {
     fn from(node: NodeId) -> Self {
-        let disk = DiskId::LEGACY;
+        let disk = DiskId(0);
         Self { node, disk }
     }
 }

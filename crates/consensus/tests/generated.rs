@@ -81,7 +81,7 @@ fn ledger_lines(pool: &DescriptorPool) -> Vec<String> {
             .map(|event| format!("WebhookEvent {0} {0} -", event.as_str())),
     );
     lines.extend(ATTRIBUTE_SETTINGS.map(|prefix| format!("Attribute {prefix} {prefix} -")));
-    // Not a part of events, but earlier releases would drop it from the log as well.
+    // Not a part of events. It stays, because the level of each later line is its position.
     lines.push("Member disk Member.disk -".to_owned());
     lines
         .iter()

@@ -133,7 +133,7 @@ async fn flipped_bit_is_refused_and_journal_is_saved() {
     bytes[name.expect("stored")] ^= 1;
     fs::write(&path, bytes).expect("written");
 
-    // The second start has no watermark, like the first one after an upgrade.
+    // The second start has no watermark, so that only the journal shows the loss.
     for _ in 0..2 {
         let Err(OpenError::Damaged { saved, .. }) = open(dir.path(), Arc::default()).await else {
             panic!("the damage is not noticed");

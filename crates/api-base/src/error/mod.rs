@@ -253,7 +253,6 @@ impl From<MembershipError> for ApiError {
             MembershipError::LastVoter(_)
             | MembershipError::NoVoter(_)
             | MembershipError::NotAdmitted { .. }
-            | MembershipError::UpgradeNeeded(_)
             | MembershipError::NothingToRepair
             | MembershipError::CannotKeep { .. }
             | MembershipError::Initialized

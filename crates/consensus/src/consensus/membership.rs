@@ -57,11 +57,6 @@ pub enum MembershipError {
     /// A member can only be replaced while a majority answers without it.
     #[error("a majority of the voters cannot be reached")]
     NoQuorum,
-    /// A member cannot take part in a repair.
-    #[error(
-        "node {0} runs an earlier release: upgrade it first, or remove it with `tandem cluster remove {0}`"
-    )]
-    UpgradeNeeded(NodeId),
     /// No journal is known to differ.
     #[error("no journal differs from the leader's, so there is nothing to repair")]
     NothingToRepair,

@@ -7,7 +7,7 @@ use futures::future::join_all;
 
 use super::MembershipError;
 use crate::context::NodeContext;
-use crate::describe::{is_earlier_release, schedule_repair};
+use crate::describe::schedule_repair;
 use crate::network::{OPEN_TIMEOUT, within};
 use crate::peers::{PeerError, Purpose};
 use crate::repair::Repair;
@@ -35,13 +35,6 @@ pub(crate) async fn order(
     let differing = BTreeSet::from_iter(context.findings.differing());
     if differing.is_empty() {
         return Err(MembershipError::NothingToRepair);
-    }
-    if let Some((id, _)) = membership
-        .nodes()
-        .find(|(id, _)| is_earlier_release(context, **id))
-    {
-        // Its journal was never compared, and it cannot be told to give it up.
-        return Err(MembershipError::UpgradeNeeded(id.node));
     }
     let repair_of = |node| repair_of(node, keep, &differing, membership);
     // No journal may be given up before the one to keep is known to be there.

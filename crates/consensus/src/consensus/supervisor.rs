@@ -10,7 +10,7 @@ use tokio::time::{Instant, sleep_until};
 
 use super::Consensus;
 use crate::context::NodeContext;
-use crate::describe::{NotAdmitted, check_admissible, describe, is_earlier_release};
+use crate::describe::{NotAdmitted, check_admissible, describe};
 use crate::generated::raft::{Description, Finding, LeaderReport};
 use crate::member::Member;
 use crate::peers::PeerError;
@@ -209,7 +209,7 @@ impl Answer {
         let known = context.findings.of(node);
         let description = match &self.description {
             Ok(description) => description,
-            Err(PeerError::Refused(text)) if !is_earlier_release(context, self.id) => {
+            Err(PeerError::Refused(text)) => {
                 let notice = NotAdmitted::Refuses(text.clone()).to_string();
                 return Finding { notice, ..known };
             }

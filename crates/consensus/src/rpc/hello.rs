@@ -7,7 +7,6 @@ use tonic::metadata::{AsciiMetadataValue, MetadataMap};
 use tonic::{Code, Status};
 
 use crate::peers::{Hello, PeerError};
-use crate::types::DiskId;
 
 /// The cluster's name in hexadecimal, because metadata must be ASCII.
 const CLUSTER: &str = "tandem-cluster";
@@ -27,13 +26,11 @@ pub(super) fn to_metadata(hello: &Hello, metadata: &mut MetadataMap) {
 pub(super) fn from_metadata(metadata: &MetadataMap) -> Result<Hello, Status> {
     let cluster = text(metadata, CLUSTER)?;
     let cluster = from_hex(cluster).ok_or_else(|| unreadable(CLUSTER))?;
-    // Earlier releases know only the directories that they have created themselves.
-    let disk = metadata.contains_key(DISK).then(|| number(metadata, DISK));
     Ok(Hello {
-        disk: disk.transpose()?.unwrap_or(DiskId::LEGACY),
         cluster: cluster.into(),
         from: number(metadata, FROM)?,
         to: number(metadata, TO)?,
+        disk: number(metadata, DISK)?,
         schema: number(metadata, SCHEMA)?,
     })
 }

@@ -45,11 +45,7 @@ impl MemberLevels {
             .send_if_modified(|levels| levels.insert(node, level) != Some(level));
     }
 
-    pub(crate) fn watch(&self) -> watch::Receiver<BTreeMap<NodeId, SchemaLevel>> {
-        self.levels.subscribe()
-    }
-
-    pub(crate) fn of(&self, node: NodeId) -> SchemaLevel {
+    fn of(&self, node: NodeId) -> SchemaLevel {
         if node == self.own {
             return SchemaLevel::own();
         }

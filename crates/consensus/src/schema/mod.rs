@@ -15,11 +15,8 @@ pub(crate) use members::MemberLevels;
 pub struct SchemaLevel(u32);
 
 impl SchemaLevel {
-    /// The level of the last release that reports none.
+    /// The level that every release can read. A member counts with it until it has reported its own.
     pub const FIRST: Self = Self(195);
-
-    /// The first level that keeps the disk ids of members.
-    pub(crate) const DISKS: Self = Self(222);
 
     /// A reported level; at least [`Self::FIRST`].
     #[must_use]

@@ -9,7 +9,7 @@ use std::io;
 use std::path::Path;
 
 use super::replace_file;
-use crate::types::{DiskId, RaftId};
+use crate::types::RaftId;
 
 const FILE: &str = "identity";
 const HEADER: &str = "tandem node 1 ";
@@ -19,8 +19,7 @@ const DISK: &str = "disk ";
 /// The owner of a directory.
 pub(crate) struct Identity {
     pub(crate) id: RaftId,
-    /// `None` if an older release, without cluster names, wrote the file.
-    pub(crate) cluster: Option<String>,
+    pub(crate) cluster: String,
 }
 
 impl Identity {
@@ -46,14 +45,8 @@ impl Identity {
 fn parse(text: &str) -> Option<Identity> {
     let mut lines = text.lines();
     let node = lines.next()?.strip_prefix(HEADER)?.trim().parse().ok()?;
-    let cluster = match lines.next() {
-        Some(line) => Some(line.strip_prefix(CLUSTER)?.to_owned()),
-        None => None,
-    };
-    let disk = match lines.next() {
-        Some(line) => line.strip_prefix(DISK)?.parse().ok()?,
-        None => DiskId::LEGACY,
-    };
+    let cluster = lines.next()?.strip_prefix(CLUSTER)?.to_owned();
+    let disk = lines.next()?.strip_prefix(DISK)?.parse().ok()?;
     let id = RaftId { node, disk };
     Some(Identity { id, cluster })
 }

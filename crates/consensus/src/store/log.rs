@@ -29,8 +29,6 @@ use crate::types::{Entry, LogId, TypeConfig, Vote};
 const ENTRIES: Kind = Kind(b'e');
 const VOTE_KEY: &[u8] = b"vote";
 const PURGED_KEY: &[u8] = b"purged";
-/// Only earlier releases write this key. The watermark has replaced it.
-const COMMITTED_KEY: &[u8] = b"committed";
 
 /// Bytes of envelopes in one message to a follower; the envelope that reaches the limit is the last. Messages are
 /// pipelined, so small ones cost no time, and a broken connection loses little.
@@ -230,7 +228,7 @@ fn open_checked(
     let (durable, mut tail) = opened?;
     let found = watermark.found().unwrap_or_default();
     found.check(&tail.mark())?;
-    tail.committed = tail.committed.max(found.committed);
+    tail.committed = found.committed;
     Ok((durable, tail))
 }
 
@@ -252,11 +250,8 @@ fn read_tail(durable: &Durable) -> io::Result<Tail> {
     };
     let vote = value(VOTE_KEY)?.map(entry::decode_vote).transpose()?;
     let purged = value(PURGED_KEY)?.map(entry::decode_log_id).transpose()?;
-    let committed = value(COMMITTED_KEY)?
-        .map(entry::decode_log_id)
-        .transpose()?;
     let last = last_of_unbroken(durable, purged)?;
-    Ok(Tail::new(purged, last, vote, committed))
+    Ok(Tail::new(purged, last, vote))
 }
 
 /// Reads all entries after the purged ones, and returns the last id. Damage in an old segment of sled leaves a hole.

@@ -32,12 +32,7 @@ pub(super) struct Tail {
 }
 
 impl Tail {
-    pub(super) fn new(
-        purged: Option<LogId>,
-        last: Option<LogId>,
-        vote: Option<Vote>,
-        committed: Option<LogId>,
-    ) -> Self {
+    pub(super) fn new(purged: Option<LogId>, last: Option<LogId>, vote: Option<Vote>) -> Self {
         Self {
             entries: BTreeMap::new(),
             bytes: 0,
@@ -45,7 +40,7 @@ impl Tail {
             purged,
             last,
             vote,
-            committed,
+            committed: None,
         }
     }
 

@@ -22,7 +22,7 @@ use tokio::time::sleep;
 use super::entry::{log_id_from_wire, log_id_to_wire, vote_from_wire, vote_to_wire};
 use super::{SimulatedDisk, blocking};
 use crate::generated::raft as wire;
-use crate::types::{DiskId, LogId, Vote};
+use crate::types::{LogId, Vote};
 
 /// The size of the file. It is overwritten in place and within one sector, which needs no room and is atomic.
 const FILE_BYTES: usize = 128;
@@ -46,7 +46,6 @@ pub(crate) struct Watermark {
     file: File,
     /// The mark at the start; `None` if the file was new or unreadable.
     found: Option<Mark>,
-    was_empty: bool,
     /// `None` after the log's writer has failed, as no mark will follow.
     written: watch::Sender<Option<Mark>>,
     simulated_disk: Option<Arc<dyn SimulatedDisk>>,
@@ -63,13 +62,13 @@ impl Watermark {
         let options = options.read(true).write(true).create(true).truncate(false);
         let file = options.open(&path)?;
         let mut bytes = [0; FILE_BYTES];
-        let length = file.read_at(&mut bytes, 0)?;
+        // A new or shortened file leaves zeros, and the checksum decides whether the mark is whole.
+        let _length = file.read_at(&mut bytes, 0)?;
         let found = Mark::decode(&bytes);
         Ok(Arc::new(Self {
             path,
             file,
             found,
-            was_empty: length == 0,
             written: watch::Sender::new(Some(found.unwrap_or_default())),
             simulated_disk,
         }))
@@ -77,11 +76,6 @@ impl Watermark {
 
     pub(crate) fn found(&self) -> Option<Mark> {
         self.found
-    }
-
-    /// Whether a used directory should have had a mark, and had none. Earlier releases wrote none.
-    pub(crate) fn is_lost(&self, disk: DiskId) -> bool {
-        self.found.is_none() && !(self.was_empty && disk == DiskId::LEGACY)
     }
 
     /// Writes the mark without syncing it. It then survives the end of the process.
@@ -189,7 +183,7 @@ impl Mark {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::types::{RaftId, log_id};
+    use crate::types::{DiskId, RaftId, log_id};
 
     #[test]
     fn largest_mark_fits_and_any_flipped_bit_is_noticed() {
