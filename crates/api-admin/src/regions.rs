@@ -181,7 +181,7 @@ impl RegionService {
             revision: pulse.revision.0,
             staleness_ms: pulse.staleness.map(millis),
             version: pulse.version,
-            uptime_s: pulse.uptime.map(|uptime| uptime.as_secs()),
+            uptime_s: Some(pulse.uptime.as_secs()),
             disk_free_bytes: pulse.disk.map(|disk| disk.free_bytes),
             disk_total_bytes: pulse.disk.map(|disk| disk.total_bytes),
             schema_level: Some(pulse.schema_level.number()),

@@ -16,7 +16,7 @@ pub struct Webhook {
 /// The settings of a webhook that clients write.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct WebhookSpec {
-    /// The endpoint, with `***` in place of tokens. Webhooks stored by earlier versions have the tokens here.
+    /// The endpoint, with `***` in place of tokens.
     pub url: WebhookUrl,
     /// The complete URL, sealed; `None` when `url` contains no hidden token.
     pub sealed_url: Option<Sealed>,

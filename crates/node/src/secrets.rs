@@ -47,7 +47,7 @@ pub fn check_key(config: &Config, plane: &ControlPlane) -> Result<()> {
     if noted == own {
         return Ok(());
     }
-    // Restored backups and earlier releases have no note. A node that has not joined yet may still change its key.
+    // A restored backup has no note. A node that has not joined yet may still change its key.
     let is_unbound = noted.len() != own.len() || plane.status().last_log_index.is_none();
     // Stored secrets decide. A catalog without any cannot show a changed key, so the note decides then.
     let fits = plane

@@ -5,7 +5,7 @@ use std::net::IpAddr;
 pub struct Actor {
     /// An API key, or the name of a part of Tandem.
     pub key: Box<str>,
-    /// `None` for changes of Tandem itself, and for those that earlier releases recorded.
+    /// `None` for changes of Tandem itself.
     pub origin: Option<Origin>,
 }
 

@@ -541,12 +541,8 @@ impl HostedRoom {
     }
 }
 
-/// The audio track of a caller. Its id follows from the participant's, because nodes of earlier versions do not send
-/// it.
-pub(crate) fn caller_track(
-    participant: &ParticipantSid,
-    identity: &str,
-) -> Result<TrackInfo, InvalidId> {
+/// The audio track of a caller. Its id follows from the participant's.
+fn caller_track(participant: &ParticipantSid, identity: &str) -> Result<TrackInfo, InvalidId> {
     let suffix = participant.as_str().strip_prefix(ParticipantSid::PREFIX);
     let id = suffix.map_or_else(
         || participant.to_string(),

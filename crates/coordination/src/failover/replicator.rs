@@ -21,7 +21,7 @@ use crate::nodes::NodeState;
 
 /// How long a standby may take for one request.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
-/// How long other gateways are preferred to one that has failed to store a batch, as an earlier release does.
+/// How long other gateways are preferred to one that has failed to store a batch.
 const AVOIDANCE: Duration = Duration::from_secs(30);
 /// The pause after a failed request.
 const RETRY_PAUSE: Duration = Duration::from_millis(200);

@@ -87,7 +87,7 @@ impl Nodes {
                 }
             };
             self.accept_pulse(node, pulse);
-            // Earlier releases do not hold the request.
+            // A request that was repeated after a failure is not held, and must not speed up the next one.
             if let Some(rest) = hold.checked_sub(since.elapsed()) {
                 sleep(rest).await;
             }
@@ -133,13 +133,10 @@ impl Nodes {
             .await
             .ok()?
             .into_inner();
-        // Earlier releases send no time.
-        if answer.time_us != 0 {
-            let held = Duration::from_micros(answer.held_us.into());
-            let round_trip = sent_at.elapsed().saturating_sub(held);
-            let link = Link::measured(round_trip, answer.time_us, now());
-            self.links().add(node, link);
-        }
+        let held = Duration::from_micros(answer.held_us.into());
+        let round_trip = sent_at.elapsed().saturating_sub(held);
+        let link = Link::measured(round_trip, answer.time_us, now());
+        self.links().add(node, link);
         from_wire::pulse(&answer)
     }
 

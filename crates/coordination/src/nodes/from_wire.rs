@@ -33,7 +33,7 @@ pub(super) fn pulse(pulse: &wire::PulseReply) -> Option<Pulse> {
         version: pulse.version.clone(),
         incarnation: Incarnation(pulse.incarnation),
         schema_level: SchemaLevel::new(pulse.schema_level),
-        uptime: (pulse.incarnation != 0).then_some(Duration::from_secs(pulse.uptime_s)),
+        uptime: Duration::from_secs(pulse.uptime_s),
         disk: (pulse.disk_total_bytes > 0).then_some(DiskUsage {
             free_bytes: pulse.disk_free_bytes,
             total_bytes: pulse.disk_total_bytes,

@@ -1,7 +1,6 @@
 use std::time::Instant;
 
-/// One run of a node's process: random for each start. 0 if it is unknown, because the node has never answered or runs
-/// an earlier release.
+/// One run of a node's process: random for each start. 0 if the node has never answered.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Default, Debug)]
 pub struct Incarnation(pub u64);
 

@@ -175,7 +175,7 @@ impl Nodes {
             staleness: self.plane.staleness(),
             incarnation: self.process.incarnation,
             schema_level: SchemaLevel::own(),
-            uptime: Some(self.process.started_at.elapsed()),
+            uptime: self.process.started_at.elapsed(),
             disk: *lock(&self.disk),
         }
     }

@@ -41,15 +41,15 @@ pub struct Pulse {
     pub revision: Revision,
     /// The age of the oldest change that the node may lack; `None` if it has never heard a leader.
     pub staleness: Option<Duration>,
-    /// The release that the node runs; empty if that release does not report it.
+    /// The release that the node runs.
     pub version: String,
     /// Shows other nodes that the process has restarted.
     pub incarnation: Incarnation,
     /// The stored settings that the node can read.
     pub schema_level: SchemaLevel,
-    /// The time since the start of the process; `None` from earlier releases.
-    pub uptime: Option<Duration>,
-    /// `None` from earlier releases, and before the first measurement.
+    /// The time since the start of the process.
+    pub uptime: Duration,
+    /// `None` before the first measurement.
     pub disk: Option<DiskUsage>,
 }
 
@@ -97,7 +97,7 @@ pub(super) mod tests {
             staleness: None,
             incarnation: Incarnation(1),
             schema_level: SchemaLevel::own(),
-            uptime: None,
+            uptime: Duration::ZERO,
             disk: None,
         }
     }

@@ -27,7 +27,7 @@ pub(super) fn pulse(pulse: &Pulse, held: Duration) -> wire::PulseReply {
         version: pulse.version.clone(),
         incarnation: pulse.incarnation.0,
         schema_level: pulse.schema_level.number(),
-        uptime_s: pulse.uptime.unwrap_or_default().as_secs(),
+        uptime_s: pulse.uptime.as_secs(),
         disk_free_bytes: pulse.disk.map_or(0, |disk| disk.free_bytes),
         disk_total_bytes: pulse.disk.map_or(0, |disk| disk.total_bytes),
         time_us: links::micros(now()),

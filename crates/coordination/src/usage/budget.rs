@@ -33,7 +33,7 @@ pub enum QuotaOwner {
 }
 
 impl QuotaOwner {
-    /// The name under which its known destinations are stored. That of a key is plain, as in earlier releases.
+    /// The name under which its known destinations are stored. That of a key has no prefix.
     pub(super) fn stored_name(&self) -> String {
         match self {
             Self::Trunk(id) => format!("trunk:{id}"),

@@ -47,7 +47,7 @@ pub(crate) struct Requester {
 /// A call whose INVITE was sent.
 #[derive(Debug)]
 pub(crate) struct Placed {
-    /// Absent where the room's node runs an earlier version, which does not send it.
+    /// `None` if the call has not entered a room.
     pub(crate) participant: Option<ParticipantSid>,
     pub(crate) sip_call_id: Box<str>,
 }

@@ -59,7 +59,7 @@ fn only_the_owner_reads_data_and_backups() {
     assert_eq!(open_to_others(&data), none, "as the node made it");
 
     let backup = dir.path().join("kept");
-    // A leftover of an earlier version.
+    // A leftover of an interrupted backup, which others may read.
     fs::write(dir.path().join("kept.new"), "").expect("written");
     let taken = open_command()
         .arg("backup")

@@ -126,8 +126,7 @@ impl RemoteParticipant {
         self.keeps_leg.store(true, Ordering::Relaxed);
     }
 
-    /// The participant's id, available from `RoomEvent::Entered` on. Always `None` if the room's node runs an earlier
-    /// version, which does not send it.
+    /// The participant's id, available from `RoomEvent::Entered` on.
     #[must_use]
     pub fn participant(&self) -> Option<&ParticipantSid> {
         self.participant.get()

@@ -15,7 +15,6 @@ use tandem_wire::internal as wire;
 use tandem_wire::internal::room_notice::Notice;
 use tonic::Status;
 
-use crate::hosted_room::caller_track;
 use crate::{
     Checkpoint, Departure, ParticipantInfo, ParticipantKind, RemovalReason, RoomEvent, RoomInfo,
 };
@@ -143,12 +142,7 @@ pub(crate) fn room(facts: wire::RoomFacts) -> Result<RoomInfo, Status> {
 pub(crate) fn participant(facts: wire::ParticipantFacts) -> Result<ParticipantInfo, Status> {
     let sid = ParticipantSid::try_new(&facts.sid).map_err(|_| broken("the participant's id"))?;
     let tracks = facts.tracks.into_iter().map(track);
-    let mut tracks = tracks.collect::<Result<Vec<_>, _>>()?;
-    if tracks.is_empty() && facts.publishes_audio {
-        // A node of an earlier version has only callers, with one audio track each.
-        let track = caller_track(&sid, &facts.identity);
-        tracks.push(track.map_err(|_| broken("the track's id"))?);
-    }
+    let tracks = tracks.collect::<Result<Vec<_>, _>>()?;
     Ok(ParticipantInfo {
         sid,
         identity: facts.identity.into(),
@@ -214,33 +208,18 @@ fn permissions(facts: wire::PermissionFacts) -> Permissions {
 mod tests {
     use super::*;
 
-    fn caller() -> wire::ParticipantFacts {
-        wire::ParticipantFacts {
-            sid: "PA_1".to_owned(),
-            identity: "a".to_owned(),
-            publishes_audio: true,
-            ..wire::ParticipantFacts::default()
-        }
-    }
-
-    #[test]
-    fn caller_of_an_earlier_version_has_one_track() {
-        let info = participant(caller()).expect("valid");
-        let [track] = &*info.tracks else {
-            panic!("{:?}", info.tracks);
-        };
-        assert_eq!(track.id.as_str(), "TR_AM1");
-        assert_eq!(track.source, TrackSource::Microphone);
-    }
-
     #[test]
     fn overlong_ids_are_rejected() {
-        let mut facts = caller();
-        facts.sid = format!("PA_{}", "x".repeat(253));
-        assert!(
-            participant(facts).is_err(),
-            "the track's id would be longer"
-        );
+        let with_track = |sid: String| wire::ParticipantFacts {
+            sid: "PA_1".to_owned(),
+            tracks: vec![wire::TrackFacts {
+                sid,
+                ..wire::TrackFacts::default()
+            }],
+            ..wire::ParticipantFacts::default()
+        };
+        assert!(participant(with_track("TR_1".to_owned())).is_ok());
+        assert!(participant(with_track(format!("TR_{}", "x".repeat(255)))).is_err());
     }
 
     #[test]

@@ -293,14 +293,14 @@ impl JoinTask {
 
     /// Relays audio, changes and events until the stream breaks. The error is the caller's last event.
     async fn stay_there(&mut self, stream: &mut RoomStream) -> Result<(), RoomEvent> {
+        let participant = ParticipantSid::try_new(&stream.entered.participant_sid)
+            .map_err(|_| RoomEvent::NotEntered(NotEntered::Unreachable))?;
         let session = from_wire::session(stream.session, &stream.entered);
         let attached = session.ok().zip(self.join.leg);
         attached
             .and_then(|(session, leg)| self.local.relay.attach(leg, &session).ok())
             .ok_or(RoomEvent::NotEntered(NotEntered::Unreachable))?;
-        if let Ok(participant) = ParticipantSid::try_new(&stream.entered.participant_sid) {
-            self.link.participant.get_or_init(|| participant);
-        }
+        self.link.participant.get_or_init(|| participant);
         tracing::debug!(
             call = self.call(),
             node = stream.node.id,
@@ -395,7 +395,7 @@ impl JoinTask {
                     let request = self
                         .local
                         .request(node, wire::LeaveRequest { session, reason });
-                    // Earlier releases lack the method, and only need the end of the stream.
+                    // If this fails, the room removes the caller when no gateway has continued it in time.
                     let _ = client.leave(request).await;
                     Ok(tonic::Response::new(wire::Done {}))
                 }

@@ -131,7 +131,7 @@ pub(super) struct RelayedParticipant {
     rooms: Rooms,
     leg: LegId,
     handle: ParticipantHandle,
-    /// The key in [`Resumable`]. `None` if the gateway runs an earlier release, which leaves by ending the stream.
+    /// The key in [`Resumable`]. `None` if the caller has no call id, so that no gateway can continue it.
     call: Option<Box<str>>,
     /// The request of the current gateway.
     entry: Entry,
@@ -169,11 +169,7 @@ impl RelayedParticipant {
         if entry.request.suppresses_noise {
             local.media.suppress_noise(leg);
         }
-        let call = join
-            .attributes
-            .get(CALL_ID)
-            .filter(|_| entry.request.sends_leave)
-            .cloned();
+        let call = join.attributes.get(CALL_ID).cloned();
         let (entries, resumes) = mpsc::channel(RESUME_BOUND);
         let target = ResumeTarget {
             room: join.room.clone(),

@@ -47,7 +47,7 @@ pub(crate) struct MediaFormat {
 }
 
 impl MediaFormat {
-    /// The packet time is stored above the two bits of [`Kind`]. Earlier versions send 0, which means 20 ms.
+    /// The packet time is stored above the two bits of [`Kind`]. A value out of range is read as 20 ms.
     fn flags(self) -> u8 {
         (self.packet_ms / 10) << 2
     }
@@ -84,8 +84,6 @@ pub(crate) enum Kind {
 }
 
 impl Kind {
-    /// The bits of `Noise` include that of `KeepAlive`, because earlier versions do not know noise and treat it as a
-    /// keep-alive.
     fn flags(self) -> u8 {
         match self {
             Self::Audio => 0,
@@ -324,7 +322,7 @@ mod tests {
             assert_eq!(sealer.seal(&frame, &long, &mut space), None);
         }
         let unknown = MediaFormat::of_flags(Codec::Pcmu, 3);
-        assert_eq!(unknown.packet_ms, 20, "default for earlier versions");
+        assert_eq!(unknown.packet_ms, 20, "out of range");
     }
 
     #[test]

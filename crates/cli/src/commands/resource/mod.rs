@@ -102,7 +102,7 @@ pub struct UpdateTarget {
     /// Change only the fields in the file, and keep the others
     #[arg(long)]
     patch: bool,
-    /// The default; accepted for the scripts of earlier releases
+    /// Replace the whole object by the file, which is the default
     #[arg(long, hide = true, conflicts_with = "patch")]
     replace: bool,
 }
