@@ -137,16 +137,21 @@ impl Server {
         stream
     }
 
-    fn phone(&self, roots: &RootCertStore) -> Phone {
+    fn phone(&self, roots: &RootCertStore) -> TlsClient {
         self.phone_of(roots, None)
     }
 
-    fn phone_of(&self, roots: &RootCertStore, own: Option<&Files>) -> Phone {
+    fn phone_of(&self, roots: &RootCertStore, own: Option<&Files>) -> TlsClient {
         self.phone_for(NAME, roots, own)
     }
 
     /// A phone that asks for this name (SNI).
-    fn phone_for(&self, name: &'static str, roots: &RootCertStore, own: Option<&Files>) -> Phone {
+    fn phone_for(
+        &self,
+        name: &'static str,
+        roots: &RootCertStore,
+        own: Option<&Files>,
+    ) -> TlsClient {
         let provider = Arc::new(rustls::crypto::ring::default_provider());
         let config = ClientConfig::builder_with_provider(provider)
             .with_safe_default_protocol_versions()
@@ -164,13 +169,13 @@ impl Server {
         };
         let name = ServerName::try_from(name).expect("a name");
         let tls = ClientConnection::new(Arc::new(config), name).expect("a client");
-        Phone(StreamOwned::new(tls, self.connect()))
+        TlsClient(StreamOwned::new(tls, self.connect()))
     }
 }
 
-struct Phone(StreamOwned<ClientConnection, TcpStream>);
+struct TlsClient(StreamOwned<ClientConnection, TcpStream>);
 
-impl Phone {
+impl TlsClient {
     /// Sends requests with these numbers at once, and reads a response for each.
     fn ask(&mut self, numbers: std::ops::Range<u32>) -> std::io::Result<()> {
         let own = self.0.sock.local_addr()?;

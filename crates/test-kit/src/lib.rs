@@ -7,6 +7,7 @@ mod phone;
 mod programs;
 mod reservations;
 mod response;
+mod sip_socket;
 mod wait;
 
 pub use phone::{Phone, talk, talk_until};
@@ -15,4 +16,5 @@ pub use reservations::{
     MEDIA_PORTS_PER_NODE, Net, Turn, free_port, free_ports, media_ports, refusing_socket,
 };
 pub use response::response;
+pub use sip_socket::SipSocket;
 pub use wait::{TIMEOUT, until, wait_until};

@@ -3,17 +3,16 @@
 use std::net::{SocketAddr, UdpSocket};
 use std::time::{Duration, Instant};
 
-use bytes::Bytes;
 use tandem_audio::tone::{self, Sine};
 use tandem_audio::{ComfortNoise, Decoder, EDGE_FRAME, Encoder, Signal, SignalTone, level_below};
 use tandem_rtp_proto::{Codec, RtpHeader, RtpPacket};
 use tandem_sip_proto::{HeaderName, Limits, Message, Method};
 
-use crate::{TIMEOUT, response, until};
+use crate::{SipSocket, TIMEOUT, response, until};
 
 /// A phone with one call.
 pub struct Phone {
-    sip: UdpSocket,
+    sip: SipSocket,
     rtp: UdpSocket,
     node: SocketAddr,
     from: String,
@@ -44,8 +43,8 @@ impl Phone {
             socket.set_nonblocking(true).expect("a socket");
             socket
         };
-        let sip = socket();
-        let call_id = format!("{from}-{}", sip.local_addr().expect("an address").port());
+        let sip = SipSocket::localhost();
+        let call_id = format!("{from}-{}", sip.address().port());
         Self {
             sip,
             rtp: socket(),
@@ -70,7 +69,7 @@ impl Phone {
     }
 
     fn request(&self, method: &str, cseq: u32, more: &str, body: &str) -> String {
-        let own = self.sip.local_addr().expect("an address");
+        let own = self.sip.address();
         let tag = if self.to_tag.is_empty() {
             String::new()
         } else {
@@ -89,9 +88,7 @@ impl Phone {
     }
 
     fn send(&self, text: &str) {
-        self.sip
-            .send_to(text.as_bytes(), self.node)
-            .expect("loopback takes it");
+        self.sip.send(text, self.node);
     }
 
     pub fn invite(&self, cseq: u32, more: &str) {
@@ -137,9 +134,7 @@ impl Phone {
 
     /// Returns the first received message that `wanted` accepts, and drops those before it.
     pub fn received(&self, wanted: impl Fn(&Message) -> bool) -> Option<Message> {
-        let mut buffer = [0; 4096];
-        while let Ok((count, source)) = self.sip.recv_from(&mut buffer) {
-            let octets = Bytes::copy_from_slice(&buffer[..count]);
+        while let Some((octets, source)) = self.sip.try_receive_datagram() {
             let message = match Message::parse(octets, &Limits::default()) {
                 Ok(message) => message,
                 // Another program still sends to a port that it knew before.
@@ -258,7 +253,7 @@ impl Phone {
 
     /// Returns the phone's SIP address.
     pub fn sip_address(&self) -> SocketAddr {
-        self.sip.local_addr().expect("an address")
+        self.sip.address()
     }
 
     /// Answers a request of the node with 200.

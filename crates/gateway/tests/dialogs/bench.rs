@@ -1,6 +1,6 @@
 use std::cell::RefCell;
 use std::collections::HashSet;
-use std::net::{IpAddr, Ipv4Addr, SocketAddr, UdpSocket};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
@@ -23,10 +23,8 @@ use tandem_sip_io::{
     CommandSender, Listener, Resolver, ResolverConfig, ResolverOwner, SipIo, TransactionUser,
 };
 use tandem_sip_proto::digest::{DigestClient, Login};
-use tandem_sip_proto::{
-    Endpoint, Event, HeaderName, Limits, Message, Method, RefusedNetworks, Transport,
-};
-use tandem_test_kit::{TIMEOUT, media_ports, until};
+use tandem_sip_proto::{Endpoint, Event, HeaderName, Message, Method, RefusedNetworks, Transport};
+use tandem_test_kit::{SipSocket, media_ports, until};
 
 const HOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 const ANY: SocketAddr = SocketAddr::new(HOST, 0);
@@ -200,7 +198,7 @@ impl Bench {
 
     /// Waits until the gateway has read all earlier messages.
     pub(crate) fn wait_until_read(&self) {
-        let phone = Phone::new(self);
+        let phone = ScriptedDialog::new(self);
         phone.send(&phone.request("OPTIONS", 1, "", ""));
         phone.expect("an answer", |message| message.status() == 200);
     }
@@ -317,9 +315,9 @@ fn rule() -> DispatchRuleSpec {
     }
 }
 
-/// A SIP phone with one call, whose messages the test writes.
-pub(crate) struct Phone {
-    socket: UdpSocket,
+/// A phone's side of one dialog, whose messages the test writes.
+pub(crate) struct ScriptedDialog {
+    socket: SipSocket,
     gateway: SocketAddr,
     id: String,
     branches: u32,
@@ -334,16 +332,15 @@ pub(crate) struct Phone {
 pub(crate) const SDP: &str = "v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\n\
                               m=audio 9 RTP/AVP 0\r\n";
 
-impl Phone {
+impl ScriptedDialog {
     pub(crate) fn new(bench: &Bench) -> Self {
         Self::at(bench, HOST)
     }
 
     /// A phone at this loopback address.
     pub(crate) fn at(bench: &Bench, host: IpAddr) -> Self {
-        let socket = UdpSocket::bind((host, 0)).expect("a socket");
-        socket.set_read_timeout(Some(TIMEOUT)).expect("a socket");
-        let port = socket.local_addr().expect("an address").port();
+        let socket = SipSocket::bind(host);
+        let port = socket.address().port();
         Self {
             socket,
             gateway: bench.address,
@@ -380,7 +377,7 @@ impl Phone {
 
     /// Builds a request of its call. Each `number` (CSeq) is a new transaction.
     pub(crate) fn request(&self, method: &str, number: u32, lines: &str, body: &str) -> String {
-        let own = self.socket.local_addr().expect("an address");
+        let own = self.socket.address();
         let (id, gateway, tag) = (&self.id, self.gateway, &self.own_tag);
         let (branches, user) = (self.branches, &self.user);
         let to_tag = match self.to_tag.as_str() {
@@ -402,13 +399,12 @@ impl Phone {
     }
 
     pub(crate) fn send(&self, text: &str) {
-        let sent = self.socket.send_to(text.as_bytes(), self.gateway);
-        sent.expect("loopback takes it");
+        self.socket.send(text, self.gateway);
     }
 
     /// The address of its SIP socket.
     pub(crate) fn address(&self) -> SocketAddr {
-        self.socket.local_addr().expect("an address")
+        self.socket.address()
     }
 
     /// The `Call-ID` of its call.
@@ -479,19 +475,11 @@ impl Phone {
 
     /// Waits for the next matching message.
     pub(crate) fn expect(&self, what: &str, is_it: impl Fn(&Message) -> bool) -> Message {
-        let mut space = [0; 4000];
-        let deadline = Instant::now() + TIMEOUT;
-        while Instant::now() < deadline {
-            let count = self.socket.recv(&mut space).expect("the gateway sends");
-            let octets = Bytes::copy_from_slice(&space[..count]);
-            let message =
-                Message::parse(octets.clone(), &Limits::default()).expect("it speaks SIP");
-            let is_new = !message.is_request() || self.known.borrow_mut().insert(octets);
-            if is_new && is_it(&message) {
-                return message;
-            }
-        }
-        panic!("{what} never came");
+        self.socket.expect(what, |message| {
+            let is_new =
+                !message.is_request() || self.known.borrow_mut().insert(message.bytes().clone());
+            is_new && is_it(message)
+        })
     }
 
     /// Waits for the next request with this method.

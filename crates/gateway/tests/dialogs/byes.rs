@@ -7,7 +7,7 @@ use tandem_sip_proto::digest::Credentials;
 use tandem_sip_proto::{HeaderName, Message, Method};
 use tokio::sync::oneshot;
 
-use crate::bench::{Bench, Phone};
+use crate::bench::{Bench, ScriptedDialog};
 
 const CHALLENGE: &str = "Proxy-Authenticate: Digest realm=\"pbx\", nonce=\"n1\", qop=\"auth\"\r\n";
 
@@ -23,7 +23,7 @@ fn has_credentials(bye: &Message, password: &str) -> bool {
 fn challenged_bye_during_shutdown() {
     let bench = Bench::new();
     bench.require_password("p");
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     assert_eq!(phone.call_as("", "p").status(), 200);
     bench.hang_up_all();
     let bye = phone.expect_request("BYE");
@@ -41,7 +41,7 @@ fn challenged_bye_during_shutdown() {
 #[test]
 fn challenged_bye_without_credentials() {
     let bench = Bench::new();
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     phone.call("");
     bench.hang_up_all();
     let bye = phone.expect_request("BYE");
@@ -55,7 +55,7 @@ fn challenged_bye_without_credentials() {
 #[test]
 fn unanswered_bye() {
     let bench = Bench::new();
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     phone.call("");
     bench.hang_up_all();
     phone.expect_request("BYE");

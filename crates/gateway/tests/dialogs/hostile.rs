@@ -4,7 +4,7 @@ use tandem_model::ReasonCode;
 
 use tandem_sip_proto::Message;
 
-use crate::bench::{Bench, Phone, SDP, field};
+use crate::bench::{Bench, SDP, ScriptedDialog, field};
 
 /// Status and `Reason` of a response.
 fn status_and_reason(answer: &Message) -> (u16, String) {
@@ -18,10 +18,10 @@ fn code(status: u16, code: &str) -> String {
 #[test]
 fn forged_bye() {
     let bench = Bench::new();
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     phone.call("");
     // An attacker that knows neither tag, or only one of them.
-    let mut thief = Phone::of_call(&bench, &phone);
+    let mut thief = ScriptedDialog::of_call(&bench, &phone);
     for (own, to) in [
         ("f2", "SCL_guessed"),
         ("f2", phone.to_tag.as_str()),
@@ -52,7 +52,7 @@ fn forged_bye() {
 #[test]
 fn changed_from_tag() {
     let bench = Bench::new();
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     phone.call("");
     phone.own_tag = "f9".to_owned();
     for (number, method) in (2..).zip(["INVITE", "UPDATE", "INFO", "BYE"]) {
@@ -72,7 +72,7 @@ fn changed_from_tag() {
 #[test]
 fn thousand_media_lines() {
     let bench = Bench::new();
-    let phone = Phone::new(&bench);
+    let phone = ScriptedDialog::new(&bench);
     let lines = "m=audio 9 RTP/AVP 0\r\n".repeat(1000);
     let answer = phone.ask("INVITE", 1, "", &format!("{SDP}{lines}"));
     assert!((400..500).contains(&answer.status()), "{}", answer.status());
@@ -84,7 +84,7 @@ fn thousand_media_lines() {
     let recorded = bench.ended().reason.expect("refused");
     assert!(reason.contains(recorded.code()), "{reason}: {recorded}");
     // Inside a call, the negotiated session stays.
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     phone.call("");
     let answer = phone.ask("INVITE", 2, "", &format!("{SDP}{lines}"));
     let status = answer.status();
@@ -99,7 +99,7 @@ fn thousand_media_lines() {
 #[test]
 fn retransmitted_invite() {
     let bench = Bench::new();
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     phone.call("");
     // A retransmission after the ACK has no effect (RFC 6026 §7.1).
     phone.send(&phone.request("INVITE", 1, "", SDP));
@@ -112,7 +112,7 @@ fn retransmitted_invite() {
 #[test]
 fn peer_reason_is_recorded() {
     let bench = Bench::new();
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     phone.call("");
     let said = "Reason: Q.850;cause=16;text=\"Terminated\"\r\nreason: SIP;cause=200\r\n";
     assert_eq!(phone.ask("BYE", 2, said, "").status(), 200);
@@ -127,7 +127,7 @@ fn peer_reason_is_recorded() {
 #[test]
 fn unsupported_requests_in_dialog() {
     let bench = Bench::new();
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     phone.call("");
     for (number, method, lines, body, wanted) in [
         (2, "INFO", "Content-Type: text/html\r\n", "<p>", 415),

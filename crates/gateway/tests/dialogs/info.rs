@@ -1,6 +1,6 @@
 //! DTMF by INFO (RFC 6086).
 
-use crate::bench::{Bench, Phone, field};
+use crate::bench::{Bench, ScriptedDialog, field};
 
 const RELAY: &str = "Content-Type: application/dtmf-relay\r\n";
 const PLAIN: &str = "Content-Type: application/dtmf\r\n";
@@ -8,7 +8,7 @@ const PLAIN: &str = "Content-Type: application/dtmf\r\n";
 #[test]
 fn pin_by_info() {
     let bench = Bench::with_pin("12");
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     phone.call("");
     for (number, (kind, body)) in (2..).zip([
         (RELAY, "Signal=1\r\nDuration=160\r\n"),
@@ -23,7 +23,7 @@ fn pin_by_info() {
 #[test]
 fn invalid_info() {
     let bench = Bench::new();
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     phone.call("");
     let other = phone.ask("INFO", 2, "Content-Type: text/plain\r\n", "5");
     assert_eq!(other.status(), 415);

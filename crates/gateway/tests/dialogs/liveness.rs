@@ -6,7 +6,7 @@ use tandem_gateway::GatewayCommand;
 use tandem_model::ReasonCode;
 use tandem_rtp_io::MediaEvent;
 
-use crate::bench::{Bench, Phone, post_and_wait};
+use crate::bench::{Bench, ScriptedDialog, post_and_wait};
 
 const SILENCE: Duration = Duration::from_secs(15);
 /// The slot of the first call: `slotmap` begins with version 1 and index 1.
@@ -25,7 +25,7 @@ fn report(bench: &Bench, event: MediaEvent) {
 #[test]
 fn silent_peer_that_answers_is_kept() {
     let bench = Bench::new();
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     phone.call("");
     // Requests of the peer replace a check while they are recent.
     bench.advance_clock(SILENCE);
@@ -46,7 +46,7 @@ fn silent_peer_that_answers_is_kept() {
 #[test]
 fn silent_peer_that_does_not_answer() {
     let bench = Bench::new();
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     phone.call("");
     bench.advance_clock(SILENCE);
     report_silence(&bench);
@@ -59,7 +59,7 @@ fn silent_peer_that_does_not_answer() {
 #[test]
 fn peer_that_has_forgotten_the_call() {
     let bench = Bench::new();
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     phone.call("");
     bench.advance_clock(SILENCE);
     report_silence(&bench);
@@ -71,7 +71,7 @@ fn peer_that_has_forgotten_the_call() {
 #[test]
 fn media_that_returns_ends_the_check() {
     let bench = Bench::new();
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     phone.call("");
     bench.advance_clock(SILENCE);
     report_silence(&bench);

@@ -7,7 +7,7 @@ use tandem_model::{AllowedAddress, InboundTrunkSpec, ReasonCode};
 use tandem_provisioning::Command;
 use tandem_test_kit::until;
 
-use crate::bench::{Bench, Phone, SDP};
+use crate::bench::{Bench, SDP, ScriptedDialog};
 
 const CALLER: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 0, 9));
 const ELSEWHERE: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 0, 55));
@@ -80,13 +80,13 @@ impl RtpSocket {
 /// A verified call that receives media all the time. Counting its packets measures the time of the media thread.
 struct MediaClock {
     rtp: RtpSocket,
-    phone: Phone,
+    phone: ScriptedDialog,
 }
 
 impl MediaClock {
     fn call(bench: &Bench) -> Self {
         let rtp = RtpSocket::at(Ipv4Addr::LOCALHOST.into());
-        let mut phone = Phone::new(bench);
+        let mut phone = ScriptedDialog::new(bench);
         phone.user = "other".to_owned();
         let sdp = rtp.sdp("IP4 127.0.0.1");
         confirm(&mut phone, &sdp);
@@ -100,7 +100,7 @@ impl MediaClock {
 }
 
 /// Calls without sending an ACK, and returns the gateway's media address.
-fn invite(phone: &mut Phone, sdp: &str) -> SocketAddr {
+fn invite(phone: &mut ScriptedDialog, sdp: &str) -> SocketAddr {
     let answer = phone.ask("INVITE", 1, "", sdp);
     assert_eq!(answer.status(), 200);
     let tag = answer.to().expect("To").tag().expect("a tag").to_vec();
@@ -111,7 +111,7 @@ fn invite(phone: &mut Phone, sdp: &str) -> SocketAddr {
     SocketAddr::new(Ipv4Addr::LOCALHOST.into(), port.expect("a port"))
 }
 
-fn confirm(phone: &mut Phone, sdp: &str) -> SocketAddr {
+fn confirm(phone: &mut ScriptedDialog, sdp: &str) -> SocketAddr {
     let media = invite(phone, sdp);
     phone.send(&phone.request("ACK", 1, "", ""));
     media
@@ -122,7 +122,7 @@ fn unverified_address_gets_ten_packets() {
     let bench = Bench::new();
     let clock = MediaClock::call(&bench);
     let victim = RtpSocket::at(ELSEWHERE);
-    let mut phone = Phone::at(&bench, CALLER);
+    let mut phone = ScriptedDialog::at(&bench, CALLER);
     let media = invite(&mut phone, &victim.sdp("IP4 127.0.0.55"));
     clock.wait_for(MANY);
     assert_eq!(victim.received(), 0, "without an ACK");
@@ -146,7 +146,7 @@ fn unverified_address_gets_ten_packets() {
 fn rtp_verifies_caller_before_ack() {
     let bench = Bench::new();
     let rtp = RtpSocket::at(CALLER);
-    let mut phone = Phone::at(&bench, CALLER);
+    let mut phone = ScriptedDialog::at(&bench, CALLER);
     let media = invite(&mut phone, &rtp.sdp("IP4 127.0.0.9"));
     rtp.send_pcmu(media, 1);
     rtp.wait_for(MANY);
@@ -162,7 +162,7 @@ fn admitted_caller_may_name_any_media_host() {
         ..InboundTrunkSpec::default()
     })));
     let rtp = RtpSocket::at(ELSEWHERE);
-    let mut phone = Phone::at(&bench, CALLER);
+    let mut phone = ScriptedDialog::at(&bench, CALLER);
     confirm(&mut phone, &rtp.sdp("IP4 127.0.0.55"));
     rtp.wait_for(MANY);
 }
@@ -179,7 +179,7 @@ fn unreachable_media_address() {
     .enumerate()
     {
         let rtp = RtpSocket::at(CALLER);
-        let mut phone = Phone::at(&bench, CALLER);
+        let mut phone = ScriptedDialog::at(&bench, CALLER);
         phone.user = format!("caller{number}");
         confirm(&mut phone, &rtp.sdp(host));
         rtp.wait_for(MANY);
@@ -197,7 +197,7 @@ fn unreachable_media_address() {
 fn codec_change_within_answer() {
     let bench = Bench::new();
     let rtp = RtpSocket::at(CALLER);
-    let mut phone = Phone::at(&bench, CALLER);
+    let mut phone = ScriptedDialog::at(&bench, CALLER);
     let media = invite(&mut phone, "");
     let answer = rtp.sdp("IP4 127.0.0.9").replace("RTP/AVP 0", "RTP/AVP 0 8");
     phone.send(&phone.request("ACK", 1, "", &answer));
@@ -217,7 +217,7 @@ fn codec_change_within_answer() {
 fn host_names_are_looked_up() {
     let bench = Bench::new();
     let rtp = RtpSocket::at(Ipv4Addr::LOCALHOST.into());
-    let mut phone = Phone::at(&bench, CALLER);
+    let mut phone = ScriptedDialog::at(&bench, CALLER);
     confirm(&mut phone, &rtp.sdp("IP4 localhost"));
     rtp.wait_for_total(1);
 }

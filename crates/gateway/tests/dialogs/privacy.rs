@@ -3,7 +3,7 @@
 use tandem_model::{AllowedAddress, HeaderRules, InboundTrunkSpec, IncludeHeaders};
 use tandem_provisioning::Command;
 
-use crate::bench::{Bench, Phone};
+use crate::bench::{Bench, ScriptedDialog};
 
 #[test]
 fn privacy_hides_caller() {
@@ -15,7 +15,7 @@ fn privacy_hides_caller() {
         ("", false),
     ] {
         let bench = Bench::new();
-        let mut phone = Phone::new(&bench);
+        let mut phone = ScriptedDialog::new(&bench);
         phone.call(line);
         let participant = bench.participant();
         assert_eq!(&*participant.identity != "sip_ann", is_hidden, "{line}");
@@ -46,7 +46,7 @@ fn hidden_number_is_in_no_attribute() {
         allowed_addresses: vec![AllowedAddress::try_new("127.0.0.1").expect("an address")],
         ..InboundTrunkSpec::default()
     })));
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     phone.user = "+14155550142".to_owned();
     phone.call(
         "Privacy: id\r\nRemote-Party-ID: <sip:+14155550142@h>\r\nX-Caller: 4155550142\r\nX-Case: 7\r\n",

@@ -6,19 +6,19 @@ use tandem_model::{
 use tandem_provisioning::{Command, Event};
 use tandem_sip_proto::Message;
 
-use crate::bench::{Bench, Phone, SDP, field};
+use crate::bench::{Bench, SDP, ScriptedDialog, field};
 
 /// Two phones: the caller has a call, and may refer the gateway to the target.
 struct Scene {
     bench: Bench,
-    caller: Phone,
-    target: Phone,
+    caller: ScriptedDialog,
+    target: ScriptedDialog,
 }
 
 impl Scene {
     fn new() -> Self {
         let bench = Bench::new();
-        let target = Phone::new(&bench);
+        let target = ScriptedDialog::new(&bench);
         let outbound = OutboundTrunkSpec {
             address: target.address().to_string().into(),
             numbers: vec![PhoneNumber::new("+4930111")],
@@ -35,7 +35,7 @@ impl Scene {
             options: options.boxed(),
             ..InboundTrunkSpec::default()
         })));
-        let mut caller = Phone::new(&bench);
+        let mut caller = ScriptedDialog::new(&bench);
         caller.call("");
         Self {
             bench,
@@ -197,7 +197,7 @@ fn attended_transfer() {
 #[test]
 fn attended_transfer_between_calls_of_this_node() {
     let scene = Scene::new();
-    let mut other = Phone::new(&scene.bench);
+    let mut other = ScriptedDialog::new(&scene.bench);
     other.user = "bob".to_owned();
     other.call("");
     let replaces = other.replaces().replace(": ", "=");
@@ -229,14 +229,17 @@ fn refused_refer() {
     }
     // Without a trunk, a REFER is refused.
     let bench = Bench::new();
-    let mut caller = Phone::new(&bench);
+    let mut caller = ScriptedDialog::new(&bench);
     caller.call("");
     let answer = caller.ask("REFER", 2, TO, "");
     assert_eq!(
         (answer.status(), field(&answer, "Reason").as_str()),
         (603, "SIP;cause=603;text=\"refer-refused\"")
     );
-    assert_eq!(Phone::new(&bench).ask("REFER", 1, TO, "").status(), 405);
+    assert_eq!(
+        ScriptedDialog::new(&bench).ask("REFER", 1, TO, "").status(),
+        405
+    );
 }
 
 #[test]

@@ -5,12 +5,12 @@ use std::time::Duration;
 use tandem_model::ReasonCode;
 use tandem_sip_proto::Message;
 
-use crate::bench::{Bench, Phone, SDP, field};
+use crate::bench::{Bench, SDP, ScriptedDialog, field};
 
 const REQUIRED: &str = "Require: 100rel\r\n";
 
 /// Calls, waits for the 180, and returns its `RSeq`.
-fn ring(phone: &mut Phone) -> u32 {
+fn ring(phone: &mut ScriptedDialog) -> u32 {
     phone.send(&phone.request("INVITE", 1, REQUIRED, SDP));
     let ringing = rings(phone);
     let tag = ringing.to().expect("To").tag().expect("a tag").to_vec();
@@ -19,7 +19,7 @@ fn ring(phone: &mut Phone) -> u32 {
     number(&ringing)
 }
 
-fn rings(phone: &Phone) -> Message {
+fn rings(phone: &ScriptedDialog) -> Message {
     phone.expect("180", |message| message.status() == 180)
 }
 
@@ -30,7 +30,7 @@ fn number(ringing: &Message) -> u32 {
 #[test]
 fn ringing_is_repeated_until_prack() {
     let bench = Bench::ringing();
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     let first = ring(&mut phone);
     bench.advance_clock(Duration::from_millis(600));
     assert_eq!(number(&rings(&phone)), first, "it is repeated");
@@ -44,7 +44,7 @@ fn ringing_is_repeated_until_prack() {
     bench.advance_clock(Duration::from_secs(2));
     assert_eq!(number(&rings(&phone)), first + 1, "it still rings");
     // Another participant joins: the 200 does not wait for the PRACK, and a late PRACK gets its response.
-    let mut other = Phone::new(&bench);
+    let mut other = ScriptedDialog::new(&bench);
     other.user = "bob".to_owned();
     other.call("");
     phone.expect("the answer", |message| message.status() == 200);
@@ -58,7 +58,7 @@ fn ringing_is_repeated_until_prack() {
 #[test]
 fn missing_prack() {
     let bench = Bench::ringing();
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     ring(&mut phone);
     bench.advance_clock(Duration::from_secs(33));
     let refused = phone.expect("a refusal", |message| message.status() >= 200);
@@ -72,13 +72,13 @@ fn missing_prack() {
 #[test]
 fn optional_100rel_is_not_used() {
     let bench = Bench::ringing();
-    let phone = Phone::new(&bench);
+    let phone = ScriptedDialog::new(&bench);
     phone.send(&phone.request("INVITE", 1, "Supported: 100rel\r\n", SDP));
     let ringing = rings(&phone);
     assert_eq!(
         (field(&ringing, "RSeq"), field(&ringing, "Require")),
         Default::default()
     );
-    let outside = Phone::new(&bench).ask("PRACK", 1, "RAck: 1 1 INVITE\r\n", "");
+    let outside = ScriptedDialog::new(&bench).ask("PRACK", 1, "RAck: 1 1 INVITE\r\n", "");
     assert_eq!(outside.status(), 405);
 }

@@ -6,16 +6,16 @@ use tandem_call_log::CallKey;
 use tandem_model::{AllowedAddress, InboundTrunkSpec, PhoneNumber, ReasonCode};
 use tandem_provisioning::Command;
 
-use crate::bench::{Bench, Phone, SDP, field};
+use crate::bench::{Bench, SDP, ScriptedDialog, field};
 
 #[test]
 fn replaced_call_keeps_participant() {
     let bench = Bench::new();
     bench.list_network("127.0.0.1");
-    let mut first = Phone::new(&bench);
+    let mut first = ScriptedDialog::new(&bench);
     first.call("");
     let before = bench.participant();
-    let mut second = Phone::new(&bench);
+    let mut second = ScriptedDialog::new(&bench);
     let answer = second.call(&format!("{}\r\nRequire: replaces\r\n", first.replaces()));
     assert!(field(&answer, "Supported").contains("replaces"));
     assert_eq!(first.expect_bye(), "SIP;cause=200;text=\"replaced\"");
@@ -31,7 +31,7 @@ fn replaced_call_keeps_participant() {
     assert_eq!(record.reason, Some(ReasonCode::CallerHangup));
     assert_eq!(&*record.sip_call_id, second.id());
     // The replaced call has ended.
-    let third = Phone::new(&bench);
+    let third = ScriptedDialog::new(&bench);
     let late = third.ask("INVITE", 1, &format!("{}\r\n", second.replaces()), SDP);
     assert_eq!(late.status(), 603);
 }
@@ -40,9 +40,9 @@ fn replaced_call_keeps_participant() {
 fn replaces_without_offer() {
     let bench = Bench::new();
     bench.list_network("127.0.0.1");
-    let mut first = Phone::new(&bench);
+    let mut first = ScriptedDialog::new(&bench);
     first.call("");
-    let mut second = Phone::new(&bench);
+    let mut second = ScriptedDialog::new(&bench);
     let answer = second.ask("INVITE", 1, &format!("{}\r\n", first.replaces()), "");
     assert_eq!(answer.status(), 200);
     assert!(answer.body().starts_with(b"v=0"));
@@ -58,7 +58,7 @@ fn replaces_without_offer() {
 fn refused_replaces() {
     let bench = Bench::new();
     bench.list_network("127.0.0.1");
-    let mut first = Phone::new(&bench);
+    let mut first = ScriptedDialog::new(&bench);
     first.call("");
     let good = first.replaces();
     for (lines, status) in [
@@ -69,12 +69,12 @@ fn refused_replaces() {
         ("Replaces: a;to-tag=1\r\n".to_owned(), 400),
         (format!("{good}\r\n{good}\r\n"), 400),
     ] {
-        let phone = Phone::new(&bench);
+        let phone = ScriptedDialog::new(&bench);
         let answer = phone.ask("INVITE", 1, &lines, SDP);
         assert_eq!(answer.status(), status, "{lines}");
         phone.send(&phone.request("ACK", 1, "", ""));
     }
-    let phone = Phone::new(&bench);
+    let phone = ScriptedDialog::new(&bench);
     let broken = phone.ask("INVITE", 1, &format!("{good}\r\n"), "v=0\r\n");
     assert_eq!(broken.status(), 488);
     let options = phone.ask("OPTIONS", 2, &format!("{good}\r\n"), "");
@@ -90,16 +90,16 @@ fn replaces_from_other_host() {
         allowed_addresses: vec![here],
         ..InboundTrunkSpec::default()
     })));
-    let mut first = Phone::new(&bench);
+    let mut first = ScriptedDialog::new(&bench);
     first.call("");
     let elsewhere = IpAddr::V4(Ipv4Addr::new(127, 0, 0, 9));
-    let stranger = Phone::at(&bench, elsewhere);
+    let stranger = ScriptedDialog::at(&bench, elsewhere);
     let answer = stranger.ask("INVITE", 1, &format!("{}\r\n", first.replaces()), SDP);
     assert_eq!(
         (answer.status(), field(&answer, "Reason").as_str()),
         (403, "SIP;cause=403;text=\"source-not-allowed\"")
     );
-    let mut colleague = Phone::new(&bench);
+    let mut colleague = ScriptedDialog::new(&bench);
     colleague.call(&format!("{}\r\n", first.replaces()));
     first.expect_bye();
     assert_eq!(colleague.ask("BYE", 2, "", "").status(), 200);
@@ -109,10 +109,10 @@ fn replaces_from_other_host() {
 fn replaces_with_password() {
     let bench = Bench::new();
     bench.require_password("p");
-    let mut first = Phone::new(&bench);
+    let mut first = ScriptedDialog::new(&bench);
     assert_eq!(first.call_as("", "p").status(), 200);
     let replaces = format!("{}\r\n", first.replaces());
-    let elsewhere = |last| Phone::at(&bench, IpAddr::V4(Ipv4Addr::new(127, 0, 0, last)));
+    let elsewhere = |last| ScriptedDialog::at(&bench, IpAddr::V4(Ipv4Addr::new(127, 0, 0, last)));
     let refused = elsewhere(8).call_as(&replaces, "guessed");
     assert_eq!(
         (refused.status(), field(&refused, "Reason").as_str()),
@@ -136,14 +136,14 @@ fn open_trunk_authorises_only_the_own_flow() {
         numbers: vec![PhoneNumber::new("room")],
         ..InboundTrunkSpec::default()
     })));
-    let mut first = Phone::new(&bench);
+    let mut first = ScriptedDialog::new(&bench);
     first.call("");
     let replaces = format!("{}\r\n", first.replaces());
     for last in [1, 9] {
         let host = IpAddr::V4(Ipv4Addr::new(127, 0, 0, last));
-        let other = Phone::at(&bench, host);
+        let other = ScriptedDialog::at(&bench, host);
         assert_eq!(other.ask("INVITE", 1, &replaces, SDP).status(), 403);
-        let other = Phone::in_call(&bench, &first, host);
+        let other = ScriptedDialog::in_call(&bench, &first, host);
         let refer = other.ask("REFER", 2, "Refer-To: <sip:eve@127.0.0.9>\r\n", "");
         assert_eq!(refer.status(), 403);
     }
@@ -158,14 +158,16 @@ fn open_trunk_authorises_only_the_own_flow() {
 fn neighbour_needs_the_password_of_the_trunk() {
     let bench = Bench::new();
     bench.require_password("p");
-    let mut first = Phone::new(&bench);
+    let mut first = ScriptedDialog::new(&bench);
     first.call_as("", "p");
     let replaces = format!("{}\r\n", first.replaces());
     assert_eq!(
-        Phone::new(&bench).ask("INVITE", 1, &replaces, SDP).status(),
+        ScriptedDialog::new(&bench)
+            .ask("INVITE", 1, &replaces, SDP)
+            .status(),
         407
     );
-    let neighbour = Phone::in_call(&bench, &first, first.address().ip());
+    let neighbour = ScriptedDialog::in_call(&bench, &first, first.address().ip());
     let refer = neighbour.ask("REFER", 3, "Refer-To: <sip:eve@127.0.0.9>\r\n", "");
     assert_eq!(refer.status(), 407);
 }

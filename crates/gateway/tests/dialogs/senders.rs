@@ -7,7 +7,7 @@ use tandem_model::{AllowedAddress, InboundTrunkSpec, ReasonCode};
 use tandem_provisioning::Command;
 use tandem_sip_proto::Method;
 
-use crate::bench::{Bench, Phone, SDP, field};
+use crate::bench::{Bench, SDP, ScriptedDialog, field};
 
 fn host(last: u8) -> IpAddr {
     IpAddr::V4(Ipv4Addr::new(127, 0, 0, last))
@@ -16,9 +16,9 @@ fn host(last: u8) -> IpAddr {
 #[test]
 fn strangers_with_the_right_tags_are_refused() {
     let bench = Bench::new();
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     phone.call("");
-    let stranger = Phone::in_call(&bench, &phone, host(9));
+    let stranger = ScriptedDialog::in_call(&bench, &phone, host(9));
     let refer = "Refer-To: <sip:eve@127.0.0.9>\r\n";
     let notify = "Event: refer\r\nSubscription-State: terminated\r\n";
     for (number, (method, lines, body)) in (2..).zip([
@@ -48,9 +48,9 @@ fn strangers_with_the_right_tags_are_refused() {
 #[test]
 fn another_port_of_the_peer() {
     let bench = Bench::new();
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     phone.call("");
-    let moved = Phone::in_call(&bench, &phone, host(1));
+    let moved = ScriptedDialog::in_call(&bench, &phone, host(1));
     assert_eq!(moved.ask("UPDATE", 2, "", SDP).status(), 200);
     // Our requests go to the new port.
     bench.hang_up_all();
@@ -66,9 +66,9 @@ fn addresses_that_the_invite_names() {
         (via("10.1.2.3;received=127.0.0.6"), 6),
         ("Record-Route: <sip:127.0.0.7;lr>\r\n".to_owned(), 7),
     ] {
-        let mut phone = Phone::new(&bench);
+        let mut phone = ScriptedDialog::new(&bench);
         phone.call(&lines);
-        let same = Phone::in_call(&bench, &phone, host(last));
+        let same = ScriptedDialog::in_call(&bench, &phone, host(last));
         assert_eq!(same.ask("BYE", 2, "", "").status(), 200, "{lines}");
     }
 }
@@ -81,20 +81,20 @@ fn addresses_of_the_trunk() {
         allowed_addresses: vec![network],
         ..InboundTrunkSpec::default()
     })));
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     phone.call("");
-    let outside = Phone::in_call(&bench, &phone, host(8));
+    let outside = ScriptedDialog::in_call(&bench, &phone, host(8));
     assert_eq!(outside.ask("BYE", 2, "", "").status(), 403);
-    let inside = Phone::in_call(&bench, &phone, host(7));
+    let inside = ScriptedDialog::in_call(&bench, &phone, host(7));
     assert_eq!(inside.ask("BYE", 2, "", "").status(), 200);
 }
 
 #[test]
 fn addresses_of_host_names_in_the_dialog() {
     let bench = Bench::new();
-    let mut phone = Phone::at(&bench, host(9));
+    let mut phone = ScriptedDialog::at(&bench, host(9));
     phone.call("Record-Route: <sip:localhost:5060;lr>\r\n");
-    let proxy = Phone::in_call(&bench, &phone, host(1));
+    let proxy = ScriptedDialog::in_call(&bench, &phone, host(1));
     // Until the name is looked up, its address is a stranger's.
     let mut numbers = 2..;
     while proxy
@@ -102,7 +102,7 @@ fn addresses_of_host_names_in_the_dialog() {
         .status()
         != 200
     {}
-    let stranger = Phone::in_call(&bench, &phone, host(8));
+    let stranger = ScriptedDialog::in_call(&bench, &phone, host(8));
     assert_eq!(stranger.ask("BYE", 9000, "", "").status(), 403);
 }
 
@@ -114,20 +114,20 @@ fn list_of_all_addresses_admits_no_stranger() {
         allowed_addresses: vec![network],
         ..InboundTrunkSpec::default()
     })));
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     phone.call("");
-    let stranger = Phone::in_call(&bench, &phone, host(8));
+    let stranger = ScriptedDialog::in_call(&bench, &phone, host(8));
     assert_eq!(stranger.ask("BYE", 2, "", "").status(), 403);
 }
 
 #[test]
 fn answer_in_the_ack_of_a_stranger() {
     let bench = Bench::new();
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     phone.call("");
     let offered = phone.ask("INVITE", 2, "", "");
     assert_eq!(offered.status(), 200);
-    let stranger = Phone::in_call(&bench, &phone, host(8));
+    let stranger = ScriptedDialog::in_call(&bench, &phone, host(8));
     stranger.send(&stranger.request("ACK", 2, "", SDP));
     bench.wait_until_read();
     assert_eq!(phone.ask("BYE", 3, "", "").status(), 200);
@@ -138,9 +138,9 @@ fn answer_in_the_ack_of_a_stranger() {
 fn phone_that_moves_to_another_network() {
     let bench = Bench::new();
     bench.require_password("p");
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     phone.call_as("", "p");
-    let moved = Phone::in_call(&bench, &phone, host(9));
+    let moved = ScriptedDialog::in_call(&bench, &phone, host(9));
     let challenge = moved.ask("INVITE", 3, "", SDP);
     assert_eq!(challenge.status(), 407);
     moved.send(&moved.request("ACK", 3, "", ""));
@@ -159,7 +159,7 @@ fn phone_that_moves_to_another_network() {
 #[test]
 fn attributes_are_not_enough_to_act_in_a_dialog() {
     let bench = Bench::new();
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     phone.call("");
     let attributes = bench.participant().attributes;
     assert!(
@@ -169,7 +169,7 @@ fn attributes_are_not_enough_to_act_in_a_dialog() {
         )
         .contains(&phone.to_tag)
     );
-    let mut neighbour = Phone::in_call(&bench, &phone, host(1));
+    let mut neighbour = ScriptedDialog::in_call(&bench, &phone, host(1));
     neighbour.to_tag = attributes["sip.callID"].to_string();
     for (number, method) in (2..).zip(["BYE", "INVITE", "UPDATE", "INFO", "REFER", "NOTIFY"]) {
         assert_eq!(

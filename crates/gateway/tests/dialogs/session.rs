@@ -4,14 +4,14 @@ use std::time::Duration;
 
 use tandem_model::ReasonCode;
 
-use crate::bench::{Bench, Phone, SDP, field};
+use crate::bench::{Bench, SDP, ScriptedDialog, field};
 
 const EXPIRED: &str = "SIP;cause=200;text=\"session-expired\"";
 
 #[test]
 fn missing_refresh_ends_call() {
     let bench = Bench::new();
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     let answer = phone.call("Session-Expires: 90;refresher=uac\r\nSupported: timer\r\n");
     assert_eq!(field(&answer, "Session-Expires"), "90;refresher=uac");
     assert_eq!(field(&answer, "Require"), "timer");
@@ -37,7 +37,7 @@ fn missing_refresh_ends_call() {
 #[test]
 fn gateway_refreshes() {
     let bench = Bench::new();
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     phone
         .call("Session-Expires: 90;refresher=uas\r\nSupported: timer\r\nAllow: INVITE, UPDATE\r\n");
     for _ in 0..2 {
@@ -60,8 +60,8 @@ fn gateway_refreshes() {
 const OURS: &str = "Session-Expires: 90;refresher=uac\r\n";
 
 /// A call whose session the gateway refreshes by UPDATE every 45 s.
-fn refreshed_call(bench: &Bench) -> Phone {
-    let mut phone = Phone::new(bench);
+fn refreshed_call(bench: &Bench) -> ScriptedDialog {
+    let mut phone = ScriptedDialog::new(bench);
     phone
         .call("Session-Expires: 90;refresher=uas\r\nSupported: timer\r\nAllow: INVITE, UPDATE\r\n");
     phone
@@ -109,7 +109,7 @@ fn ten_intervals_with_every_second_refresh_refused() {
 #[test]
 fn refresh_by_reinvite() {
     let bench = Bench::new();
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     phone.call("Session-Expires: 90;refresher=uas\r\nSupported: timer\r\nAllow: INVITE, ACK\r\n");
     bench.advance_clock(Duration::from_secs(46));
     let invite = phone.expect_request("INVITE");
@@ -127,7 +127,7 @@ fn refresh_by_reinvite() {
 #[test]
 fn session_interval_is_negotiated() {
     let bench = Bench::new();
-    let phone = Phone::new(&bench);
+    let phone = ScriptedDialog::new(&bench);
     let answer = phone.ask("INVITE", 1, "Session-Expires: 89\r\n", SDP);
     assert_eq!(
         (answer.status(), field(&answer, "Min-SE").as_str()),
@@ -137,7 +137,7 @@ fn session_interval_is_negotiated() {
         field(&answer, "Reason"),
         "SIP;cause=422;text=\"session-too-short\""
     );
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     let answer = phone.call("k: timer\r\nRequire: timer\r\n");
     assert_eq!(field(&answer, "Session-Expires"), "1800;refresher=uac");
     let answer = phone.ask("UPDATE", 2, "Session-Expires: 60\r\n", "");
@@ -145,6 +145,6 @@ fn session_interval_is_negotiated() {
         (answer.status(), field(&answer, "Min-SE").as_str()),
         (422, "90")
     );
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     assert_eq!(field(&phone.call(""), "Session-Expires"), "");
 }

@@ -5,7 +5,7 @@ use tandem_provisioning::Command;
 use tandem_sip_proto::Method;
 use tandem_sip_proto::digest::{DigestClient, Login};
 
-use crate::bench::{Bench, Phone, SDP};
+use crate::bench::{Bench, SDP, ScriptedDialog};
 
 const ISUP: &str = "--part\r\nContent-Type: application/isup;version=itu-t92+\r\n\
                     Content-Disposition: signal;handling=optional\r\n\r\n\u{1}\u{10}\r\n";
@@ -16,7 +16,7 @@ fn mixed() -> String {
     format!("{ISUP}--part\r\nContent-Type: application/sdp\r\n\r\n{SDP}\r\n--part--\r\n")
 }
 
-fn keep_tag(phone: &mut Phone, answer: &tandem_sip_proto::Message) {
+fn keep_tag(phone: &mut ScriptedDialog, answer: &tandem_sip_proto::Message) {
     let tag = answer.to().expect("To").tag().expect("a tag").to_vec();
     phone.to_tag = String::from_utf8(tag).expect("a text");
 }
@@ -36,7 +36,7 @@ fn unusual_invites() {
         (" SIP/2.0\r\n", "?Replaces=a&Require=replaces SIP/2.0\r\n"),
     ] {
         let bench = Bench::new();
-        let mut phone = Phone::new(&bench);
+        let mut phone = ScriptedDialog::new(&bench);
         let invite = phone.request("INVITE", 1, "", SDP);
         phone.send(&invite.replacen(usual, unusual, 1));
         let answer = phone.expect("an answer", |message| message.status() >= 200);
@@ -51,7 +51,7 @@ fn unusual_invites() {
 #[test]
 fn ack_without_empty_line() {
     let bench = Bench::new();
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     let answer = phone.ask("INVITE", 1, "", SDP);
     keep_tag(&mut phone, &answer);
     let ack = phone.request("ACK", 1, "", "");
@@ -65,7 +65,7 @@ fn ack_without_empty_line() {
 #[test]
 fn sdp_in_multipart_body() {
     let bench = Bench::new();
-    let mut phone = Phone::new(&bench);
+    let mut phone = ScriptedDialog::new(&bench);
     let answer = phone.ask("INVITE", 1, MIXED, &mixed());
     assert_eq!(answer.status(), 200);
     assert!(answer.session_description().is_some());
@@ -88,7 +88,7 @@ fn sdp_in_multipart_body() {
 #[test]
 fn required_body_part_of_unknown_type() {
     let bench = Bench::new();
-    let phone = Phone::new(&bench);
+    let phone = ScriptedDialog::new(&bench);
     let required = mixed().replace("optional", "required");
     assert_eq!(phone.ask("INVITE", 1, MIXED, &required).status(), 415);
 }
@@ -110,7 +110,7 @@ fn credentials_for_rewritten_uri() {
         "sip:room@127.0.0.1",
         "sip:127.0.0.1",
     ] {
-        let mut phone = Phone::new(&bench);
+        let mut phone = ScriptedDialog::new(&bench);
         let challenge = phone.ask("INVITE", 1, "", SDP);
         assert_eq!(challenge.status(), 407);
         phone.send(&phone.request("ACK", 1, "", ""));
@@ -131,7 +131,7 @@ fn credentials_for_rewritten_uri() {
         keep_tag(&mut phone, &answer);
         phone.send(&phone.request("ACK", 2, "", ""));
         // An eavesdropper cannot call with the same credentials.
-        let thief = Phone::new(&bench);
+        let thief = ScriptedDialog::new(&bench);
         assert_eq!(thief.ask("INVITE", 1, &lines, SDP).status(), 407, "{uri}");
         assert_eq!(phone.ask("BYE", 3, "", "").status(), 200);
     }

@@ -8,7 +8,7 @@ use tandem_sip_proto::{Framed, HeaderName, Limits, Message, StreamFramer};
 use tandem_test_kit::{TIMEOUT, free_port, response, until};
 
 use crate::direct;
-use crate::hostile::{Callee, SDP, Stranger};
+use crate::hostile::{SDP, ScriptedAgent, Stranger};
 use crate::outbound::Testbed;
 use crate::secure::names::{self, NameServer};
 use crate::support::{Node, write_node_config};
@@ -39,9 +39,9 @@ fn wildcard_node_announces_called_address() {
     node.sip_api("CreateSIPDispatchRule", &direct("meeting", ""));
     for host in ["127.0.0.1", "127.0.0.7"] {
         let called = SocketAddr::new(host.parse().expect("an address"), node.sip.port());
-        let caller = Callee::new();
+        let caller = ScriptedAgent::new();
         // The kernel then drops packets from any other address, as a NAT does.
-        caller.socket.connect(called).expect("loopback");
+        caller.socket.connect(called);
         caller.request(
             called,
             "INVITE",
@@ -78,7 +78,7 @@ fn callee_with_contact_of_node_gets_bye() {
     let data = tempfile::tempdir().expect("a folder");
     for bind in ["127.0.0.1", "0.0.0.0"] {
         let node = Node::start(data.path(), &["--bind", bind]);
-        let callee = Callee::new();
+        let callee = ScriptedAgent::new();
         let more = json!({"wait_until_answered": false});
         let (status, info) = node.post(CALL, &Testbed::request(callee.address, &more));
         assert_eq!(status, 200, "{info}");
@@ -93,10 +93,10 @@ fn callee_with_contact_of_node_gets_bye() {
     }
 }
 
-/// A callee with one TCP connection.
-struct TcpCallee(TcpStream, StreamFramer);
+/// Reads the SIP messages of one TCP connection.
+struct FramedConnection(TcpStream, StreamFramer);
 
-impl TcpCallee {
+impl FramedConnection {
     fn next(&mut self) -> Message {
         let mut octets = [0; 4096];
         loop {
@@ -124,7 +124,7 @@ fn tcp_via_names_listener() {
     assert_eq!(status, 200, "{info}");
     let (stream, _) = listener.accept().expect("it calls");
     stream.set_read_timeout(Some(TIMEOUT)).expect("set");
-    let mut callee = TcpCallee(stream, StreamFramer::new(Limits::default()));
+    let mut callee = FramedConnection(stream, StreamFramer::new(Limits::default()));
     let via = format!("SIP/2.0/TCP {};", node.listener("TCP", true));
     let invite = callee.next();
     let contact =
@@ -157,7 +157,7 @@ fn advertised_host_in_via_and_contact() {
         ("", "sbc.example.com"),
         ("teams.example.com", "teams.example.com"),
     ] {
-        let callee = Callee::new();
+        let callee = ScriptedAgent::new();
         let trunk = json!({"trunk": {"name": "t", "address": callee.address.to_string(),
             "numbers": ["+4930111"], "advertised_host": own}});
         let trunk = node.sip_api("CreateSIPOutboundTrunk", &trunk);
@@ -186,7 +186,7 @@ fn advertised_host_in_via_and_contact() {
         let mut rule = direct("meeting", "");
         rule["dispatch_rule"]["trunk_ids"] = json!([trunk["sip_trunk_id"]]);
         node.sip_api("CreateSIPDispatchRule", &rule);
-        let caller = Callee::new();
+        let caller = ScriptedAgent::new();
         let invite = format!(
             "INVITE sip:{called}@{sip} SIP/2.0\r\nVia: SIP/2.0/UDP {own};branch=z9hG4bK1;rport\r\nMax-Forwards: 70\r\n\
              From: <sip:eve@{own}>;tag=f\r\nTo: <sip:{called}@{sip}>\r\nCall-ID: {own}\r\nCSeq: 1 INVITE\r\n\
@@ -195,10 +195,7 @@ fn advertised_host_in_via_and_contact() {
             sip = node.sip,
             own = caller.address,
         );
-        caller
-            .socket
-            .send_to(invite.as_bytes(), node.sip)
-            .expect("sent");
+        caller.socket.send(invite, node.sip);
         let answer = caller.expect_status(200);
         assert_eq!(
             text(&answer, HeaderName::Contact),
@@ -261,7 +258,7 @@ fn trunk_to_own_node_or_local_service_refused() {
 fn pasted_numbers_normalized() {
     let data = tempfile::tempdir().expect("a folder");
     let node = Node::start(data.path(), &[]);
-    let callee = Callee::new();
+    let callee = ScriptedAgent::new();
     let trunk = json!({"trunk": {"name": "t", "address": callee.address.to_string(), "numbers": ["+4930111"],
         "international_prefix": "00"}});
     let trunk = node.sip_api("CreateSIPOutboundTrunk", &trunk);

@@ -1,13 +1,11 @@
 //! The verdict of *explain* equals that of a real call, for random calls, trunks and rules.
 
 use std::collections::HashMap;
-use std::net::{SocketAddr, UdpSocket};
-use std::time::Duration;
+use std::net::{IpAddr, SocketAddr};
 
-use bytes::Bytes;
 use serde_json::{Value, json};
-use tandem_sip_proto::{Limits, Message};
-use tandem_test_kit::until;
+use tandem_sip_proto::Message;
+use tandem_test_kit::{SipSocket, until};
 
 use crate::support::{Node, reserve_rtp_ports};
 
@@ -17,9 +15,6 @@ const MORE_CALLS: &str = "EXPLAINED_CALLS";
 
 /// Number of calls with the same trunks and rules.
 const BATCH: usize = 50;
-
-/// How long an answer may take.
-const TIMEOUT: Duration = Duration::from_secs(10);
 
 const CALLED: [&str; 6] = ["+1900", "1900", "+1901", "1902", "+4930222", "help"];
 const CALLERS: [&str; 5] = ["+1555", "1555", "+1556", "anna", "bert"];
@@ -108,19 +103,18 @@ fn fill(node: &Node, random: &mut Random) {
     }
 }
 
-/// A phone that calls, waits for the final response, and hangs up.
-pub(crate) struct Caller(UdpSocket);
+/// Finds out how a node answers a call: it calls, waits for the final response, and hangs up.
+pub(crate) struct CallProbe(SipSocket);
 
-impl Caller {
+impl CallProbe {
     pub(crate) fn at(source: &str) -> Self {
-        let socket = UdpSocket::bind((source, 0)).expect("a socket");
-        socket.set_read_timeout(Some(TIMEOUT)).expect("a socket");
-        Self(socket)
+        let host: IpAddr = source.parse().expect("an address");
+        Self(SipSocket::bind(host))
     }
 
     /// Calls, and returns the final status.
     pub(crate) fn call(&self, node: SocketAddr, from: &str, to: &str, id: &str) -> u16 {
-        let own = self.0.local_addr().expect("an address");
+        let own = self.0.address();
         let send = |method: &str, branch: &str, tag: &str, body: &str| {
             let length = body.len();
             let text = format!(
@@ -130,7 +124,7 @@ impl Caller {
                  Content-Length: {length}\r\n\r\n{body}",
                 number = if method == "BYE" { 2 } else { 1 },
             );
-            self.0.send_to(text.as_bytes(), node).expect("it is sent");
+            self.0.send(text, node);
         };
         let sdp = "v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio 9 RTP/AVP 0\r\n";
         send("INVITE", "i", "", sdp);
@@ -148,17 +142,11 @@ impl Caller {
     }
 
     fn final_response(&self, id: &str, method: &[u8]) -> Message {
-        let mut buffer = [0; 4096];
-        loop {
-            let (count, _) = self.0.recv_from(&mut buffer).expect("an answer");
-            let octets = Bytes::copy_from_slice(&buffer[..count]);
-            let message = Message::parse(octets, &Limits::default()).expect("the node speaks SIP");
+        self.0.expect("a final response", |message| {
             let cseq = message.header_by_text(b"CSeq").unwrap_or_default();
             let is_own = message.header_by_text(b"Call-ID") == Some(id.as_bytes());
-            if is_own && cseq.ends_with(method) && message.status() >= 200 {
-                return message;
-            }
-        }
+            is_own && cseq.ends_with(method) && message.status() >= 200
+        })
     }
 }
 
@@ -214,7 +202,7 @@ fn explain_matches_real_calls() {
     reserve_rtp_ports(data.path(), if count > CALLS { 13_000 } else { 2_000 });
     let node = Node::start(data.path(), &["--answer", "at-once"]);
     let mut random = Random(1);
-    let callers = SOURCES.map(Caller::at);
+    let callers = SOURCES.map(CallProbe::at);
     let mut verdicts = HashMap::new();
     for batch in 0..count.div_ceil(BATCH) {
         fill(&node, &mut random);

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 use tandem_sip_proto::HeaderName;
 
-use crate::hostile::{Callee, SDP};
+use crate::hostile::{SDP, ScriptedAgent};
 use crate::outbound::Testbed;
 use crate::unusual::{OutboundCall, text};
 
@@ -20,7 +20,7 @@ fn answered(testbed: &Testbed, call: &OutboundCall<'_>, lines: &str) -> Value {
 #[ignore = "needs SIPp"]
 fn requested_caller_name_and_number() {
     let testbed = Testbed::new();
-    let callee = Callee::new();
+    let callee = ScriptedAgent::new();
     for (more, from) in [
         (json!({}), "\"+4930111\" <sip:+4930111@127.0.0.1>;tag="),
         (json!({"display_name": ""}), "<sip:+4930111@127.0.0.1>;tag="),
@@ -45,7 +45,7 @@ fn requested_caller_name_and_number() {
 #[ignore = "needs SIPp"]
 fn hidden_phone_number() {
     let testbed = Testbed::new();
-    let callee = Callee::new();
+    let callee = ScriptedAgent::new();
     let hidden = json!({"hide_phone_number": true, "participant_identity": "", "participant_name": "",
         "wait_until_answered": false});
     let (status, info) = testbed.call(callee.address, &hidden);
@@ -70,7 +70,7 @@ fn hidden_phone_number() {
 #[ignore = "needs SIPp"]
 fn headers_and_attributes() {
     let testbed = Testbed::new();
-    let callee = Callee::new();
+    let callee = ScriptedAgent::new();
     let trunk = json!({"trunk": {"name": "t", "address": callee.address.to_string(), "numbers": ["+4930111"],
         "headers": {"X-Trunk": "trunk", "X-Both": "trunk"}, "headers_to_attributes": {"X-Answer": "answer"},
         "attributes_to_headers": {"color": "X-Color"}, "include_headers": "SIP_X_HEADERS"}});
@@ -113,7 +113,7 @@ fn headers_and_attributes() {
 #[ignore = "needs SIPp"]
 fn max_call_duration() {
     let testbed = Testbed::new();
-    let callee = Callee::new();
+    let callee = ScriptedAgent::new();
     let call = OutboundCall::with(&testbed, &callee, &json!({"max_call_duration": "2s"}));
     answered(&testbed, &call, "");
     let bye = callee.expect("BYE");

@@ -13,32 +13,31 @@ use tandem_audio::tone::Sine;
 use tandem_audio::{EDGE_FRAME, Encoder};
 use tandem_rtp_proto::{Codec, RtpHeader};
 use tandem_sip_proto::digest::{DigestClient, Login};
-use tandem_sip_proto::{HeaderName, Limits, Message, Method};
-use tandem_test_kit::{Phone, TIMEOUT, talk, talk_until, until};
+use tandem_sip_proto::{HeaderName, Message, Method};
+use tandem_test_kit::{Phone, SipSocket, TIMEOUT, talk, talk_until, until};
 
 use crate::outbound::Testbed;
 use crate::support::Node;
 use crate::trace::traced_messages;
 use crate::{direct, reason, trace};
 
-/// A callee that answers as the test tells it.
-pub(crate) struct Callee {
-    pub(crate) socket: UdpSocket,
+/// A user agent that calls and answers as the test tells it.
+pub(crate) struct ScriptedAgent {
+    pub(crate) socket: SipSocket,
     pub(crate) address: SocketAddr,
     /// Requests received so far, except ACKs, to recognize retransmissions.
     known: RefCell<HashSet<Bytes>>,
 }
 
-impl Callee {
+impl ScriptedAgent {
     pub(crate) fn new() -> Self {
         Self::at(Ipv4Addr::LOCALHOST)
     }
 
-    /// Binds a callee to this loopback address.
+    /// Binds it to this loopback address.
     pub(crate) fn at(host: Ipv4Addr) -> Self {
-        let socket = UdpSocket::bind((host, 0)).expect("a socket");
-        socket.set_read_timeout(Some(TIMEOUT)).expect("a socket");
-        let address = socket.local_addr().expect("bound");
+        let socket = SipSocket::bind(host);
+        let address = socket.address();
         Self {
             socket,
             address,
@@ -48,21 +47,11 @@ impl Callee {
 
     /// Waits for the next request with this method, and returns it with its sender.
     pub(crate) fn expect(&self, method: &str) -> (Message, SocketAddr) {
-        let mut space = [0; 4096];
-        let deadline = Instant::now() + TIMEOUT;
-        while Instant::now() < deadline {
-            let (count, peer) = self.socket.recv_from(&mut space).expect("the node sends");
-            let octets = Bytes::copy_from_slice(&space[..count]);
-            let message =
-                Message::parse(octets.clone(), &Limits::default()).expect("it speaks SIP");
-            if message.method() != Method::Ack && !self.known.borrow_mut().insert(octets) {
-                continue;
-            }
-            if message.is_request() && message.method().as_bytes() == method.as_bytes() {
-                return (message, peer);
-            }
-        }
-        panic!("{method} never came");
+        self.socket.expect_with_sender(method, |message| {
+            let is_new = message.method() == Method::Ack
+                || self.known.borrow_mut().insert(message.bytes().clone());
+            is_new && message.is_request() && message.method().as_bytes() == method.as_bytes()
+        })
     }
 
     /// Sends a request of its only call to a node, with these header lines and this body. Contact is its own address
@@ -91,17 +80,13 @@ impl Callee {
              CSeq: {number} {method}\r\n{contact}{lines}Content-Length: {length}\r\n\r\n{body}",
             length = body.len(),
         );
-        let sent = self.socket.send_to(text.as_bytes(), node);
-        sent.expect("loopback takes it");
+        self.socket.send(text, node);
     }
 
     /// Waits for the next response with this status.
     pub(crate) fn expect_status(&self, status: u16) -> Message {
-        let mut space = [0; 4096];
         until(&format!("{status} comes"), || {
-            let count = self.socket.recv(&mut space).ok()?;
-            let octets = Bytes::copy_from_slice(&space[..count]);
-            let message = Message::parse(octets, &Limits::default()).ok()?;
+            let message = self.socket.receive_if_sip()?;
             (message.status() == status).then_some(message)
         })
     }
@@ -148,9 +133,7 @@ impl Callee {
              Content-Length: {}\r\n\r\n{body}",
             body.len()
         );
-        self.socket
-            .send_to(text.as_bytes(), peer)
-            .expect("loopback takes it");
+        self.socket.send(text, *peer);
     }
 }
 
@@ -166,7 +149,7 @@ fn to_tag(message: &Message) -> String {
 #[ignore = "needs SIPp"]
 fn second_answer_gets_bye() {
     let testbed = Testbed::new();
-    let callee = Callee::new();
+    let callee = ScriptedAgent::new();
     let more = json!({"wait_until_answered": false});
     let (status, info) = testbed.call(callee.address, &more);
     assert_eq!(status, 200, "{info}");

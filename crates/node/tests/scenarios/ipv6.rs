@@ -1,12 +1,11 @@
 //! The cases of RFC 5118, sent during another call: each gets the right answer, and the call is not affected.
 
-use std::net::UdpSocket;
+use std::net::Ipv6Addr;
 use std::time::Duration;
 
-use bytes::Bytes;
 use tandem_rtp_proto::Codec;
-use tandem_sip_proto::{HeaderName, Limits, Message};
-use tandem_test_kit::{Phone, TIMEOUT};
+use tandem_sip_proto::{HeaderName, Message};
+use tandem_test_kit::{Phone, SipSocket};
 
 use crate::direct;
 use crate::support::Node;
@@ -133,18 +132,10 @@ fn request(number: usize, (_, first, sent_by, lines, body, _): &Case<'_>, to_tag
 }
 
 /// Waits for the next final response.
-fn answer(socket: &UdpSocket, section: &str) -> Message {
-    let mut space = [0; 8192];
-    loop {
-        let count = socket
-            .recv(&mut space)
-            .unwrap_or_else(|_| panic!("{section}: no answer"));
-        let octets = Bytes::copy_from_slice(&space[..count]);
-        let message = Message::parse(octets, &Limits::default()).expect("the node speaks SIP");
-        if message.status() >= 200 {
-            return message;
-        }
-    }
+fn answer(socket: &SipSocket, section: &str) -> Message {
+    socket.expect(&format!("the answer in {section}"), |message| {
+        message.status() >= 200
+    })
 }
 
 #[test]
@@ -164,11 +155,10 @@ fn rfc5118_messages() {
     let phone = |name, tone| Phone::new(own, name, "100", Codec::Pcmu, tone);
     let mut talkers = Talkers([phone("anna", 440.0), phone("bert", 1000.0)]);
     talkers.0.iter_mut().for_each(Phone::call);
-    let socket = UdpSocket::bind("[::1]:0").expect("a socket");
-    socket.set_read_timeout(Some(TIMEOUT)).expect("a socket");
+    let socket = SipSocket::bind(Ipv6Addr::LOCALHOST);
     let target = node.listener("UDP", false);
-    socket.connect(target).expect("loopback");
-    let send = |text: String| socket.send(text.as_bytes()).expect("loopback takes it");
+    socket.connect(target);
+    let send = |text: String| socket.send(text, target);
     for (number, case) in CASES.iter().enumerate() {
         let section = case.0;
         send(request(number, case, ""));

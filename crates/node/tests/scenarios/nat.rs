@@ -7,7 +7,7 @@ use tandem_sip_proto::{HeaderName, Message};
 use tandem_test_kit::until;
 
 use crate::direct;
-use crate::hostile::{Callee, SDP, Stranger, ended};
+use crate::hostile::{SDP, ScriptedAgent, Stranger, ended};
 use crate::outbound::Testbed;
 use crate::support::{Node, rtp_ports, write_node_config};
 
@@ -67,7 +67,7 @@ fn advertised_address_per_network() {
     let node = node(data.path());
     for (number, (peer, sip, media)) in PEERS.into_iter().enumerate() {
         let wanted = (sip.to_owned(), media.to_owned());
-        let peer = Callee::at(peer.parse().expect("an address"));
+        let peer = ScriptedAgent::at(peer.parse().expect("an address"));
         // An outbound call.
         let path = "/twirp/livekit.SIP/CreateSIPParticipant";
         let more = json!({"wait_until_answered": false});

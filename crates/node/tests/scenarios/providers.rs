@@ -8,8 +8,8 @@ use tandem_test_kit::until;
 
 use crate::outbound::Testbed;
 
-/// A provider, PBX or phone, and the call that is expected of it.
-struct Caller {
+/// The call of a provider, PBX or phone, and what is expected of it.
+struct SampleCall {
     /// Name of the page and of the file with the INVITE.
     name: &'static str,
     codec: &'static str,
@@ -17,13 +17,13 @@ struct Caller {
     attribute: (&'static str, &'static str),
 }
 
-const CALLERS: [Caller; 8] = [
-    Caller {
+const CALLERS: [SampleCall; 8] = [
+    SampleCall {
         name: "twilio",
         codec: "PCMU",
         attribute: ("sip.twilio.callSid", "CA00000000000000000000000000000001"),
     },
-    Caller {
+    SampleCall {
         name: "telnyx",
         codec: "G722",
         attribute: (
@@ -31,32 +31,32 @@ const CALLERS: [Caller; 8] = [
             "5b0e7d3e-4e3f-11ef-a0a1-02420aef7ba0",
         ),
     },
-    Caller {
+    SampleCall {
         name: "plivo",
         codec: "PCMU",
         attribute: ("sip.phoneNumber", "+14155550111"),
     },
-    Caller {
+    SampleCall {
         name: "vonage",
         codec: "PCMU",
         attribute: ("sip.phoneNumber", "14155550111"),
     },
-    Caller {
+    SampleCall {
         name: "asterisk",
         codec: "PCMU",
         attribute: ("sip.phoneNumber", "+14155550111"),
     },
-    Caller {
+    SampleCall {
         name: "freeswitch",
         codec: "G722",
         attribute: ("sip.phoneNumber", "+14155550111"),
     },
-    Caller {
+    SampleCall {
         name: "kamailio",
         codec: "PCMU",
         attribute: ("sip.phoneNumber", "+14155550111"),
     },
-    Caller {
+    SampleCall {
         name: "desk-phone",
         codec: "G722",
         attribute: ("sip.phoneNumber", "desk302"),
@@ -118,7 +118,7 @@ fn documented_trunks_accept_calls() {
     }
 }
 
-fn check(testbed: &Testbed, caller: &Caller) {
+fn check(testbed: &Testbed, caller: &SampleCall) {
     let name = caller.name;
     println!("{name} calls");
     let mut trunks = trunks(name).into_iter();

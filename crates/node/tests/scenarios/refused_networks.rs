@@ -7,7 +7,7 @@ use tandem_sip_proto::HeaderName;
 use tandem_test_kit::until;
 
 use crate::direct;
-use crate::hostile::{Callee, SDP, Stranger, ended, notices};
+use crate::hostile::{SDP, ScriptedAgent, Stranger, ended, notices};
 use crate::outbound::Testbed;
 use crate::secure::names::{self, NameServer};
 use crate::support::{Node, write_node_config};
@@ -73,7 +73,7 @@ fn remove(node: &Node, identity: &str) {
 fn refused_addresses_from_caller() {
     let data = tempfile::tempdir().expect("a folder");
     let node = node(data.path());
-    let (caller, victim) = (Callee::new(), Victim::new());
+    let (caller, victim) = (ScriptedAgent::new(), Victim::new());
     let contact = format!("Contact: <sip:eve@{}>\r\n", victim.address);
     let lines = format!(
         "{contact}{}Content-Type: application/sdp\r\n",
@@ -108,7 +108,7 @@ fn refused_addresses_from_caller() {
 fn refused_addresses_from_callee() {
     let data = tempfile::tempdir().expect("a folder");
     let node = node(data.path());
-    let (callee, victim) = (Callee::new(), Victim::new());
+    let (callee, victim) = (ScriptedAgent::new(), Victim::new());
     let path = "/twirp/livekit.SIP/CreateSIPParticipant";
     let more = json!({"wait_until_answered": false});
     let (status, info) = node.post(path, &Testbed::request(callee.address, &more));
@@ -130,7 +130,7 @@ fn refused_addresses_from_callee() {
 fn redirection_to_refused_network() {
     let data = tempfile::tempdir().expect("a folder");
     let node = node(data.path());
-    let (callee, victim) = (Callee::new(), Victim::new());
+    let (callee, victim) = (ScriptedAgent::new(), Victim::new());
     let request = Testbed::request(callee.address, &json!({"wait_until_answered": true}));
     let (status, error) = std::thread::scope(|scope| {
         let path = "/twirp/livekit.SIP/CreateSIPParticipant";
@@ -149,7 +149,7 @@ fn redirection_to_refused_network() {
 #[test]
 fn refused_call_targets() {
     let data = tempfile::tempdir().expect("a folder");
-    let callee = Callee::new();
+    let callee = ScriptedAgent::new();
     // The name resolves to the loopback, which is refused.
     let names = NameServer::start(vec![names::host("inner.test")]);
     let lines = format!("name_servers = \"{}\"\n", names.address);
@@ -171,6 +171,8 @@ fn refused_call_targets() {
         let wanted = (400, &json!("invalid_argument"), &json!("address-refused"));
         assert_eq!(outcome, wanted, "{more}: {error}");
     }
-    callee.socket.set_nonblocking(true).expect("a socket");
-    assert!(callee.socket.recv(&mut [0; 1]).is_err(), "nothing was sent");
+    assert!(
+        callee.socket.try_receive_datagram().is_none(),
+        "nothing was sent"
+    );
 }

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
 use tandem_test_kit::{Phone, until};
 
-use crate::explain::Caller;
+use crate::explain::CallProbe;
 use crate::support::{Node, refusing_callee, reserve_rtp_ports};
 use crate::trunkless::serve_with;
 
@@ -148,7 +148,7 @@ impl Site {
     }
 
     fn check(&self, to: &str, (status, reason): (u16, &str), causes: &[&str]) {
-        let call = |id| Caller::at(PROVIDER).call(self.node.sip, CALLER, to, id);
+        let call = |id| CallProbe::at(PROVIDER).call(self.node.sip, CALLER, to, id);
         assert_eq!(call("rejected"), status);
         let explained = self.explained("rejected", reason, causes);
         let dry_run = self.admin(
@@ -176,7 +176,7 @@ impl Site {
 fn number_in_another_format() {
     let site = Site::new(&json!({}), &json!({}));
     assert_eq!(
-        Caller::at(PROVIDER).call(site.node.sip, CALLER, "15105550100", "no-plus"),
+        CallProbe::at(PROVIDER).call(site.node.sip, CALLER, "15105550100", "no-plus"),
         200
     );
     site.create_trunk(&json!({"name": "other", "numbers": ["+4930222"]}));

@@ -4,7 +4,7 @@ use serde_json::json;
 use tandem_rtp_proto::Codec;
 use tandem_test_kit::{Phone, talk_until};
 
-use crate::hostile::Callee;
+use crate::hostile::ScriptedAgent;
 use crate::outbound::Testbed;
 use crate::support::Node;
 use crate::transfer::transfer;
@@ -39,7 +39,7 @@ fn caller_in_room(testbed: &Testbed) -> Phone {
 fn room_hears_the_tone_of_the_called_country() {
     let testbed = Testbed::new();
     let mut anna = caller_in_room(&testbed);
-    let callee = Callee::new();
+    let callee = ScriptedAgent::new();
     let more = json!({"sip_call_to": "+12125550100", "dialtone": "SIP_DIALTONE_AUTO"});
     let call = OutboundCall::with(&testbed, &callee, &more);
     call.answer(180, "a", "");

@@ -9,7 +9,7 @@ use tandem_test_kit::{Phone, until};
 
 use crate::cluster::{Cluster, create_rule_everywhere};
 use crate::direct;
-use crate::hostile::Callee;
+use crate::hostile::ScriptedAgent;
 use crate::outbound::Testbed;
 use crate::support::post;
 use crate::unusual::text;
@@ -28,14 +28,14 @@ fn call_id(http: SocketAddr, to: &str) -> Value {
     })
 }
 
-fn call_out(http: SocketAddr, callee: &Callee, mut more: Value) -> (u16, Value) {
+fn call_out(http: SocketAddr, callee: &ScriptedAgent, mut more: Value) -> (u16, Value) {
     more["wait_until_answered"] = json!(false);
     let request = Testbed::request(callee.address, &more);
     post(http, "/twirp/livekit.SIP/CreateSIPParticipant", &request).expect("an answer")
 }
 
 /// Checks the user in From of the next INVITE, and refuses the call.
-fn assert_shows_caller(callee: &Callee) {
+fn assert_shows_caller(callee: &ScriptedAgent) {
     let invite = callee.expect("INVITE");
     let from = text(&invite.0, HeaderName::From);
     assert!(from.contains(&format!("<sip:{CALLER}@")), "{from}");
@@ -49,7 +49,7 @@ fn source_call_at_another_node() {
     create_rule_everywhere(&cluster, &direct("meeting", ""));
     let mut caller = Phone::new(cluster.sip(1), CALLER, "100", Codec::Pcmu, 440.0);
     caller.call();
-    let callee = Callee::new();
+    let callee = ScriptedAgent::new();
     let more = json!({"sip_source_call_id": call_id(cluster.http(1), "100")});
     let (status, answer) = call_out(cluster.http(2), &callee, more);
     assert_eq!(status, 200, "{answer}");
@@ -68,7 +68,7 @@ fn source_call_must_be_live_and_match_from() {
     let mut caller = Phone::new(testbed.node.sip, CALLER, "100", Codec::Pcmu, 440.0);
     caller.call();
     let id = call_id(http, "100");
-    let callee = Callee::new();
+    let callee = ScriptedAgent::new();
     let from = |user: &str| json!({"sip_source_call_id": id, "sip_from_header": {"raw": format!("sip:{user}@a.test")}});
 
     let (_, error) = call_out(http, &callee, from("+4930888"));
@@ -97,7 +97,7 @@ fn source_call_must_be_live_and_match_from() {
 #[ignore = "needs SIPp"]
 fn hidden_numbers_are_not_passed_on() {
     let testbed = Testbed::new();
-    let callee = Callee::new();
+    let callee = ScriptedAgent::new();
     for (called, hide_phone_number, headers) in
         [("100", true, ""), ("200", false, "Privacy: id\r\n")]
     {

@@ -2,15 +2,15 @@
 
 use std::cell::Cell;
 use std::io::{ErrorKind, Read as _, Write as _};
-use std::net::{Ipv4Addr, SocketAddr, TcpStream, UdpSocket};
+use std::net::{Ipv4Addr, SocketAddr, TcpStream};
 
 use serde_json::{Value, json};
 use tandem_sip_proto::digest::{DigestClient, Login};
-use tandem_sip_proto::{HeaderName, Limits, Message, Method};
-use tandem_test_kit::{TIMEOUT, until};
+use tandem_sip_proto::{HeaderName, Message, Method};
+use tandem_test_kit::{SipSocket, TIMEOUT, until};
 use tempfile::TempDir;
 
-use crate::hostile::{Callee, SDP, ended};
+use crate::hostile::{SDP, ScriptedAgent, ended};
 use crate::reason;
 use crate::receiver::Receiver;
 use crate::sip_threads::await_metric;
@@ -45,33 +45,34 @@ fn start(sip: &str, sections: &str) -> (TempDir, Node) {
 }
 
 /// A host whose From always claims the carrier's address.
-struct Peer {
-    socket: UdpSocket,
-    address: SocketAddr,
+struct SpoofingHost {
+    socket: SipSocket,
+    node: SocketAddr,
     calls: Cell<u32>,
 }
 
-impl Peer {
+impl SpoofingHost {
     fn new(node: &Node, host: u8) -> Self {
-        let socket = UdpSocket::bind((Ipv4Addr::new(127, 0, 0, host), 0)).expect("a socket");
-        socket.connect(node.sip).expect("a route");
-        socket.set_read_timeout(Some(TIMEOUT)).expect("a socket");
+        let socket = SipSocket::bind(Ipv4Addr::new(127, 0, 0, host));
+        socket.connect(node.sip);
         Self {
-            address: socket.local_addr().expect("bound"),
             socket,
+            node: node.sip,
             calls: Cell::new(1000),
         }
     }
 
     fn call_id(&self) -> String {
-        format!("{}@{}", self.calls.get(), self.address)
+        format!("{}@{}", self.calls.get(), self.socket.address())
     }
 
     /// A request of a new call; an ACK belongs to the last one.
     fn request(&self, method: &str, to: &str, lines: &str) -> String {
         self.calls
             .update(|calls| calls + u32::from(method != "ACK"));
-        let (own, number, call_id) = (self.address, self.calls.get(), self.call_id());
+        let own = self.socket.address();
+        let number = self.calls.get();
+        let call_id = self.call_id();
         let (kind, body) = if method == "INVITE" {
             ("c: application/sdp\r\n", SDP)
         } else {
@@ -86,21 +87,15 @@ impl Peer {
     }
 
     fn send(&self, request: &str) {
-        self.socket.send(request.as_bytes()).expect("sent");
+        self.socket.send(request, self.node);
     }
 
     /// Returns the final response.
     fn ask(&self, request: &str) -> Message {
         self.send(request);
-        loop {
-            let mut space = vec![0; 8192];
-            let count = self.socket.recv(&mut space).expect("a response");
-            space.truncate(count);
-            let message = Message::parse(space.into(), &Limits::default()).expect("SIP");
-            if message.status() >= 200 && message.call_id() == Ok(self.call_id().as_bytes()) {
-                return message;
-            }
-        }
+        self.socket.expect("a final response", |message| {
+            message.status() >= 200 && message.call_id() == Ok(self.call_id().as_bytes())
+        })
     }
 
     fn invite(&self, number: &str, lines: &str) -> Message {
@@ -149,7 +144,7 @@ impl Peer {
 #[test]
 fn strangers_get_one_uniform_refusal() {
     let (_data, node) = start("trusted_networks = [\"127.0.0.8\"]\n", "");
-    let stranger = Peer::new(&node, 9);
+    let stranger = SpoofingHost::new(&node, 9);
     let wrong = stranger.credentials("wrong");
     let attempts = [
         (UNASSIGNED, "", "no-trunk"),
@@ -172,14 +167,16 @@ fn strangers_get_one_uniform_refusal() {
             .contains("tandem_sip_transactions{side=\"server\"} 0")
     );
     for host in [8, CARRIER] {
-        assert!(reason(&Peer::new(&node, host).invite(UNASSIGNED, "")).contains("no-trunk"));
+        assert!(
+            reason(&SpoofingHost::new(&node, host).invite(UNASSIGNED, "")).contains("no-trunk")
+        );
     }
 }
 
 #[test]
 fn no_method_serves_or_amplifies_a_stranger() {
     let (_data, node) = start("", "");
-    let stranger = Peer::new(&node, 9);
+    let stranger = SpoofingHost::new(&node, 9);
     let wrong = stranger.credentials("wrong");
     let methods = "INVITE OPTIONS BYE CANCEL UPDATE INFO PRACK REFER NOTIFY \
                    MESSAGE PUBLISH SUBSCRIBE REGISTER OTHER";
@@ -230,7 +227,7 @@ fn guessing_locks_out_only_the_guesser() {
         receiver.url()
     );
     let (_data, node) = start("", &sections);
-    let [guesser, honest] = [9, 10].map(|host| Peer::new(&node, host));
+    let [guesser, honest] = [9, 10].map(|host| SpoofingHost::new(&node, host));
     for _ in 0..6 {
         // A forger has only nonces for its own address.
         assert_eq!(
@@ -259,20 +256,20 @@ fn guessing_locks_out_only_the_guesser() {
 #[test]
 fn stranger_without_acks_leaves_calls_for_others() {
     let (_data, node) = start("", "");
-    let greedy = Peer::new(&node, 9);
+    let greedy = SpoofingHost::new(&node, 9);
     let refusal = until("the share is used up", || {
         Some(greedy.invite(OPEN, "")).filter(|response| response.status() == 503)
     });
     assert!(reason(&refusal).contains("source-limit"));
-    assert_eq!(Peer::new(&node, 10).call(OPEN), 200);
+    assert_eq!(SpoofingHost::new(&node, 10).call(OPEN), 200);
 }
 
 #[test]
 fn only_strangers_have_a_request_rate() {
     let (_data, node) = start("", "[sip.per_source]\nrequests_per_second = 2\n");
-    let [stranger, caller, carrier] = [9, 10, CARRIER].map(|host| Peer::new(&node, host));
+    let [stranger, caller, carrier] = [9, 10, CARRIER].map(|host| SpoofingHost::new(&node, host));
     assert_eq!(caller.call(OPEN), 200);
-    let options = |peer: &Peer| peer.request("OPTIONS", "<sip:node>", "");
+    let options = |peer: &SpoofingHost| peer.request("OPTIONS", "<sip:node>", "");
     for _ in 0..200 {
         stranger.send(&options(&stranger));
         for known in [&caller, &carrier] {
@@ -289,7 +286,7 @@ fn only_strangers_have_a_request_rate() {
 #[test]
 fn flood_leaves_the_records_of_known_peers() {
     let (_data, node) = start("", "[limits]\nrefused_calls = 400\n");
-    let [stranger, carrier] = [9, CARRIER].map(|host| Peer::new(&node, host));
+    let [stranger, carrier] = [9, CARRIER].map(|host| SpoofingHost::new(&node, host));
     let flood = |count| (0..count).for_each(|_| drop(stranger.invite(UNASSIGNED, "")));
     flood(600);
     carrier.call(UNASSIGNED);
@@ -332,7 +329,7 @@ fn loop_between_two_nodes_ends() {
         let rule = json!({"rule": {"dispatchRuleIndividual": {}}, "attributes": attributes});
         node.sip_api("CreateSIPDispatchRule", &json!({"dispatch_rule": rule}));
     }
-    let caller = Peer::new(&first, 9);
+    let caller = SpoofingHost::new(&first, 9);
     let invite = caller.request("INVITE", "<sip:400@node>", "");
     caller.send(&invite.replace("Max-Forwards: 70", "Max-Forwards: 2"));
     assert_eq!(ended(&second, 1)["final_status"], 483);
@@ -340,7 +337,7 @@ fn loop_between_two_nodes_ends() {
 
 #[test]
 fn chain_of_transfers_ends() {
-    let ((_data, node), callee) = (start("", ""), Callee::new());
+    let ((_data, node), callee) = (start("", ""), ScriptedAgent::new());
     let trunk = (0..12).fold(Value::Null, |next, _| {
         outbound_trunk(&node, callee.address, &next)
     });
@@ -359,10 +356,7 @@ fn chain_of_transfers_ends() {
             "REFER sip:node SIP/2.0\r\nVia: SIP/2.0/UDP {own};branch=z9hG4bK{transfers}\r\nFrom: {from}\r\nTo: {to}\r\n\
              Call-ID: {call_id}\r\nCSeq: 1 REFER\r\nContact: <sip:{own}>\r\nRefer-To: <sip:+4930333{transfers}@{own}>\r\n\r\n"
         );
-        callee
-            .socket
-            .send_to(refer.as_bytes(), node.sip)
-            .expect("sent");
+        callee.socket.send(refer, node.sip);
         callee.expect_status(if transfers < 10 { 202 } else { 603 });
     }
 }

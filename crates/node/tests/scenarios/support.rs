@@ -3,17 +3,15 @@
 use std::cell::RefCell;
 use std::collections::HashMap;
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
-use std::net::{SocketAddr, TcpStream, UdpSocket};
+use std::net::{SocketAddr, TcpStream};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::atomic::{AtomicU16, Ordering};
 use std::thread::JoinHandle;
 
-use bytes::Bytes;
 use jsonwebtoken::{EncodingKey, Header, encode};
 use serde_json::{Value, json};
-use tandem_sip_proto::{Limits, Message};
-use tandem_test_kit::{MEDIA_PORTS_PER_NODE, TIMEOUT, media_ports, response, until};
+use tandem_test_kit::{MEDIA_PORTS_PER_NODE, SipSocket, TIMEOUT, media_ports, response, until};
 
 pub(crate) const TANDEM: &str = env!("CARGO_BIN_EXE_tandem");
 
@@ -337,20 +335,15 @@ pub(crate) fn send(
 
 /// Starts a callee that refuses one call. The thread ends with the ACK.
 pub(crate) fn refusing_callee(status: &'static str) -> (SocketAddr, JoinHandle<()>) {
-    let callee = UdpSocket::bind("127.0.0.1:0").expect("a socket");
-    callee.set_read_timeout(Some(TIMEOUT)).expect("a socket");
-    let address = callee.local_addr().expect("an address");
+    let callee = SipSocket::localhost();
+    let address = callee.address();
     let called = std::thread::spawn(move || {
-        let mut buffer = [0; 4096];
         loop {
-            let (count, node) = callee.recv_from(&mut buffer).expect("a request");
-            let request = Bytes::copy_from_slice(&buffer[..count]);
-            let request = Message::parse(request, &Limits::default()).expect("SIP");
+            let (request, node) = callee.receive();
             if request.method().as_bytes() == b"ACK" {
                 return;
             }
-            let refusal = response(&request, status, ";tag=b", "");
-            callee.send_to(refusal.as_bytes(), node).expect("loopback");
+            callee.send(response(&request, status, ";tag=b", ""), node);
         }
     });
     (address, called)

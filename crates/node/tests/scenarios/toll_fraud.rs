@@ -1,14 +1,12 @@
 //! Allowed destinations and quotas of trunks, keys and tokens.
 
-use std::net::{SocketAddr, UdpSocket};
+use std::net::SocketAddr;
 use std::process::Command;
 
-use bytes::Bytes;
 use jsonwebtoken::{EncodingKey, Header, encode};
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
-use tandem_sip_proto::{Limits, Message};
-use tandem_test_kit::{Phone, TIMEOUT, response, until};
+use tandem_test_kit::{Phone, SipSocket, response, until};
 
 use crate::cluster::Cluster;
 use crate::direct;
@@ -21,17 +19,15 @@ const PREMIUM: &str = "+19005550123";
 const ORDINARY: &str = "+14155550100";
 
 /// A provider that only answers when the test tells it to.
-pub(crate) struct Carrier(UdpSocket);
+pub(crate) struct Carrier(SipSocket);
 
 impl Carrier {
     pub(crate) fn new() -> Self {
-        let socket = UdpSocket::bind("127.0.0.1:0").expect("a socket");
-        socket.set_read_timeout(Some(TIMEOUT)).expect("a socket");
-        Self(socket)
+        Self(SipSocket::localhost())
     }
 
     pub(crate) fn address(&self) -> SocketAddr {
-        self.0.local_addr().expect("an address")
+        self.0.address()
     }
 
     /// Creates a trunk to this provider, and returns its id.
@@ -47,38 +43,32 @@ impl Carrier {
 
     /// Accepts INVITEs until one is acknowledged.
     pub(crate) fn accept(&self) {
-        let mut buffer = [0; 8192];
         let lines = format!(
             "Contact: <sip:{}>\r\nContent-Type: application/sdp\r\n",
             self.address()
         );
         let body = format!("Content-Length: {}\r\n\r\n{SDP}", SDP.len());
         loop {
-            let (count, node) = self.0.recv_from(&mut buffer).expect("a request");
-            if buffer.starts_with(b"ACK") {
+            let (request, node) = self.0.receive();
+            if request.bytes().starts_with(b"ACK") {
                 return;
             }
-            let octets = Bytes::copy_from_slice(&buffer[..count]);
-            let request = Message::parse(octets, &Limits::default()).expect("SIP");
             let answer = response(&request, "200 OK", ";tag=b", &lines)
                 .replace("Content-Length: 0\r\n\r\n", &body);
-            self.0.send_to(answer.as_bytes(), node).expect("loopback");
+            self.0.send(answer, node);
         }
     }
 
     /// Answers the next INVITE, and returns its text once the answer is acknowledged.
     pub(crate) fn refuse(&self, status: &str, lines: &str) -> String {
-        let (mut buffer, mut invite) = ([0; 8192], None);
+        let mut invite = None;
         loop {
-            let (count, node) = self.0.recv_from(&mut buffer).expect("a request");
-            let octets = Bytes::copy_from_slice(&buffer[..count]);
-            if octets.starts_with(b"INVITE") {
-                let text = String::from_utf8_lossy(&octets).into_owned();
-                let request = Message::parse(octets, &Limits::default()).expect("SIP");
+            let (request, node) = self.0.receive();
+            if request.bytes().starts_with(b"INVITE") {
+                let text = String::from_utf8_lossy(request.bytes()).into_owned();
                 if *invite.get_or_insert_with(|| text.clone()) == text {
                     self.0
-                        .send_to(response(&request, status, ";tag=b", lines).as_bytes(), node)
-                        .expect("loopback");
+                        .send(response(&request, status, ";tag=b", lines), node);
                 }
             } else if let Some(invite) = invite {
                 return invite;

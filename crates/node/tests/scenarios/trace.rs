@@ -1,7 +1,7 @@
 //! The trace of a call is complete and in order.
 
 use std::io::{Read as _, Write as _};
-use std::net::{SocketAddr, TcpStream, UdpSocket};
+use std::net::{SocketAddr, TcpStream};
 use std::path::Path;
 use std::process::{Command, Output};
 use std::time::Duration;
@@ -9,7 +9,7 @@ use std::time::Duration;
 use serde_json::{Value, json};
 use tandem_rtp_proto::{Codec, mean_opinion_score};
 use tandem_sip_proto::{Message, Method};
-use tandem_test_kit::{Phone, TIMEOUT, require, talk, until};
+use tandem_test_kit::{Phone, SipSocket, TIMEOUT, require, talk, until};
 
 use crate::cluster::number;
 use crate::outbound::Testbed;
@@ -323,14 +323,12 @@ fn tcp_message_trace() {
 fn trace_outside_calls_masks_digests() {
     let data = tempfile::tempdir().expect("a folder");
     let node = Node::start(data.path(), &[]);
-    let socket = UdpSocket::bind("127.0.0.1:0").expect("a socket");
-    socket.set_read_timeout(Some(TIMEOUT)).expect("a socket");
-    let own = socket.local_addr().expect("bound");
+    let socket = SipSocket::localhost();
+    let own = socket.address();
     let ping = options("UDP", own, node.sip, "ping-1");
-    let mut answer = [0; 2048];
     for _ in 0..2 {
-        socket.send_to(ping.as_bytes(), node.sip).expect("sent");
-        socket.recv_from(&mut answer).expect("an answer");
+        socket.send(&ping, node.sip);
+        socket.receive_datagram();
     }
     check(&node, data.path(), "ping-1", &["OPTIONS", "200"]);
     let ladder = text(&trace(&node, "ping-1", &[]));
@@ -345,19 +343,17 @@ fn trace_outside_calls_masks_digests() {
 fn header_fields_in_json() {
     let data = tempfile::tempdir().expect("a folder");
     let node = Node::start(data.path(), &[]);
-    let socket = UdpSocket::bind("127.0.0.1:0").expect("a socket");
-    socket.set_read_timeout(Some(TIMEOUT)).expect("a socket");
-    let own = socket.local_addr().expect("bound");
+    let socket = SipSocket::localhost();
+    let own = socket.address();
     let ping = options("UDP", own, node.sip, "ping-3")
         .replace("From: ", "f: \"Anna\"\r\n ")
         .replace(
             "Content-Length: 0",
             "k: 100rel, timer\r\nm: <sip:a@[2001:db8::1]>, nobody",
         );
-    let mut answer = [0; 2048];
     for _ in 0..2 {
-        socket.send_to(ping.as_bytes(), node.sip).expect("sent");
-        socket.recv_from(&mut answer).expect("an answer");
+        socket.send(&ping, node.sip);
+        socket.receive_datagram();
     }
     let shown = text(&trace(&node, "ping-3", &["--json"]));
     assert!(!shown.contains(DIGEST), "{shown}");

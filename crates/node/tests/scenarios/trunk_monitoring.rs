@@ -1,26 +1,25 @@
 //! Health checks and registrations of outbound trunks.
 
 use std::collections::HashSet;
-use std::net::{IpAddr, SocketAddr, UdpSocket};
+use std::net::{IpAddr, SocketAddr};
 use std::process::Command;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
-use bytes::Bytes;
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
-use tandem_sip_proto::{HeaderName, Limits, Message};
-use tandem_test_kit::{Phone, refusing_socket, require, response, until};
+use tandem_sip_proto::{HeaderName, Message};
+use tandem_test_kit::{Phone, SipSocket, refusing_socket, require, response, until};
 
 use crate::outbound::Testbed;
 use crate::peers::{KAMAILIO, start_kamailio};
 use crate::secure::names::{NameServer, host, srv};
 use crate::support::{Node, rtp_ports};
 
-/// A peer that records requests. It answers OPTIONS and REGISTER with 200 and INVITE with 486, or nothing at all.
-pub(crate) struct Peer {
+/// A carrier that records requests. It answers OPTIONS and REGISTER with 200 and INVITE with 486, or nothing at all.
+pub(crate) struct ScriptedCarrier {
     pub(crate) address: SocketAddr,
     /// Methods and senders of the received requests.
     received: Arc<Mutex<Vec<(String, IpAddr)>>>,
@@ -30,27 +29,23 @@ pub(crate) struct Peer {
     thread: Option<JoinHandle<()>>,
 }
 
-impl Peer {
+impl ScriptedCarrier {
     pub(crate) fn start(is_silent: bool) -> Self {
-        let socket = UdpSocket::bind("127.0.0.1:0").expect("bound");
-        let address = socket.local_addr().expect("an address");
-        let tick = Some(Duration::from_millis(50));
-        socket.set_read_timeout(tick).expect("set");
+        let socket = SipSocket::localhost();
+        let address = socket.address();
         let received = Arc::new(Mutex::new(Vec::new()));
         let [is_unavailable, stop] = [(); 2].map(|()| Arc::new(AtomicBool::new(false)));
         let (stopped, notes) = (Arc::clone(&stop), Arc::clone(&received));
         let refuses = Arc::clone(&is_unavailable);
         let thread = std::thread::spawn(move || {
-            let (mut buffer, mut known) = ([0; 8192], HashSet::new());
+            let mut known = HashSet::new();
             while !stopped.load(Ordering::Acquire) {
-                let Ok((length, from)) = socket.recv_from(&mut buffer) else {
+                let Some((message, from)) = socket.receive_within(Duration::from_millis(50)) else {
                     continue;
                 };
-                let octets = Bytes::copy_from_slice(&buffer[..length]);
-                let message = Message::parse(octets, &Limits::default()).expect("SIP");
                 let method = String::from_utf8_lossy(message.method().as_bytes()).into_owned();
                 // Retransmissions are not recorded again.
-                if known.insert(buffer[..length].to_vec()) {
+                if known.insert(message.bytes().clone()) {
                     let mut notes = notes.lock().expect("no panics");
                     notes.push((method.clone(), from.ip()));
                 }
@@ -62,8 +57,7 @@ impl Peer {
                     }
                     (false, _) => "200 OK",
                 };
-                let answer = answer(&message, status);
-                socket.send_to(answer.as_bytes(), from).expect("sent");
+                socket.send(answer(&message, status), from);
             }
         });
         Self {
@@ -92,7 +86,7 @@ impl Peer {
     }
 }
 
-impl Drop for Peer {
+impl Drop for ScriptedCarrier {
     fn drop(&mut self) {
         self.stop.store(true, Ordering::Release);
         if let Some(thread) = self.thread.take() {
@@ -151,7 +145,7 @@ fn metrics(node: &Node) -> String {
 fn target_health() {
     let data = tempfile::tempdir().expect("a folder");
     let node = &Node::start(data.path(), &[]);
-    let provider = Peer::start(false);
+    let provider = ScriptedCarrier::start(false);
     let address = provider.address.to_string();
     let id = trunk(node, &address, &json!({"health_interval": "1s"}));
     let up = targets(node, &[("up", 200)]);
@@ -195,7 +189,7 @@ fn target_health() {
 
 #[test]
 fn down_target_tried_last() {
-    let (silent, live) = (Peer::start(true), Peer::start(false));
+    let (silent, live) = (ScriptedCarrier::start(true), ScriptedCarrier::start(false));
     let records = vec![
         srv(
             "_sip._udp.provider.test",
@@ -341,7 +335,7 @@ fn invalid_registrations_and_removal_at_drain() {
             "{error}"
         );
     }
-    let registrar = Peer::start(false);
+    let registrar = ScriptedCarrier::start(false);
     let more = registering(&json!({"registrar": registrar.address.to_string(), "user": "bob"}));
     trunk(&node, "127.0.0.1:9", &more);
     registration(&node, "registered");
@@ -410,7 +404,7 @@ fn silent_registrar_retried() {
 fn replaced_trunk_keeps_registration() {
     let data = tempfile::tempdir().expect("a folder");
     let node = &Node::start(data.path(), &[]);
-    let provider = Peer::start(false);
+    let provider = ScriptedCarrier::start(false);
     let address = provider.address.to_string();
     let id = trunk(node, &address, &registering(&json!({})));
     registration(node, "registered");

@@ -4,7 +4,7 @@ use std::fs;
 
 use serde_json::{Value, json};
 
-use crate::explain::Caller;
+use crate::explain::CallProbe;
 use crate::support::{ADMIT_CALLS_WITHOUT_TRUNK, Node, write_node_config};
 
 /// Called users that no trunk has: a number and a name.
@@ -38,7 +38,7 @@ fn explain(node: &Node, to: &str, source: &str) -> Value {
 fn stranger_refused_by_default() {
     let folder = tempfile::tempdir().expect("a folder");
     let node = serve(folder.path(), "");
-    let stranger = Caller::at("127.0.0.9");
+    let stranger = CallProbe::at("127.0.0.9");
     for to in OF_NO_TRUNK {
         assert_eq!(stranger.call(node.sip, "+15550001111", to, to), 403);
         let explained = explain(&node, to, "127.0.0.9");
@@ -49,7 +49,7 @@ fn stranger_refused_by_default() {
     }
     let status = stranger.call(node.sip, "+15550001111", "+15550002001", "listed");
     assert_eq!(status, 403);
-    let peer = Caller::at("127.0.0.77");
+    let peer = CallProbe::at("127.0.0.77");
     let status = peer.call(node.sip, "+15550001111", "+15550002001", "peer");
     assert_eq!(status, 200);
 }
@@ -58,7 +58,7 @@ fn stranger_refused_by_default() {
 fn setting_admits_calls_without_trunk() {
     let folder = tempfile::tempdir().expect("a folder");
     let node = serve(folder.path(), "calls_without_trunk = true\n");
-    let stranger = Caller::at("127.0.0.9");
+    let stranger = CallProbe::at("127.0.0.9");
     for to in OF_NO_TRUNK {
         assert_eq!(stranger.call(node.sip, "+15550001111", to, to), 200);
         assert_eq!(explain(&node, to, "192.0.2.1")["verdict"], "enter");
@@ -71,7 +71,7 @@ fn dev_admits_only_loopback_calls() {
     let node = Node::start(folder.path(), &["--answer", "at-once"]);
     let rule = json!({"rule": {"dispatchRuleDirect": {"roomName": "desk"}}});
     node.sip_api("CreateSIPDispatchRule", &json!({ "dispatch_rule": rule }));
-    let caller = Caller::at("127.0.0.9");
+    let caller = CallProbe::at("127.0.0.9");
     assert_eq!(caller.call(node.sip, "+15550001111", "x", "dev"), 200);
     assert_eq!(explain(&node, "x", "127.0.0.9")["verdict"], "enter");
     for source in ["192.0.2.1", "2001:db8::1"] {

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use tandem_sip_proto::{HeaderName, Message};
 use tandem_test_kit::until;
 
-use crate::hostile::{Callee, SDP, notices};
+use crate::hostile::{SDP, ScriptedAgent, notices};
 use crate::outbound::Testbed;
 use crate::trace;
 use crate::transfer::transfer;
@@ -25,19 +25,19 @@ fn at(port: u16) -> String {
 
 /// A call that has reached its callee.
 pub(crate) struct OutboundCall<'a> {
-    pub(crate) callee: &'a Callee,
+    pub(crate) callee: &'a ScriptedAgent,
     pub(crate) invite: (Message, SocketAddr),
     number: Cell<u32>,
 }
 
 impl<'a> OutboundCall<'a> {
     /// Places a call without waiting for the answer.
-    fn new(testbed: &Testbed, callee: &'a Callee) -> Self {
+    fn new(testbed: &Testbed, callee: &'a ScriptedAgent) -> Self {
         Self::with(testbed, callee, &json!({}))
     }
 
     /// The same with further fields in the request.
-    pub(crate) fn with(testbed: &Testbed, callee: &'a Callee, more: &Value) -> Self {
+    pub(crate) fn with(testbed: &Testbed, callee: &'a ScriptedAgent, more: &Value) -> Self {
         let mut fields = more.clone();
         fields["wait_until_answered"] = json!(false);
         let (status, info) = testbed.call(callee.address, &fields);
@@ -50,7 +50,7 @@ impl<'a> OutboundCall<'a> {
     }
 
     /// The same, answered with this tag.
-    fn answered(testbed: &Testbed, callee: &'a Callee, tag: &str) -> Self {
+    fn answered(testbed: &Testbed, callee: &'a ScriptedAgent, tag: &str) -> Self {
         let call = Self::new(testbed, callee);
         call.answer(200, tag, SDP);
         callee.expect("ACK");
@@ -77,8 +77,7 @@ impl<'a> OutboundCall<'a> {
              CSeq: {number} {method}\r\nContact: <sip:callee@{own}>\r\n{lines}Content-Length: {}\r\n\r\n{body}",
             body.len()
         );
-        let sent = self.callee.socket.send_to(request.as_bytes(), node);
-        sent.expect("loopback takes it");
+        self.callee.socket.send(request, *node);
     }
 
     /// Sends a request, and waits for the response with this status.
@@ -105,7 +104,7 @@ fn ladder(testbed: &Testbed, record: &Value) -> String {
 #[ignore = "needs SIPp"]
 fn forked_call_with_one_answer() {
     let testbed = Testbed::new();
-    let callee = Callee::new();
+    let callee = ScriptedAgent::new();
     let call = OutboundCall::new(&testbed, &callee);
     call.answer(180, "a", "");
     call.answer(183, "b", &at(4001));
@@ -134,7 +133,7 @@ fn forked_call_with_one_answer() {
 #[ignore = "needs SIPp"]
 fn update_before_answer() {
     let testbed = Testbed::new();
-    let callee = Callee::new();
+    let callee = ScriptedAgent::new();
     // Either the branch with the updates answers and repeats its first description, or another branch answers.
     for (number, (answers, media)) in [("a", 4002), ("b", 4003)].into_iter().enumerate() {
         let call = OutboundCall::new(&testbed, &callee);
@@ -173,7 +172,7 @@ fn update_before_answer() {
 #[ignore = "needs SIPp"]
 fn answer_crosses_cancel() {
     let testbed = Testbed::new();
-    let callee = Callee::new();
+    let callee = ScriptedAgent::new();
     let call = OutboundCall::new(&testbed, &callee);
     call.answer(180, "a", "");
     testbed.await_status("ringing");
@@ -198,7 +197,7 @@ fn answer_crosses_cancel() {
 #[ignore = "needs SIPp"]
 fn loose_and_strict_routes() {
     let testbed = Testbed::new();
-    let callee = Callee::new();
+    let callee = ScriptedAgent::new();
     let own = callee.address;
     let far = "<sip:far.example.test;lr>";
     let target = format!("sip:callee@{own};ob;gr=x%3By;transport=udp");
@@ -240,7 +239,7 @@ fn loose_and_strict_routes() {
 #[ignore = "needs SIPp"]
 fn compact_and_lowercase_headers() {
     let testbed = Testbed::new();
-    let callee = Callee::new();
+    let callee = ScriptedAgent::new();
     let call = OutboundCall::new(&testbed, &callee);
     let (invite, node) = &call.invite;
     let value = |name| text(invite, name);
@@ -255,8 +254,7 @@ fn compact_and_lowercase_headers() {
         callee.address,
         SDP.len()
     );
-    let sent = callee.socket.send_to(answer.as_bytes(), node);
-    sent.expect("loopback takes it");
+    callee.socket.send(answer, *node);
     callee.expect("ACK");
     testbed.await_status("active");
     // The callee's offer crosses the node's BYE.
@@ -273,7 +271,7 @@ fn compact_and_lowercase_headers() {
 #[ignore = "needs SIPp"]
 fn latin1_headers_returned_unchanged() {
     let testbed = Testbed::new();
-    let callee = Callee::new();
+    let callee = ScriptedAgent::new();
     let call = OutboundCall::new(&testbed, &callee);
     let (invite, node) = &call.invite;
     let value = |name| text(invite, name);
@@ -298,8 +296,7 @@ fn latin1_headers_returned_unchanged() {
         let octets = text.chars().map(u8::try_from);
         octets.collect::<Result<_, _>>().expect("ISO-8859-1")
     };
-    let sent = callee.socket.send_to(&latin(&answer), node);
-    sent.expect("loopback takes it");
+    callee.socket.send(latin(&answer), *node);
     let ack = callee.expect("ACK").0;
     testbed.await_status("active");
     testbed.remove_callee();
@@ -338,7 +335,7 @@ fn refer_outcomes() {
     let trying = "SIP/2.0 100 Trying\r\n";
     let completed = Ok("STR_COMPLETED");
     let unsubscribed = Err((412, "STR_SUBSCRIPTION_TERMINATED"));
-    let callee = Callee::new();
+    let callee = ScriptedAgent::new();
     let cases: [Case<'_>; 10] = [
         (&[Notify("SIP/2.0 200 OK", over), Answer(202)], completed),
         (&[Answer(200), Notify("sip/2.0 200", active)], completed),

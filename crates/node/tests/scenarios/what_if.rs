@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 use tandem_test_kit::until;
 
 use crate::cluster::Cluster;
-use crate::explain::Caller;
+use crate::explain::CallProbe;
 use crate::support::post;
 
 const ROUTING: &str = "\
@@ -61,7 +61,7 @@ fn drafts_are_tried_on_all_nodes() {
         for (to, status) in [("+4930100", 200), ("+4930200", 200), ("+4930300", 403)] {
             let id = format!("{node}{to}");
             assert_eq!(
-                Caller::at("127.0.0.1").call(cluster.sip(node), "+4940", to, &id),
+                CallProbe::at("127.0.0.1").call(cluster.sip(node), "+4940", to, &id),
                 status
             );
         }

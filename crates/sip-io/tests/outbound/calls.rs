@@ -8,15 +8,15 @@ use tandem_test_kit::require;
 
 use crate::TIMEOUT;
 use crate::peer::{over_tcp, over_udp};
-use crate::phone::{Caller, PhoneCommand, Report, invitation};
+use crate::uac::{Report, UacCommand, UacHandle, invitation};
 
 #[test]
 fn call_over_udp() {
-    let caller = Caller::new();
+    let caller = UacHandle::new();
     let (peer, requests) = over_udp(200);
     caller.call(vec![caller.flow(Transport::Udp, peer)]);
     assert_eq!(caller.outcome(), Report::Answered(Transport::Udp));
-    caller.send(PhoneCommand::HangUp);
+    caller.send(UacCommand::HangUp);
     assert_eq!(caller.outcome(), Report::Ended(200));
     let requests = requests.join().expect("it ends");
     assert!(requests.contains(&"ACK".to_owned()), "{requests:?}");
@@ -25,11 +25,11 @@ fn call_over_udp() {
 
 #[test]
 fn call_over_tcp() {
-    let caller = Caller::new();
+    let caller = UacHandle::new();
     let (peer, requests) = over_tcp(200);
     caller.call(vec![caller.flow(Transport::Tcp, peer)]);
     assert_eq!(caller.outcome(), Report::Answered(Transport::Tcp));
-    caller.send(PhoneCommand::HangUp);
+    caller.send(UacCommand::HangUp);
     assert_eq!(caller.outcome(), Report::Ended(200));
     assert_eq!(requests.join().expect("it ends"), ["INVITE", "ACK", "BYE"]);
     caller.end();
@@ -37,7 +37,7 @@ fn call_over_tcp() {
 
 #[test]
 fn large_invite() {
-    let caller = Caller::new();
+    let caller = UacHandle::new();
     let (peer, requests) = over_tcp(486);
     let target = caller.flow(Transport::Udp, peer);
     caller.call_with(invitation(1300), UacPolicy::default(), vec![target]);
@@ -69,7 +69,7 @@ fn refusing() -> (UdpSocket, OwnedFd) {
 
 #[test]
 fn failover_to_next_target() {
-    let caller = Caller::new();
+    let caller = UacHandle::new();
     let (refuses, _) = refusing();
     let refusing = refuses.local_addr().expect("an address");
     let silent = UdpSocket::bind("127.0.0.1:0").expect("bound");
@@ -85,7 +85,7 @@ fn failover_to_next_target() {
     caller.call(targets);
     assert_eq!(caller.outcome(), Report::Answered(Transport::Udp));
     overloaded.join().expect("it was asked");
-    caller.send(PhoneCommand::HangUp);
+    caller.send(UacCommand::HangUp);
     assert_eq!(caller.outcome(), Report::Ended(200));
     requests.join().expect("it ends");
     caller.end();
@@ -93,7 +93,7 @@ fn failover_to_next_target() {
 
 #[test]
 fn port_without_listener_fails_at_once() {
-    let caller = Caller::new();
+    let caller = UacHandle::new();
     // A silent peer would fail with 408 after 32 s; this one must fail at once.
     for transport in [Transport::Udp, Transport::Tcp] {
         let (gone, _holds_the_port) = refusing();
@@ -149,7 +149,7 @@ impl Sipp {
 #[test]
 #[ignore = "needs SIPp"]
 fn call_to_sipp() {
-    let caller = Caller::new();
+    let caller = UacHandle::new();
     for (mode, transport) in [("u1", Transport::Udp), ("t1", Transport::Tcp)] {
         let sipp = Sipp::start(&["-sn", "uas", "-t", mode]);
         let target = caller.flow(transport, sipp.1);
@@ -163,7 +163,7 @@ fn call_to_sipp() {
         };
         assert_eq!(rings, Report::Progress(180));
         assert_eq!(caller.outcome(), Report::Answered(transport));
-        caller.send(PhoneCommand::HangUp);
+        caller.send(UacCommand::HangUp);
         assert_eq!(caller.outcome(), Report::Ended(200));
         assert_eq!(sipp.status(), Some(0), "{mode}");
     }
@@ -172,11 +172,11 @@ fn call_to_sipp() {
 
 #[test]
 fn cancel_while_ringing() {
-    let caller = Caller::new();
+    let caller = UacHandle::new();
     let (peer, requests) = over_udp(180);
     caller.call(vec![caller.flow(Transport::Udp, peer)]);
     assert_eq!(caller.progress(), Report::Progress(180));
-    caller.send(PhoneCommand::Cancel);
+    caller.send(UacCommand::Cancel);
     assert_eq!(caller.outcome(), Report::Refused(487));
     requests.join().expect("the callee ends");
     caller.end();

@@ -4,8 +4,8 @@ mod calls;
 mod dns;
 mod lookups;
 mod peer;
-mod phone;
 mod secure;
+mod uac;
 
 use std::time::Duration;
 

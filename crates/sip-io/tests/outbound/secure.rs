@@ -15,7 +15,7 @@ use tandem_sip_proto::{Failure, Invitation, Transport, UacPolicy};
 
 use crate::TIMEOUT;
 use crate::peer::{over_stream, over_stream_until, over_udp};
-use crate::phone::{Caller, PhoneCommand, Report, invitation};
+use crate::uac::{Report, UacCommand, UacHandle, invitation};
 
 const NAME: &str = "sip.example.com";
 
@@ -71,8 +71,8 @@ impl Authority {
         Tls::load(files).expect("they fit each other")
     }
 
-    fn caller(&self) -> Caller {
-        Caller::over(&[Transport::Udp, Transport::Tls], Some(self.tls()))
+    fn caller(&self) -> UacHandle {
+        UacHandle::over(&[Transport::Udp, Transport::Tls], Some(self.tls()))
     }
 
     fn roots(&self) -> Arc<RootCertStore> {
@@ -138,9 +138,9 @@ fn callee(
     (local, thread)
 }
 
-fn hang_up(caller: &Caller) {
+fn hang_up(caller: &UacHandle) {
     assert_eq!(caller.outcome(), Report::Answered(Transport::Tls));
-    caller.send(PhoneCommand::HangUp);
+    caller.send(UacCommand::HangUp);
     assert_eq!(caller.outcome(), Report::Ended(200));
 }
 
@@ -228,7 +228,7 @@ fn connection_for_each_name() {
     let other = caller.flow_to(Transport::Tls, peer, "other.example.com");
     caller.call(vec![other]);
     assert!(matches!(caller.outcome(), Report::Failed(_)));
-    caller.send(PhoneCommand::HangUp);
+    caller.send(UacCommand::HangUp);
     assert_eq!(caller.outcome(), Report::Ended(200));
     requests.join().expect("it was called once");
     caller.end();
@@ -282,7 +282,7 @@ fn reloaded_authorities() {
     let old = Authority::new();
     let new = Authority::new();
     let tls = old.tls();
-    let caller = Caller::over(&[Transport::Tls], Some(tls.clone()));
+    let caller = UacHandle::over(&[Transport::Tls], Some(tls.clone()));
     let identity = new.identity(&[dns(NAME)]);
     let (peer, _) = callee(&identity, 1, None);
     caller.call(vec![caller.flow_to(Transport::Tls, peer, NAME)]);
@@ -330,7 +330,7 @@ fn reconnection_during_a_call() {
     caller.await_connections(1);
     close.send(()).expect("the callee listens");
     caller.await_connections(0);
-    caller.send(PhoneCommand::HangUp);
+    caller.send(UacCommand::HangUp);
     assert_eq!(caller.outcome(), Report::Ended(200));
     let requests = callee.join().expect("all requests");
     assert!(requests[0].starts_with("BYE"), "{requests:?}");

@@ -6,7 +6,7 @@ use tandem_test_kit::{require, until};
 use super::{Cluster, call_out, hang_up, number, placement};
 use crate::outbound::Provider;
 use crate::support::{post, twirp_write};
-use crate::trunk_monitoring::{Peer, registering};
+use crate::trunk_monitoring::{ScriptedCarrier, registering};
 
 #[test]
 fn explain_placement_by_country() {
@@ -141,7 +141,7 @@ fn registering_node(cluster: &Cluster, observer: usize, count: usize) -> usize {
 #[test]
 fn trunk_registration_failover() {
     let mut cluster = Cluster::start();
-    let provider = Peer::start(false);
+    let provider = ScriptedCarrier::start(false);
     let mut trunk = registering(&json!({}));
     let more = json!({"name": "line", "address": provider.address.to_string(), "numbers": ["+4930111"],
         "health_interval": "1s"});

@@ -1,12 +1,12 @@
-use std::net::{SocketAddr, UdpSocket};
+use std::net::SocketAddr;
 
 use md5::{Digest as _, Md5};
-use tandem_sip_proto::{Limits, Message, Method};
-use tandem_test_kit::{TIMEOUT, response, until};
+use tandem_sip_proto::{Message, Method};
+use tandem_test_kit::{SipSocket, response, until};
 
 /// A phone behind NAT, with the weakest digest: MD5 without `qop`.
 pub(super) struct Client {
-    socket: UdpSocket,
+    socket: SipSocket,
     pub(super) node: SocketAddr,
     user: &'static str,
     pub(super) password: &'static str,
@@ -25,10 +25,8 @@ pub(super) fn text(message: &Message) -> String {
 
 impl Client {
     pub(super) fn new(node: SocketAddr, user: &'static str) -> Self {
-        let socket = UdpSocket::bind("127.0.0.1:0").expect("a socket");
-        socket.set_read_timeout(Some(TIMEOUT)).expect("a socket");
         Self {
-            socket,
+            socket: SipSocket::localhost(),
             node,
             user,
             password: super::PASSWORD,
@@ -40,7 +38,7 @@ impl Client {
     pub(super) fn request(&mut self, method: &str, lines: &str) -> String {
         self.cseq += 1;
         let Self { user, to, cseq, .. } = &*self;
-        let port = self.socket.local_addr().expect("bound").port();
+        let port = self.socket.address().port();
         format!(
             "{method} sip:pbx SIP/2.0\r\nVia: SIP/2.0/UDP 10.0.0.2;rport;branch=z9hG4bK{port}-{cseq}\r\n\
              From: <sip:{user}@pbx>;tag=a\r\nTo: {to}\r\nCall-ID: {port}\r\nCSeq: {cseq} {method}\r\n\
@@ -49,19 +47,17 @@ impl Client {
     }
 
     pub(super) fn send(&self, octets: &[u8]) {
-        self.socket.send_to(octets, self.node).expect("loopback");
+        self.socket.send(octets, self.node);
     }
 
     pub(super) fn receive(&self) -> Vec<u8> {
-        let mut space = [0; 4096];
-        let count = self.socket.recv(&mut space).expect("a datagram");
-        space[..count].to_vec()
+        self.socket.receive_datagram().to_vec()
     }
 
     /// Waits for a message, and answers NOTIFYs meanwhile.
     pub(super) fn expect(&self, is_wanted: impl Fn(&Message) -> bool) -> Message {
         until("the message arrives", || {
-            let message = Message::parse(self.receive().into(), &Limits::default()).ok()?;
+            let message = self.socket.receive_if_sip()?;
             if message.is_request() && message.method() == Method::Notify {
                 self.send(response(&message, "200 OK", "", "").as_bytes());
             }

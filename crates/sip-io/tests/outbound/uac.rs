@@ -16,7 +16,7 @@ use crate::TIMEOUT;
 const SDP: &str = "v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\n\
                    m=audio 40000 RTP/AVP 0\r\n";
 
-pub(crate) enum PhoneCommand {
+pub(crate) enum UacCommand {
     Call(Box<Invitation>, UacPolicy, Vec<Flow>),
     Cancel,
     HangUp,
@@ -34,14 +34,14 @@ pub(crate) enum Report {
     Ended(u16),
 }
 
-struct Phone {
+struct ReportingUac {
     uac: Option<Uac>,
     dialog: Option<Dialog>,
     bye: Option<ClientTx>,
     reports: Sender<Report>,
 }
 
-impl Phone {
+impl ReportingUac {
     fn report(&self, report: Report) {
         self.reports.send(report).expect("the test listens");
     }
@@ -70,8 +70,8 @@ impl Phone {
     }
 }
 
-impl TransactionUser for Phone {
-    type Command = PhoneCommand;
+impl TransactionUser for ReportingUac {
+    type Command = UacCommand;
 
     fn handle_event(&mut self, event: Event, endpoint: &mut Endpoint, now: Instant) {
         match event {
@@ -103,15 +103,15 @@ impl TransactionUser for Phone {
         self.drain();
     }
 
-    fn handle_command(&mut self, command: PhoneCommand, endpoint: &mut Endpoint, now: Instant) {
+    fn handle_command(&mut self, command: UacCommand, endpoint: &mut Endpoint, now: Instant) {
         match command {
-            PhoneCommand::Call(invitation, policy, targets) => {
+            UacCommand::Call(invitation, policy, targets) => {
                 let mut uac = Uac::new(*invitation, policy, 1, 1).expect("an invitation");
                 uac.place(targets, endpoint, now);
                 self.uac = Some(uac);
             }
-            PhoneCommand::Cancel => self.uac.as_mut().expect("a call").cancel(endpoint, now),
-            PhoneCommand::HangUp => {
+            UacCommand::Cancel => self.uac.as_mut().expect("a call").cancel(endpoint, now),
+            UacCommand::HangUp => {
                 let dialog = self.dialog.as_mut().expect("an answered call");
                 let (bye, flow) = dialog.request(Method::Bye, &[]);
                 self.bye = Some(endpoint.request(&bye, flow, now));
@@ -132,15 +132,15 @@ impl TransactionUser for Phone {
     }
 }
 
-/// The test's handle to the phone.
-pub(crate) struct Caller {
-    sip: SipIo<PhoneCommand>,
-    command_sender: CommandSender<PhoneCommand>,
+/// The test's handle to a [`ReportingUac`].
+pub(crate) struct UacHandle {
+    sip: SipIo<UacCommand>,
+    command_sender: CommandSender<UacCommand>,
     reports: Receiver<Report>,
     pub(crate) locals: Locals,
 }
 
-impl Caller {
+impl UacHandle {
     pub(crate) fn new() -> Self {
         Self::over(&[Transport::Udp, Transport::Tcp], None)
     }
@@ -156,7 +156,7 @@ impl Caller {
             ..Config::new(listeners.collect())
         };
         let (sender, reports) = bounded(64);
-        let sip = start(config, |_, _| Phone {
+        let sip = start(config, |_, _| ReportingUac {
             uac: None,
             dialog: None,
             bye: None,
@@ -185,10 +185,10 @@ impl Caller {
     }
 
     pub(crate) fn call_with(&self, invitation: Invitation, policy: UacPolicy, targets: Vec<Flow>) {
-        self.send(PhoneCommand::Call(Box::new(invitation), policy, targets));
+        self.send(UacCommand::Call(Box::new(invitation), policy, targets));
     }
 
-    pub(crate) fn send(&self, command: PhoneCommand) {
+    pub(crate) fn send(&self, command: UacCommand) {
         assert!(
             self.command_sender.post(command).is_ok(),
             "the queue has room"
