@@ -2,7 +2,7 @@
 
 mod support;
 
-use support::peer::{Peer, opened};
+use support::peer::{ScriptedStream, opened};
 use support::{engine, stream};
 use tandem_audio::tone::power;
 use tandem_audio::{Decoder, DtmfDetector, EDGE_FRAME, Encoder, Signal, SignalTone};
@@ -13,7 +13,7 @@ use tandem_rtp_proto::{Codec, DialString, DtmfReceiver};
 #[test]
 fn keys_are_sent_as_telephone_events() {
     let (media, owner, events) = engine(|_| {});
-    let (mut peer, reservation) = Peer::new(&media);
+    let (mut peer, reservation) = ScriptedStream::new(&media);
     let leg = opened(
         &media,
         reservation,
@@ -63,7 +63,7 @@ fn keys_are_sent_as_telephone_events() {
 fn audio_can_pause_until_the_last_packet_of_a_key() {
     let (media, owner, _events) = engine(|_| {});
     for (drops_audio_during_dtmf, expected_audio) in [(false, 1), (true, 0)] {
-        let (mut peer, reservation) = Peer::new(&media);
+        let (mut peer, reservation) = ScriptedStream::new(&media);
         let config = LegConfig {
             stream: Some(stream(Codec::Pcmu, peer.address())),
             signalling: tandem_rtp_proto::Signalling::admitted([192, 0, 2, 1].into()),
@@ -95,7 +95,7 @@ fn audio_can_pause_until_the_last_packet_of_a_key() {
 fn peer_without_telephone_events_hears_tones() {
     let (media, owner, events) = engine(|_| {});
     for (cookie, codec) in (0..).zip(Codec::ALL) {
-        let (mut peer, reservation) = Peer::new(&media);
+        let (mut peer, reservation) = ScriptedStream::new(&media);
         let plain = AudioStream::plain(codec, peer.address());
         let leg = opened(&media, reservation, Some(plain), cookie);
         media.dial(leg, DialString::parse("19*d").expect("keys"));
@@ -119,7 +119,7 @@ fn peer_without_telephone_events_hears_tones() {
 #[test]
 fn inband_dtmf_is_reported() {
     let (media, owner, events) = engine(|_| {});
-    let (mut peer, reservation) = Peer::new(&media);
+    let (mut peer, reservation) = ScriptedStream::new(&media);
     let config = LegConfig {
         stream: Some(stream(Codec::Pcmu, peer.address())),
         signalling: tandem_rtp_proto::Signalling::admitted([192, 0, 2, 1].into()),
@@ -150,7 +150,7 @@ fn inband_dtmf_is_reported() {
 }
 
 /// The power of 425 Hz in the next second of audio that a peer receives.
-fn ringing(peer: &mut Peer) -> f32 {
+fn ringing(peer: &mut ScriptedStream) -> f32 {
     let mut decoder = Decoder::new(Codec::Pcma);
     let mut heard = Vec::new();
     for _ in 0..50 {
@@ -163,14 +163,14 @@ fn ringing(peer: &mut Peer) -> f32 {
 #[test]
 fn signal_plays_until_stopped() {
     let (media, owner, _) = engine(|_| {});
-    let (mut caller, reservation) = Peer::new(&media);
+    let (mut caller, reservation) = ScriptedStream::new(&media);
     let outside = opened(
         &media,
         reservation,
         Some(stream(Codec::Pcma, caller.address())),
         0,
     );
-    let (mut listener, reservation) = Peer::new(&media);
+    let (mut listener, reservation) = ScriptedStream::new(&media);
     let inside = opened(
         &media,
         reservation,

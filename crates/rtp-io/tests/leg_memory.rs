@@ -26,14 +26,14 @@ const RUNS: usize = 3;
 /// The prefix of the line with the figures.
 const FIGURES: &str = "octets a leg, held, forwarded and mixed: ";
 
-/// A phone without audio processing, to save memory.
-struct Peer {
+/// A leg whose far end has no audio processing, to save memory.
+struct BareLeg {
     socket: UdpSocket,
     engine: SocketAddr,
     leg: LegId,
 }
 
-impl Peer {
+impl BareLeg {
     fn call(media: &Media) -> Self {
         let socket = UdpSocket::bind((*HOST, 0)).expect("a socket");
         socket.set_nonblocking(true).expect("a socket");
@@ -65,7 +65,7 @@ impl Peer {
 }
 
 /// Sends the frames with these numbers from all peers, in real time.
-fn speak(peers: &[Peer], frames: std::ops::Range<u16>) {
+fn speak(peers: &[BareLeg], frames: std::ops::Range<u16>) {
     let mut next = Instant::now();
     for sequence in frames {
         let mut packet = [0x55; RtpHeader::OCTETS + Codec::FRAME_OCTETS];
@@ -126,14 +126,14 @@ fn legs_process() {
     let meter = Meter::new(std::process::id());
     let resident = || meter.resident_kb().expect("Linux") * 1024;
     let (media, owner, _) = engine(|config| config.ports = PortRange(media_ports(1_000)));
-    let first = [Peer::call(&media), Peer::call(&media)];
+    let first = [BareLeg::call(&media), BareLeg::call(&media)];
     for peer in &first {
         media.join(peer.leg, MixId(2000));
     }
     // The first calls load code and tables, which must not count as memory of the legs.
     speak(&first, 0..5);
     let empty = resident();
-    let peers: Vec<Peer> = (0..LEGS).map(|_| Peer::call(&media)).collect();
+    let peers: Vec<BareLeg> = (0..LEGS).map(|_| BareLeg::call(&media)).collect();
     for peer in &peers {
         wait_until("the leg sends", || peer.hears());
     }

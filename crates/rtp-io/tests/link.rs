@@ -11,12 +11,12 @@ use std::net::UdpSocket;
 use std::time::{Duration, Instant};
 
 use support::link::{Connection, Link, Log, Network, PUNCTUAL};
-use support::{HOST, Phone, engine};
+use support::{HOST, ToneLeg, engine};
 use tandem_audio::tone::power;
 use tandem_audio::{Decoder, EDGE_FRAME};
 use tandem_rtp_io::MixId;
 use tandem_rtp_proto::{Codec, Frame, JitterBuffer, RtpHeader, RtpPacket};
-use tandem_test_kit::Turn;
+use tandem_test_kit::{RtpPeer, Turn};
 
 /// Frequencies whose phase at the start of a frame repeats only after ten seconds.
 const TONES: [f32; 2] = [441.7, 1003.3];
@@ -104,13 +104,11 @@ fn converse(network: Network, codecs: [Codec; 2]) -> Run {
     let mut connections = Vec::new();
     let mut phones = [0, 1].map(|index| {
         let connection = Connection::new();
-        let socket = UdpSocket::bind((*HOST, 0)).expect("a socket");
-        socket.set_nonblocking(true).expect("a socket");
-        let at_phone = socket.local_addr().expect("bound");
+        let rtp = RtpPeer::bind(*HOST, codecs[index], TONES[index]);
+        let at_phone = rtp.address();
         let remote = connection.for_engine();
-        let tone = TONES[index];
         let cookie = index as u64;
-        let mut phone = Phone::call_from(&media, codecs[index], tone, cookie, socket, remote);
+        let mut phone = ToneLeg::call_from(&media, rtp, cookie, remote);
         let at_engine = std::mem::replace(&mut phone.engine, connection.for_phone());
         media.join(phone.leg, MixId(1));
         connections.push((connection, at_phone, at_engine));
@@ -126,7 +124,7 @@ fn converse(network: Network, codecs: [Codec; 2]) -> Run {
         let mut now = Instant::now();
         while now < due {
             for (receiver, phone) in receivers.iter_mut().zip(&phones) {
-                receiver.listen(&phone.socket, now);
+                receiver.listen(phone.rtp.socket(), now);
             }
             std::thread::sleep(Duration::from_millis(1));
             now = Instant::now();

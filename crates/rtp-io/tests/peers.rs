@@ -6,11 +6,11 @@ use std::net::{SocketAddr, UdpSocket};
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use support::{HOST, Phone, engine, stream, talk};
+use support::{HOST, ToneLeg, engine, stream, talk};
 use tandem_rtp_io::{MediaEvent, PortRange};
 use tandem_rtp_proto::sdp::{AudioStream, Direction};
 use tandem_rtp_proto::{Codec, parse_reports, report};
-use tandem_test_kit::{TIMEOUT, media_ports, wait_until};
+use tandem_test_kit::{RtpPeer, TIMEOUT, media_ports, wait_until};
 
 /// A timeout that a phone on a busy machine does not reach by accident.
 const SILENCE: Duration = Duration::from_secs(2);
@@ -18,7 +18,7 @@ const SILENCE: Duration = Duration::from_secs(2);
 #[test]
 fn digits_are_reported_once_and_foreign_sources_ignored() {
     let (media, owner, events) = engine(|_| {});
-    let mut phone = Phone::call(&media, Codec::Pcmu, 440.0, 4);
+    let mut phone = ToneLeg::call(&media, Codec::Pcmu, 440.0, 4);
     for _ in 0..5 {
         let packet = phone.packet();
         phone.send(&packet);
@@ -26,7 +26,7 @@ fn digits_are_reported_once_and_foreign_sources_ignored() {
     for (code, timestamp) in [(1, 10_000), (11, 20_000)] {
         for duration in [160_u16, 320, 480, 480, 480] {
             let [high, low] = duration.to_be_bytes();
-            let packet = phone.framed(101, timestamp, &[code, 10, high, low]);
+            let packet = phone.rtp.packet(101, timestamp, &[code, 10, high, low]);
             phone.send(&packet);
         }
     }
@@ -43,10 +43,10 @@ fn digits_are_reported_once_and_foreign_sources_ignored() {
     wait_until("packets of a foreign source are counted", || {
         media.counters().foreign.load(Ordering::Relaxed) == 5
     });
-    let before = phone.packets;
+    let before = phone.rtp.packets_received();
     wait_until("the phone still receives packets", || {
-        phone.listen();
-        phone.packets > before + 5
+        phone.rtp.listen();
+        phone.rtp.packets_received() > before + 5
     });
     assert!(
         foreign_socket.recv_from(&mut [0; 1500]).is_err(),
@@ -62,23 +62,19 @@ fn digits_are_reported_once_and_foreign_sources_ignored() {
 #[test]
 fn peer_behind_nat() {
     let (media, owner, _) = engine(|_| {});
-    let mut phone = Phone::call(&media, Codec::Pcmu, 440.0, 4);
-    let signalled = std::mem::replace(
-        &mut phone.socket,
-        UdpSocket::bind((*HOST, 0)).expect("a socket"),
-    );
-    phone.socket.set_nonblocking(true).expect("a socket");
+    let mut phone = ToneLeg::call(&media, Codec::Pcmu, 440.0, 4);
+    let signalled = phone.rtp.rebind();
     wait_until("the real source receives packets", || {
         let packet = phone.packet();
         phone.send(&packet);
-        phone.listen();
-        phone.packets > 3
+        phone.rtp.listen();
+        phone.rtp.packets_received() > 3
     });
     while signalled.recv_from(&mut [0; 1500]).is_ok() {}
-    let before = phone.packets;
+    let before = phone.rtp.packets_received();
     wait_until("it keeps receiving packets", || {
-        phone.listen();
-        phone.packets > before + 5
+        phone.rtp.listen();
+        phone.rtp.packets_received() > before + 5
     });
     assert!(
         signalled.recv_from(&mut [0; 1500]).is_err(),
@@ -90,23 +86,16 @@ fn peer_behind_nat() {
 #[test]
 fn update_moves_the_call_to_a_new_address() {
     let (media, owner, _) = engine(|_| {});
-    let mut phone = Phone::call(&media, Codec::Pcmu, 440.0, 4);
+    let mut phone = ToneLeg::call(&media, Codec::Pcmu, 440.0, 4);
     talk(std::slice::from_mut(&mut phone), Duration::from_millis(100));
-    let old = std::mem::replace(
-        &mut phone.socket,
-        UdpSocket::bind((*HOST, 0)).expect("a socket"),
-    );
-    phone.socket.set_nonblocking(true).expect("a socket");
-    media.update(
-        phone.leg,
-        stream(Codec::Pcmu, phone.socket.local_addr().expect("bound")),
-    );
-    let before = phone.packets;
+    let old = phone.rtp.rebind();
+    media.update(phone.leg, stream(Codec::Pcmu, phone.rtp.address()));
+    let before = phone.rtp.packets_received();
     wait_until(
         "the new address receives packets before it has sent any",
         || {
-            phone.listen();
-            phone.packets > before + 3
+            phone.rtp.listen();
+            phone.rtp.packets_received() > before + 3
         },
     );
     while old.recv_from(&mut [0; 1500]).is_ok() {}
@@ -119,10 +108,10 @@ fn update_moves_the_call_to_a_new_address() {
     wait_until("the old address is now an unknown source", || {
         media.counters().foreign.load(Ordering::Relaxed) >= 4
     });
-    let before = phone.packets;
+    let before = phone.rtp.packets_received();
     wait_until("the new address still receives packets", || {
-        phone.listen();
-        phone.packets > before + 5
+        phone.rtp.listen();
+        phone.rtp.packets_received() > before + 5
     });
     assert!(
         old.recv_from(&mut [0; 1500]).is_err(),
@@ -136,13 +125,13 @@ fn initial_silence_is_reported() {
     let (media, owner, events) = engine(|config| {
         config.initial_timeout = Duration::from_millis(200);
     });
-    let mut phone = Phone::call(&media, Codec::Pcmu, 440.0, 8);
+    let mut phone = ToneLeg::call(&media, Codec::Pcmu, 440.0, 8);
     let silent = (8, MediaEvent::Silent(Duration::from_millis(200)));
     events.wait(|event| *event == silent);
-    let before = phone.packets;
+    let before = phone.rtp.packets_received();
     wait_until("some frames later", || {
-        phone.listen();
-        phone.packets > before + 20
+        phone.rtp.listen();
+        phone.rtp.packets_received() > before + 20
     });
     assert_eq!(events.count(|(_, event)| *event == MediaEvent::Returned), 0);
     let packet = phone.packet();
@@ -158,11 +147,11 @@ fn silence_on_hold_is_not_reported() {
         config.media_timeout = SILENCE;
     });
     let mut phones = [
-        Phone::call(&media, Codec::Pcmu, 440.0, 1),
-        Phone::call(&media, Codec::Pcmu, 440.0, 2),
+        ToneLeg::call(&media, Codec::Pcmu, 440.0, 1),
+        ToneLeg::call(&media, Codec::Pcmu, 440.0, 2),
     ];
     talk(&mut phones, Duration::from_millis(200));
-    let mut held = stream(Codec::Pcmu, phones[1].socket.local_addr().expect("bound"));
+    let mut held = stream(Codec::Pcmu, phones[1].rtp.address());
     // The phone has sent `a=sendonly`: it may play music on hold, but most phones send nothing.
     held.direction = Direction::RecvOnly;
     media.update(phones[1].leg, held);
@@ -180,16 +169,17 @@ fn silence_on_hold_is_not_reported() {
         0,
         "silence on hold is not reported"
     );
-    phones[1].listen();
-    let before = phones[1].packets;
-    let other = phones[0].packets;
+    phones[1].rtp.listen();
+    let before = phones[1].rtp.packets_received();
+    let other = phones[0].rtp.packets_received();
     wait_until("some frames later", || {
-        phones[0].listen();
-        phones[0].packets > other + 10
+        phones[0].rtp.listen();
+        phones[0].rtp.packets_received() > other + 10
     });
-    phones[1].listen();
+    phones[1].rtp.listen();
     assert_eq!(
-        phones[1].packets, before,
+        phones[1].rtp.packets_received(),
+        before,
         "nothing is sent to a peer on hold"
     );
     owner.shutdown();
@@ -201,13 +191,13 @@ fn rtcp_and_keep_alives_end_silence() {
         config.initial_timeout = SILENCE;
         config.media_timeout = SILENCE;
     });
-    let listeners = [1, 2].map(|cookie| Phone::call(&media, Codec::Pcmu, 440.0, cookie));
+    let listeners = [1, 2].map(|cookie| ToneLeg::call(&media, Codec::Pcmu, 440.0, cookie));
     let reports = SocketAddr::new(listeners[0].engine.ip(), listeners[0].engine.port() + 1);
     let start = Instant::now();
     wait_until("twice the timeout", || {
         let report = report(7, None, None, "listener");
         // The RTCP port is closed until a third of the timeout has passed.
-        let _ = listeners[0].socket.send_to(&report, reports);
+        let _ = listeners[0].rtp.socket().send_to(&report, reports);
         listeners[1].send(&[]);
         start.elapsed() > 2 * SILENCE
     });
@@ -224,12 +214,12 @@ fn comfort_noise_ends_silence() {
     let (media, owner, events) = engine(|config| {
         config.media_timeout = SILENCE;
     });
-    let mut phone = Phone::call(&media, Codec::Pcmu, 440.0, 1);
+    let mut phone = ToneLeg::call(&media, Codec::Pcmu, 440.0, 1);
     let packet = phone.packet();
     phone.send(&packet);
     let start = Instant::now();
     wait_until("twice the timeout", || {
-        let noise = phone.framed(13, 0, &[40]);
+        let noise = phone.rtp.packet(13, 0, &[40]);
         phone.send(&noise);
         start.elapsed() > 2 * SILENCE
     });
@@ -244,10 +234,10 @@ fn comfort_noise_ends_silence() {
 #[test]
 fn rtcp_report_and_bye() {
     let (media, owner, events) = engine(|_| {});
-    let mut phone = Phone::call(&media, Codec::Pcmu, 440.0, 3);
+    let mut phone = ToneLeg::call(&media, Codec::Pcmu, 440.0, 3);
     let rtcp = UdpSocket::bind((*HOST, 0)).expect("a socket");
     rtcp.set_read_timeout(Some(TIMEOUT)).expect("a timeout");
-    let mut agreed = stream(Codec::Pcmu, phone.socket.local_addr().expect("bound"));
+    let mut agreed = stream(Codec::Pcmu, phone.rtp.address());
     agreed.remote_rtcp = rtcp.local_addr().expect("bound");
     media.update(phone.leg, agreed);
     for _ in 0..12 {
@@ -296,7 +286,7 @@ fn packets_after_the_end_are_counted() {
     let (media, owner, events) = engine(|config| {
         config.quarantine = Duration::from_secs(2);
     });
-    let mut phone = Phone::call(&media, Codec::Pcmu, 440.0, 4);
+    let mut phone = ToneLeg::call(&media, Codec::Pcmu, 440.0, 4);
     talk(std::slice::from_mut(&mut phone), Duration::from_millis(100));
     media.close(phone.leg);
     events.wait(|(_, event)| matches!(event, MediaEvent::Closed(_)));
@@ -304,11 +294,11 @@ fn packets_after_the_end_are_counted() {
     wait_until("late packets are reported", || {
         let packet = phone.packet();
         // Once the port is closed, the kernel returns an error.
-        let _ = phone.socket.send_to(&packet, phone.engine);
+        let _ = phone.rtp.socket().send_to(&packet, phone.engine);
         events.count(is_late) > 0
     });
     let event = events.wait(is_late);
-    let source = phone.socket.local_addr().expect("bound");
+    let source = phone.rtp.address();
     let MediaEvent::AfterEnd {
         source: from,
         packets,
@@ -328,7 +318,7 @@ fn former_peer_does_not_reach_the_next_call_on_its_port() {
         config.ports = PortRange(media_ports(2));
         config.quarantine = Duration::from_secs(3600)
     });
-    let mut former = Phone::call(&media, Codec::Pcmu, 440.0, 1);
+    let mut former = ToneLeg::call(&media, Codec::Pcmu, 440.0, 1);
     support::peer::closed(&media, &events, former.leg, 1);
     let mut port = None;
     wait_until("the only port is free again", || {
@@ -362,7 +352,7 @@ fn shared_port_keeps_rooms_apart_across_shards() {
         config.shards = 2;
     });
     let tones = [440.0, 700.0, 1100.0, 1700.0];
-    let mut phones = [0, 1, 2, 3].map(|n| Phone::call(&media, Codec::Pcmu, tones[n], n as u64));
+    let mut phones = [0, 1, 2, 3].map(|n| ToneLeg::call(&media, Codec::Pcmu, tones[n], n as u64));
     for (phone, mix) in phones.iter().zip([0, 0, 1, 1]) {
         assert_eq!(phone.engine.port(), shared);
         media.join(phone.leg, tandem_rtp_io::MixId(mix));
@@ -371,11 +361,11 @@ fn shared_port_keeps_rooms_apart_across_shards() {
         (0..4).all(|n| {
             [0, 2, 3]
                 .iter()
-                .all(|other| phones[n].louder(tones[n ^ 1], tones[n ^ other]) > 20.0)
+                .all(|other| phones[n].rtp.louder(tones[n ^ 1], tones[n ^ other]) > 20.0)
         })
     });
     events.wait(|(_, event)| matches!(event, MediaEvent::Report(_)));
-    let claimed = phones[0].socket.local_addr().expect("bound");
+    let claimed = phones[0].rtp.address();
     for peer in [claimed, SocketAddr::from(([192, 168, 1, 2], 4000))] {
         let port = media.reserve_for(*HOST, *HOST, Some(&stream(Codec::Pcmu, peer)), *HOST);
         assert_ne!(port.expect("a port").address().port(), shared, "{peer}");
@@ -387,10 +377,10 @@ fn shared_port_keeps_rooms_apart_across_shards() {
 fn shared_port_follows_a_nat_and_sends_reports() {
     let shared = *media_ports(2).start();
     let (media, owner, events) = engine(|config| config.shared_port = Some(shared));
-    let socket = || UdpSocket::bind((*HOST, 0)).expect("a socket");
     let signalled = SocketAddr::new(*HOST, 8);
-    let rtcp = socket();
-    let mut phone = Phone::call_from(&media, Codec::Pcmu, 440.0, 1, socket(), signalled);
+    let rtcp = UdpSocket::bind((*HOST, 0)).expect("a socket");
+    let rtp = RtpPeer::bind(*HOST, Codec::Pcmu, 440.0);
+    let mut phone = ToneLeg::call_from(&media, rtp, 1, signalled);
     let remote_rtcp = rtcp.local_addr().expect("bound");
     media.update(
         phone.leg,
@@ -400,8 +390,8 @@ fn shared_port_follows_a_nat_and_sends_reports() {
         },
     );
     for _ in 0..2 {
-        phone.socket = socket();
-        let latched = MediaEvent::Latched(phone.socket.local_addr().expect("bound"));
+        phone.rtp.rebind();
+        let latched = MediaEvent::Latched(phone.rtp.address());
         wait_until("the new source locks", || {
             let packet = phone.packet();
             phone.send(&packet);

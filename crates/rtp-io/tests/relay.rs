@@ -7,12 +7,12 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use support::peer::{Peer, opened};
+use support::peer::{ScriptedStream, opened};
 use support::{
-    Events, HOST, Phone, announce_silence, engine, stream, talk, talk_until, wait_for_packets,
+    Events, HOST, ToneLeg, announce_silence, engine, stream, talk, talk_until, wait_for_packets,
 };
 use tandem_audio::tone::Sine;
-use tandem_audio::{EDGE_FRAME, Encoder, Signal, SignalTone, level_below};
+use tandem_audio::{EDGE_FRAME, Encoder, Signal, SignalTone};
 use tandem_rtp_io::{
     LegConfig, LegId, Media, MediaEvent, MediaOwner, MixId, NoSession, Relay, RelayConfig,
     RelayKeys, RelayOwner, RelaySession, Toward,
@@ -59,8 +59,8 @@ impl Node {
 }
 
 /// Relays a leg of one node to a mix on another. Returns the leg on the other node.
-fn relay(id: u64, phone: &Phone, gateway: &Node, host: &Node, mix: MixId) -> LegId {
-    attach(id, (phone.codec, phone.leg), gateway, host, mix)
+fn relay(id: u64, phone: &ToneLeg, gateway: &Node, host: &Node, mix: MixId) -> LegId {
+    attach(id, (phone.rtp.codec(), phone.leg), gateway, host, mix)
 }
 
 fn attach(id: u64, (codec, leg): (Codec, LegId), gateway: &Node, host: &Node, mix: MixId) -> LegId {
@@ -88,8 +88,8 @@ fn callers_on_different_nodes_hear_each_other() {
         let host = Node::start(1);
         let gateway = Node::start(1);
         let mut phones = [
-            Phone::call(&host.media, codecs[0], 440.0, 1),
-            Phone::call(&gateway.media, codecs[1], 1000.0, 2),
+            ToneLeg::call(&host.media, codecs[0], 440.0, 1),
+            ToneLeg::call(&gateway.media, codecs[1], 1000.0, 2),
         ];
         host.media.join(phones[0].leg, MixId(5));
         relay(77, &phones[1], &gateway, &host, MixId(5));
@@ -97,12 +97,13 @@ fn callers_on_different_nodes_hear_each_other() {
             &format!("{codecs:?} hear each other"),
             &mut phones,
             |phones| {
-                phones[0].louder(1000.0, 440.0) > 20.0 && phones[1].louder(440.0, 1000.0) > 20.0
+                phones[0].rtp.louder(1000.0, 440.0) > 20.0
+                    && phones[1].rtp.louder(440.0, 1000.0) > 20.0
             },
         );
         wait_until("the engine sends a packet for each frame", || {
-            phones[1].listen();
-            phones[1].packets >= 85
+            phones[1].rtp.listen();
+            phones[1].rtp.packets_received() >= 85
         });
         gateway.stop();
         host.stop();
@@ -113,7 +114,7 @@ fn callers_on_different_nodes_hear_each_other() {
 fn room_on_another_node_hears_the_signal_of_a_ringing_callee() {
     let host = Node::start(1);
     let gateway = Node::start(1);
-    let mut phones = [Phone::call(&host.media, Codec::Pcmu, 1000.0, 1)];
+    let mut phones = [ToneLeg::call(&host.media, Codec::Pcmu, 1000.0, 1)];
     host.media.join(phones[0].leg, MixId(5));
     let reservation = gateway.media.reserve(*HOST, *HOST).expect("a port");
     let config = LegConfig {
@@ -130,14 +131,14 @@ fn room_on_another_node_hears_the_signal_of_a_ringing_callee() {
         .media
         .signal(callee, Toward::Room, Some(Signal::Dial));
     talk_until("the room hears the signal", &mut phones, |phones| {
-        phones[0].louder(425.0, 1000.0) > 20.0
+        phones[0].rtp.louder(425.0, 1000.0) > 20.0
     });
     gateway.stop();
     host.stop();
 }
 
-/// A caller that sends a tone in packets of `ms` milliseconds.
-struct Caller {
+/// Encodes a tone in payloads of `ms` milliseconds.
+struct Packetizer {
     encoder: Encoder,
     sine: Sine,
     octets: Vec<u8>,
@@ -146,7 +147,7 @@ struct Caller {
     ms: u8,
 }
 
-impl Caller {
+impl Packetizer {
     fn new(codec: Codec, ms: u8, opus: OpusPreferences) -> Self {
         let (encoder, rate) = match codec {
             Codec::Opus => (Encoder::opus(opus), 48_000),
@@ -192,9 +193,9 @@ fn relayed_packets_of_10_to_60_ms() {
     let others = [(Codec::Pcmu, 60), (Codec::G722, 30)];
     for (id, (codec, ms)) in (100..).zip(opus.into_iter().chain(others)) {
         let what = format!("{codec:?} in packets of {ms} ms");
-        let mut phone = Phone::call(&host.media, Codec::Pcmu, 440.0, id);
+        let mut phone = ToneLeg::call(&host.media, Codec::Pcmu, 440.0, id);
         host.media.join(phone.leg, MixId(id));
-        let (mut peer, reservation) = Peer::new(&gateway.media);
+        let (mut peer, reservation) = ScriptedStream::new(&gateway.media);
         let plain = stream(codec, peer.address());
         let wanted = AudioStream {
             ptime_ms: ms,
@@ -207,7 +208,7 @@ fn relayed_packets_of_10_to_60_ms() {
         let leg = opened(&gateway.media, reservation, Some(wanted), id + 50);
         gateway.media.start(leg);
         attach(id, (codec, leg), &gateway, &host, MixId(id));
-        let mut caller = Caller::new(codec, ms, wanted.opus);
+        let mut caller = Packetizer::new(codec, ms, wanted.opus);
         let mut next = Instant::now();
         let mut sent = Duration::ZERO;
         wait_until(&format!("{what} are heard"), || {
@@ -218,10 +219,9 @@ fn relayed_packets_of_10_to_60_ms() {
                 next += Duration::from_millis(ms.into());
                 sent += Duration::from_millis(ms.into());
             }
-            phone.listen();
-            let recent = phone.heard.len().saturating_sub(4000);
-            phone.heard.drain(..recent);
-            sent >= Duration::from_secs(1) && phone.louder(1000.0, 440.0) > 20.0
+            phone.rtp.listen();
+            phone.rtp.keep_last_heard(4000);
+            sent >= Duration::from_secs(1) && phone.rtp.louder(1000.0, 440.0) > 20.0
         });
         let length = |payload: &[u8]| match codec {
             Codec::Opus => opus_ms(payload).expect("Opus"),
@@ -254,8 +254,8 @@ fn relayed_comfort_noise_is_not_counted_as_loss() {
         let host = Node::start(1);
         let gateway = Node::start(1);
         let mut phones = [
-            Phone::call(&gateway.media, codecs[0], 440.0, 1),
-            Phone::call(&host.media, codecs[1], 1000.0, 2),
+            ToneLeg::call(&gateway.media, codecs[0], 440.0, 1),
+            ToneLeg::call(&host.media, codecs[1], 1000.0, 2),
         ];
         host.media.join(phones[1].leg, MixId(5));
         let leg = relay(77, &phones[0], &gateway, &host, MixId(5));
@@ -285,18 +285,18 @@ fn noise_suppression_of_a_relayed_caller() {
     let host = Node::start(1);
     let gateway = Node::start(1);
     let mut phones = [
-        Phone::call(&gateway.media, Codec::G722, 440.0, 11),
-        Phone::call(&host.media, Codec::G722, 1000.0, 21),
+        ToneLeg::call(&gateway.media, Codec::G722, 440.0, 11),
+        ToneLeg::call(&host.media, Codec::G722, 1000.0, 21),
     ];
     host.media.join(phones[1].leg, MixId(1));
     let leg = relay(1, &phones[0], &gateway, &host, MixId(1));
     phones[0].noise = Some(1);
     talk_until("the noise is heard", &mut phones, |phones| {
-        level_below(&phones[1].heard) <= 32
+        phones[1].rtp.level_below_max() <= 32
     });
     host.media.suppress_noise(leg);
     talk_until("the noise has been removed", &mut phones, |phones| {
-        level_below(&phones[1].heard) >= 38
+        phones[1].rtp.level_below_max() >= 38
     });
     gateway.stop();
     host.stop();
@@ -305,7 +305,7 @@ fn noise_suppression_of_a_relayed_caller() {
 #[test]
 fn gateway_detects_dtmf_of_a_relayed_caller() {
     let gateway = Node::start(1);
-    let (mut peer, reservation) = Peer::new(&gateway.media);
+    let (mut peer, reservation) = ScriptedStream::new(&gateway.media);
     let config = LegConfig {
         stream: Some(stream(Codec::Pcmu, peer.address())),
         signalling: tandem_rtp_proto::Signalling::admitted([192, 0, 2, 1].into()),
@@ -350,16 +350,16 @@ fn relayed_rooms_on_several_threads_are_separate() {
     let host = Node::start(3);
     let gateway = Node::start(2);
     let tones = [440.0, 1000.0, 1700.0, 2500.0];
-    let mut phones: Vec<Phone> = (0..)
+    let mut phones: Vec<ToneLeg> = (0..)
         .zip(tones)
-        .map(|(cookie, tone)| Phone::call(&gateway.media, Codec::Pcmu, tone, cookie))
+        .map(|(cookie, tone)| ToneLeg::call(&gateway.media, Codec::Pcmu, tone, cookie))
         .collect();
     for (id, phone) in (0..).zip(&phones) {
         relay(id, phone, &gateway, &host, MixId(id / 2));
     }
-    let hears_its_own = |phones: &[Phone], own: usize| {
+    let hears_its_own = |phones: &[ToneLeg], own: usize| {
         let mut strangers = (0..4).filter(|other| *other != own ^ 1);
-        strangers.all(|stranger| phones[own].louder(tones[own ^ 1], tones[stranger]) > 20.0)
+        strangers.all(|stranger| phones[own].rtp.louder(tones[own ^ 1], tones[stranger]) > 20.0)
     };
     talk_until("each hears its partner alone", &mut phones, |phones| {
         (0..4).all(|own| hears_its_own(phones, own))
@@ -376,8 +376,8 @@ fn forged_replayed_and_foreign_packets_are_dropped() {
     let attacker = UdpSocket::bind((*HOST, 0)).expect("a socket");
     attacker.set_nonblocking(true).expect("a socket");
     let mut phones = [
-        Phone::call(&host.media, Codec::Pcmu, 440.0, 1),
-        Phone::call(&gateway.media, Codec::Pcmu, 1000.0, 2),
+        ToneLeg::call(&host.media, Codec::Pcmu, 440.0, 1),
+        ToneLeg::call(&gateway.media, Codec::Pcmu, 1000.0, 2),
     ];
     host.media.join(phones[0].leg, MixId(5));
     let session = |peer| RelaySession {
@@ -410,10 +410,10 @@ fn forged_replayed_and_foreign_packets_are_dropped() {
     // Runs for two seconds, and then until the caller is heard.
     for turn in 1.. {
         if turn > 100 && turn % 30 == 0 {
-            if phones[0].louder(1000.0, 440.0) > 20.0 {
+            if phones[0].rtp.louder(1000.0, 440.0) > 20.0 {
                 break;
             }
-            phones[0].heard.clear();
+            phones[0].rtp.clear_heard();
         }
         assert!(turn < 3000, "the caller is not heard");
         talk(&mut phones, Duration::from_millis(20));
@@ -459,7 +459,7 @@ fn forged_replayed_and_foreign_packets_are_dropped() {
 fn loss_of_the_other_node_is_reported_once() {
     let host = Node::start(1);
     let gateway = Node::start(1);
-    let mut phones = [Phone::call(&gateway.media, Codec::Pcmu, 440.0, 2)];
+    let mut phones = [ToneLeg::call(&gateway.media, Codec::Pcmu, 440.0, 2)];
     let leg = relay(5, &phones[0], &gateway, &host, MixId(1));
     talk(&mut phones, Duration::from_millis(200));
     host.media.close(leg);

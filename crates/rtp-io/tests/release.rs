@@ -4,7 +4,7 @@ mod support;
 
 use std::time::Duration;
 
-use support::{HOST, Phone, engine, talk};
+use support::{HOST, ToneLeg, engine, talk};
 use tandem_rtp_io::{MediaEvent, MixId};
 use tandem_rtp_proto::Codec;
 use tandem_test_kit::wait_until;
@@ -19,8 +19,8 @@ fn closed_legs_release_sockets_and_quarantine_ports() {
         config.quarantine = Duration::from_secs(3600);
     });
     let before = descriptors();
-    let mut phones: Vec<Phone> = (0..10)
-        .map(|cookie| Phone::call(&media, Codec::Pcmu, 440.0, cookie))
+    let mut phones: Vec<ToneLeg> = (0..10)
+        .map(|cookie| ToneLeg::call(&media, Codec::Pcmu, 440.0, cookie))
         .collect();
     for (phone, mix) in phones.iter().zip([1, 1, 2, 2, 3, 3, 4, 5, 5, 5]) {
         media.join(phone.leg, MixId(mix));

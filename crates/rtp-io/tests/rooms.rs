@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use support::{
-    Events, Phone, announce_silence, engine, stream, talk, talk_until, wait_for_packets,
+    Events, ToneLeg, announce_silence, engine, stream, talk, talk_until, wait_for_packets,
 };
 use tandem_audio::Prompt;
 use tandem_rtp_io::{LegReport, Media, MediaEvent, MixId};
@@ -24,8 +24,8 @@ fn two_callers_hear_each_other() {
     ] {
         let (media, owner, events) = engine(|_| {});
         let mut phones = [
-            Phone::call(&media, codecs[0], 440.0, 1),
-            Phone::call(&media, codecs[1], 1000.0, 2),
+            ToneLeg::call(&media, codecs[0], 440.0, 1),
+            ToneLeg::call(&media, codecs[1], 1000.0, 2),
         ];
         for phone in &phones {
             media.join(phone.leg, MixId(5));
@@ -34,12 +34,13 @@ fn two_callers_hear_each_other() {
             &format!("{codecs:?} hear each other"),
             &mut phones,
             |phones| {
-                phones[0].louder(1000.0, 440.0) > 20.0 && phones[1].louder(440.0, 1000.0) > 20.0
+                phones[0].rtp.louder(1000.0, 440.0) > 20.0
+                    && phones[1].rtp.louder(440.0, 1000.0) > 20.0
             },
         );
         wait_until("the engine sends a packet for each frame", || {
-            phones[0].listen();
-            phones[0].packets >= 90
+            phones[0].rtp.listen();
+            phones[0].rtp.packets_received() >= 90
         });
         let said = phones[0].packets_sent();
         wait_for_packets(&media, 2 * said);
@@ -62,9 +63,9 @@ fn two_callers_hear_each_other() {
 fn three_callers_hear_each_other() {
     let (media, owner, _) = engine(|_| {});
     let mut phones = [
-        Phone::call(&media, Codec::Pcmu, 440.0, 1),
-        Phone::call(&media, Codec::Pcma, 1000.0, 2),
-        Phone::call(&media, Codec::G722, 1700.0, 3),
+        ToneLeg::call(&media, Codec::Pcmu, 440.0, 1),
+        ToneLeg::call(&media, Codec::Pcma, 1000.0, 2),
+        ToneLeg::call(&media, Codec::G722, 1700.0, 3),
     ];
     for phone in &phones {
         media.join(phone.leg, MixId(6));
@@ -74,7 +75,7 @@ fn three_callers_hear_each_other() {
         for other in (0..3).filter(|other| *other != own) {
             let what = format!("{own} hears {other}");
             talk_until(&what, &mut phones, |phones| {
-                phones[own].louder(tones[other], tones[own]) > 20.0
+                phones[own].rtp.louder(tones[other], tones[own]) > 20.0
             });
         }
     }
@@ -84,10 +85,10 @@ fn three_callers_hear_each_other() {
 #[test]
 fn echo_is_heard() {
     let (media, owner, _) = engine(|_| {});
-    let mut phones = [Phone::call(&media, Codec::Pcmu, 440.0, 1)];
+    let mut phones = [ToneLeg::call(&media, Codec::Pcmu, 440.0, 1)];
     media.echo(phones[0].leg);
     talk_until("the echo is heard", &mut phones, |phones| {
-        phones[0].louder(440.0, 1000.0) > 20.0
+        phones[0].rtp.louder(440.0, 1000.0) > 20.0
     });
     owner.shutdown();
 }
@@ -95,15 +96,12 @@ fn echo_is_heard() {
 #[test]
 fn prompt_is_heard_and_its_end_reported() {
     let (media, owner, events) = engine(|_| {});
-    let mut phones = [Phone::call(&media, Codec::Pcmu, 440.0, 9)];
+    let mut phones = [ToneLeg::call(&media, Codec::Pcmu, 440.0, 9)];
     media.play(phones[0].leg, Prompt::Joining);
     talk(&mut phones, Duration::from_millis(1200));
     wait_until("the prompt is heard", || {
-        phones[0].listen();
-        phones[0]
-            .heard
-            .iter()
-            .any(|sample| sample.unsigned_abs() > 5000)
+        phones[0].rtp.listen();
+        phones[0].rtp.loudest() > 5000
     });
     events.wait(|event| *event == (9, MediaEvent::PromptDone(Prompt::Joining)));
     owner.shutdown();
@@ -113,9 +111,9 @@ fn prompt_is_heard_and_its_end_reported() {
 fn rooms_on_several_threads_are_separate() {
     let (media, owner, events) = engine(|config| config.shards = 3);
     let tones = [440.0, 1000.0, 1700.0, 2500.0, 620.0, 1330.0];
-    let mut phones: Vec<Phone> = (0..)
+    let mut phones: Vec<ToneLeg> = (0..)
         .zip(tones)
-        .map(|(cookie, tone)| Phone::call(&media, Codec::Pcmu, tone, cookie))
+        .map(|(cookie, tone)| ToneLeg::call(&media, Codec::Pcmu, tone, cookie))
         .collect();
     // Each leg moves to the thread of its room while audio arrives, and some move again.
     talk(&mut phones, Duration::from_millis(200));
@@ -124,9 +122,9 @@ fn rooms_on_several_threads_are_separate() {
         media.leave(phone.leg);
         media.join(phone.leg, MixId(mix));
     }
-    let hears_its_own = |phones: &[Phone], own: usize| {
+    let hears_its_own = |phones: &[ToneLeg], own: usize| {
         let mut strangers = (0..6).filter(|other| *other != own ^ 1);
-        strangers.all(|stranger| phones[own].louder(tones[own ^ 1], tones[stranger]) > 20.0)
+        strangers.all(|stranger| phones[own].rtp.louder(tones[own ^ 1], tones[stranger]) > 20.0)
     };
     talk_until("each hears its partner alone", &mut phones, |phones| {
         (0..6).all(|own| hears_its_own(phones, own))
@@ -149,8 +147,8 @@ fn rooms_on_several_threads_are_separate() {
 #[test]
 fn shutdown_during_moves_closes_every_call() {
     let (media, owner, events) = engine(|config| config.shards = 3);
-    let phones: Vec<Phone> = (0..20)
-        .map(|cookie| Phone::call(&media, Codec::Pcmu, 440.0, cookie))
+    let phones: Vec<ToneLeg> = (0..20)
+        .map(|cookie| ToneLeg::call(&media, Codec::Pcmu, 440.0, cookie))
         .collect();
     for mix in 0..30 {
         for phone in &phones {
@@ -168,7 +166,7 @@ fn shutdown_during_moves_closes_every_call() {
 }
 
 /// Closes a phone's leg and returns its report.
-fn closed(media: &Media, events: &Events, phone: &Phone, own: u64) -> LegReport {
+fn closed(media: &Media, events: &Events, phone: &ToneLeg, own: u64) -> LegReport {
     media.close(phone.leg);
     let (_, closed) =
         events.wait(|(cookie, event)| *cookie == own && matches!(event, MediaEvent::Closed(_)));
@@ -183,14 +181,14 @@ fn comfort_noise_is_heard_and_not_counted_as_loss() {
     for codecs in [[Codec::Pcmu, Codec::Pcmu], [Codec::G722, Codec::Pcma]] {
         let (media, owner, events) = engine(|_| {});
         let mut phones = [
-            Phone::call(&media, codecs[0], 440.0, 1),
-            Phone::call(&media, codecs[1], 1000.0, 2),
+            ToneLeg::call(&media, codecs[0], 440.0, 1),
+            ToneLeg::call(&media, codecs[1], 1000.0, 2),
         ];
         for phone in &phones {
             media.join(phone.leg, MixId(7));
         }
         announce_silence(&mut phones);
-        wait_for_packets(&media, phones.iter().map(Phone::packets_sent).sum());
+        wait_for_packets(&media, phones.iter().map(ToneLeg::packets_sent).sum());
         let report = closed(&media, &events, &phones[0], 1);
         let said = phones[0].packets_sent();
         assert_eq!((report.packets_in, report.lost), (said, 0), "{report:?}");
@@ -204,8 +202,8 @@ fn comfort_noise_is_heard_and_not_counted_as_loss() {
 #[test]
 fn audio_level_stated_by_the_peer() {
     let (media, owner, events) = engine(|_| {});
-    let mut phone = Phone::call(&media, Codec::Pcmu, 440.0, 1);
-    let remote = phone.socket.local_addr().expect("bound");
+    let mut phone = ToneLeg::call(&media, Codec::Pcmu, 440.0, 1);
+    let remote = phone.rtp.address();
     let agreed = AudioStream {
         level_extension: Some(3),
         ..stream(Codec::Pcmu, remote)

@@ -4,7 +4,7 @@ mod support;
 
 use std::net::{SocketAddr, UdpSocket};
 
-use support::peer::{Peer, closed, opened};
+use support::peer::{ScriptedStream, closed, opened};
 use support::{HOST, engine, stream};
 use tandem_audio::Prompt;
 use tandem_rtp_proto::sdp::{AudioStream, Direction, Encryption, OpusPreferences, Policy, Session};
@@ -36,7 +36,7 @@ fn agreed(suite: Suite, there: SocketAddr, here: SocketAddr) -> (AudioStream, Au
 fn every_srtp_suite_works_and_rejects_replays() {
     let (media, owner, events) = engine(|_| {});
     for (cookie, suite) in (0..).zip(Suite::ALL) {
-        let (mut peer, reservation) = Peer::new(&media);
+        let (mut peer, reservation) = ScriptedStream::new(&media);
         let (theirs, ours) = agreed(suite, peer.address(), peer.to);
         peer.ends = Some(ends(&theirs.srtp.expect("keys")));
         let leg = opened(&media, reservation, Some(ours), cookie);
@@ -63,7 +63,7 @@ fn every_srtp_suite_works_and_rejects_replays() {
 #[test]
 fn late_answer_and_later_updates() {
     let (media, owner, events) = engine(|_| {});
-    let (mut peer, reservation) = Peer::new(&media);
+    let (mut peer, reservation) = ScriptedStream::new(&media);
     let leg = opened(&media, reservation, None, 0);
     media.echo(leg);
     media.start_early(leg);
@@ -93,7 +93,7 @@ fn late_answer_and_later_updates() {
     };
     media.update(leg, held);
     // The packets of another call show that time passes.
-    let (mut other, reservation) = Peer::new(&media);
+    let (mut other, reservation) = ScriptedStream::new(&media);
     let clock = opened(
         &media,
         reservation,
@@ -119,7 +119,7 @@ fn late_answer_and_later_updates() {
 fn packet_time() {
     let (media, owner, _) = engine(|_| {});
     for ptime_ms in [10, 20, 30, 40, 60] {
-        let (mut peer, reservation) = Peer::new(&media);
+        let (mut peer, reservation) = ScriptedStream::new(&media);
         let wanted = AudioStream {
             ptime_ms,
             ..stream(Codec::Pcma, peer.address())
@@ -149,7 +149,7 @@ fn packet_time() {
 fn opus_packet_time() {
     let (media, owner, _) = engine(|_| {});
     for ptime_ms in [10, 20, 30, 40, 50, 60] {
-        let (mut peer, reservation) = Peer::new(&media);
+        let (mut peer, reservation) = ScriptedStream::new(&media);
         let plain = stream(Codec::Opus, peer.address());
         let wanted = AudioStream {
             ptime_ms,
@@ -184,7 +184,7 @@ fn opus_packet_time() {
 #[test]
 fn late_packets_do_not_reach_the_next_call() {
     let (media, owner, events) = engine(|_| {});
-    let (mut old, reservation) = Peer::new(&media);
+    let (mut old, reservation) = ScriptedStream::new(&media);
     let leg = opened(
         &media,
         reservation,
@@ -195,7 +195,7 @@ fn late_packets_do_not_reach_the_next_call() {
     old.receive();
     closed(&media, &events, leg, 0);
     for _ in 0..20 {
-        let (mut peer, reservation) = Peer::new(&media);
+        let (mut peer, reservation) = ScriptedStream::new(&media);
         assert_ne!(peer.to, old.to, "the port is in quarantine");
         let leg = opened(
             &media,

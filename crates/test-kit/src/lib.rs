@@ -1,12 +1,14 @@
 //! The parts that tests of several crates share: ports, waiting, other programs, and a phone.
 //!
 //! Only tests depend on this crate. Its functions panic where production code would return an error, because a panic
-//! is how a test fails. Read [`until`] and [`Phone`] first.
+//! is how a test fails. Read [`until`] and [`Phone`] first. A test that writes its own messages or packets uses the
+//! phone's two halves, [`SipSocket`] and [`RtpPeer`].
 
 mod phone;
 mod programs;
 mod reservations;
 mod response;
+mod rtp_peer;
 mod sip_socket;
 mod wait;
 
@@ -16,5 +18,6 @@ pub use reservations::{
     MEDIA_PORTS_PER_NODE, Net, Turn, free_port, free_ports, media_ports, refusing_socket,
 };
 pub use response::response;
+pub use rtp_peer::RtpPeer;
 pub use sip_socket::SipSocket;
 pub use wait::{TIMEOUT, until, wait_until};

@@ -1,69 +1,51 @@
 //! A SIP phone that sends a tone and measures the audio that it receives.
 
-use std::net::{SocketAddr, UdpSocket};
+use std::net::{Ipv4Addr, SocketAddr};
 use std::time::{Duration, Instant};
 
-use tandem_audio::tone::{self, Sine};
-use tandem_audio::{ComfortNoise, Decoder, EDGE_FRAME, Encoder, Signal, SignalTone, level_below};
-use tandem_rtp_proto::{Codec, RtpHeader, RtpPacket};
+use tandem_audio::{ComfortNoise, Signal, SignalTone};
+use tandem_rtp_proto::{Codec, RtpPacket};
 use tandem_sip_proto::{HeaderName, Limits, Message, Method};
 
-use crate::{SipSocket, TIMEOUT, response, until};
+use crate::{RtpPeer, SipSocket, TIMEOUT, response, until};
 
 /// A phone with one call.
 pub struct Phone {
     sip: SipSocket,
-    rtp: UdpSocket,
+    rtp: RtpPeer,
     node: SocketAddr,
     from: String,
     to: String,
     call_id: String,
-    pub codec: Codec,
     target: Option<SocketAddr>,
     to_tag: String,
     remote_cseq: u32,
-    sequence: u16,
     timestamp: u32,
-    pub sine: Sine,
     /// Sent instead of the tone.
     key: Option<SignalTone>,
     /// Sent instead of the tone.
     pub noise: Option<ComfortNoise>,
-    encoder: Encoder,
-    decoder: Decoder,
-    received_audio: Vec<i16>,
     /// The code of the last telephone event that has arrived.
     pub last_key: Option<u8>,
 }
 
 impl Phone {
     pub fn new(node: SocketAddr, from: &str, to: &str, codec: Codec, hertz: f32) -> Self {
-        let socket = || {
-            let socket = UdpSocket::bind("127.0.0.1:0").expect("a socket");
-            socket.set_nonblocking(true).expect("a socket");
-            socket
-        };
         let sip = SipSocket::localhost();
         let call_id = format!("{from}-{}", sip.address().port());
         Self {
             sip,
-            rtp: socket(),
+            rtp: RtpPeer::bind(Ipv4Addr::LOCALHOST, codec, hertz).with_sequence(1),
             node,
             from: from.to_owned(),
             to: to.to_owned(),
             call_id,
-            codec,
             target: None,
             to_tag: String::new(),
             remote_cseq: 0,
-            sequence: 1,
             timestamp: 0,
-            sine: Sine::new(hertz, codec.sample_rate(), 8000),
             key: None,
             noise: None,
-            encoder: Encoder::new(codec),
-            decoder: Decoder::new(codec),
-            received_audio: Vec::new(),
             last_key: None,
         }
     }
@@ -113,9 +95,9 @@ impl Phone {
     }
 
     fn description(&self, attributes: &str) -> String {
-        let rtp = self.rtp.local_addr().expect("an address").port();
-        let number = self.codec.payload_type();
-        let name = self.codec.name();
+        let rtp = self.rtp.address().port();
+        let number = self.rtp.codec().payload_type();
+        let name = self.rtp.codec().name();
         format!(
             "v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio {rtp} RTP/AVP {number} 101\r\n\
              a=rtpmap:{number} {name}/8000\r\na=rtpmap:101 telephone-event/8000\r\n{attributes}"
@@ -217,7 +199,7 @@ impl Phone {
 
     /// Returns the port at which the phone receives audio.
     pub fn media_port(&self) -> u16 {
-        self.rtp.local_addr().expect("an address").port()
+        self.rtp.address().port()
     }
 
     pub fn call_id(&self) -> &str {
@@ -273,52 +255,33 @@ impl Phone {
         self.to_tag.clear();
     }
 
-    fn packet(&mut self, payload_type: u8, timestamp: u32, payload: &[u8]) {
-        let header = RtpHeader {
-            marker: false,
-            payload_type,
-            sequence: self.sequence,
-            timestamp,
-            ssrc: 7,
-        };
-        self.sequence = self.sequence.wrapping_add(1);
-        let mut octets = [0; RtpHeader::OCTETS];
-        header.write(&mut octets);
-        let target = self.target.expect("answered");
-        self.rtp
-            .send_to(&[&octets[..], payload].concat(), target)
-            .expect("loopback takes it");
+    /// Changes the frequency of the tone.
+    pub fn set_tone(&mut self, hertz: f32) {
+        self.rtp.set_tone(hertz);
     }
 
     fn send_audio(&mut self) {
-        let mut samples = [0; EDGE_FRAME];
-        let frame = &mut samples[..self.codec.frame_samples()];
-        match (&mut self.key, &mut self.noise) {
-            (Some(key), _) => key.fill(frame),
-            (None, Some(noise)) => noise.fill(frame),
-            (None, None) => self.sine.fill(frame),
-        }
-        let mut payload = [0; Codec::FRAME_OCTETS];
-        self.encoder.encode(&samples, &mut payload);
-        self.packet(self.codec.payload_type(), self.timestamp, &payload);
+        let timestamp = self.timestamp;
+        let packet = match (&mut self.key, &mut self.noise) {
+            (Some(key), _) => self.rtp.audio_packet(timestamp, |frame| key.fill(frame)),
+            (None, Some(noise)) => self.rtp.audio_packet(timestamp, |frame| noise.fill(frame)),
+            (None, None) => self.rtp.tone_packet(timestamp),
+        };
+        self.rtp.send(&packet, self.media_target());
         self.timestamp += 160;
     }
 
     pub fn receive_audio(&mut self) {
-        let mut buffer = [0; 1500];
-        while let Ok((count, _)) = self.rtp.recv_from(&mut buffer) {
-            let Ok(packet) = RtpPacket::parse(&buffer[..count]) else {
+        while let Some(datagram) = self.rtp.try_receive() {
+            let Ok(packet) = RtpPacket::parse(&datagram) else {
                 continue;
             };
             if packet.header.payload_type == 101 {
                 self.last_key = packet.payload.first().copied();
             }
-            let Some(payload) = packet.payload.first_chunk::<{ Codec::FRAME_OCTETS }>() else {
-                continue;
-            };
-            let mut samples = [0; EDGE_FRAME];
-            self.received_audio
-                .extend_from_slice(self.decoder.decode(payload, &mut samples));
+            if let Some(payload) = packet.payload.first_chunk::<{ Codec::FRAME_OCTETS }>() {
+                self.rtp.hear(payload);
+            }
         }
     }
 
@@ -331,14 +294,17 @@ impl Phone {
             for duration in [160_u16, 320, 480, 480, 480] {
                 let [high, low] = duration.to_be_bytes();
                 let end = if duration == 480 { 0x80 } else { 0 };
-                self.packet(101, timestamp, &[code, end | 10, high, low]);
+                let packet = self
+                    .rtp
+                    .packet(101, timestamp, &[code, end | 10, high, low]);
+                self.rtp.send(&packet, self.media_target());
             }
         }
     }
 
     /// Sends DTMF digits as audible tones of 100 ms, each followed by a pause of 100 ms.
     pub fn dial_in_band(&mut self, keys: &str) {
-        let rate = self.codec.sample_rate();
+        let rate = self.rtp.codec().sample_rate();
         for key in keys.chars() {
             let sound = SignalTone::new(Signal::Key(key), rate);
             for sound in [Some(sound), None] {
@@ -353,37 +319,28 @@ impl Phone {
 
     /// Returns the level difference in decibels between two tones in the received audio.
     pub fn louder(&self, wanted: f32, unwanted: f32) -> f32 {
-        tone::louder(
-            &self.received_audio,
-            wanted,
-            unwanted,
-            self.codec.sample_rate(),
-        )
+        self.rtp.louder(wanted, unwanted)
     }
 
     /// Returns the power of a frequency in the received audio: a quarter of the squared amplitude.
     pub fn power(&self, hertz: f32) -> f32 {
-        tone::power(&self.received_audio, hertz, self.codec.sample_rate())
+        self.rtp.power(hertz)
     }
 
     /// Discards the received audio.
     pub fn clear_audio(&mut self) {
         self.receive_audio();
-        self.received_audio.clear();
+        self.rtp.clear_heard();
     }
 
     /// Returns the level of the received audio, in decibels below the maximum.
     pub fn level_below_max(&self) -> u8 {
-        level_below(&self.received_audio)
+        self.rtp.level_below_max()
     }
 
     /// Returns the loudest received sample.
     pub fn loudest(&self) -> u16 {
-        self.received_audio
-            .iter()
-            .map(|sample| sample.unsigned_abs())
-            .max()
-            .unwrap_or(0)
+        self.rtp.loudest()
     }
 }
 

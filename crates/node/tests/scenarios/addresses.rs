@@ -8,7 +8,7 @@ use tandem_sip_proto::{Framed, HeaderName, Limits, Message, StreamFramer};
 use tandem_test_kit::{TIMEOUT, free_port, response, until};
 
 use crate::direct;
-use crate::hostile::{SDP, ScriptedAgent, Stranger};
+use crate::hostile::{SDP, ScriptedAgent, foreign_source};
 use crate::outbound::Testbed;
 use crate::secure::names::{self, NameServer};
 use crate::support::{Node, write_node_config};
@@ -60,12 +60,11 @@ fn wildcard_node_announces_called_address() {
             .and_then(|rest| rest.split(' ').next());
         let port = port.and_then(|port| port.parse().ok()).expect("a port");
         let media = SocketAddr::new(called.ip(), port);
-        let mut voice = Stranger::new();
-        voice.socket.connect(media).expect("loopback");
-        voice.socket.set_nonblocking(true).expect("a socket");
+        let mut voice = foreign_source();
+        voice.socket().connect(media).expect("loopback");
         until("audio comes from the called address", || {
-            voice.send_audio(media);
-            voice.socket.recv(&mut [0; 1500]).ok()
+            voice.send_tone(media);
+            voice.try_receive()
         });
         caller.request(called, "BYE", &tag(&answer), ("", ""));
         caller.expect_status(200);

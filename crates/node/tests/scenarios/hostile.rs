@@ -2,19 +2,17 @@
 
 use std::cell::RefCell;
 use std::collections::HashSet;
-use std::net::{Ipv4Addr, SocketAddr, UdpSocket};
+use std::net::{Ipv4Addr, SocketAddr};
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use serde_json::{Value, json};
-use tandem_audio::tone::Sine;
-use tandem_audio::{EDGE_FRAME, Encoder};
-use tandem_rtp_proto::{Codec, RtpHeader};
+use tandem_rtp_proto::Codec;
 use tandem_sip_proto::digest::{DigestClient, Login};
 use tandem_sip_proto::{HeaderName, Message, Method};
-use tandem_test_kit::{Phone, SipSocket, TIMEOUT, talk, talk_until, until};
+use tandem_test_kit::{Phone, RtpPeer, SipSocket, TIMEOUT, talk, talk_until, until};
 
 use crate::outbound::Testbed;
 use crate::support::Node;
@@ -296,54 +294,24 @@ pub(crate) fn notices(record: &Value) -> Vec<&str> {
     all.filter_map(|notice| notice["reason"].as_str()).collect()
 }
 
-/// Sends a tone of 2,000 Hz in packets of 20 ms, from a socket that belongs to no call.
-pub(crate) struct Stranger {
-    pub(crate) socket: UdpSocket,
-    encoder: Encoder,
-    sine: Sine,
-    sequence: u16,
-}
-
-impl Stranger {
-    pub(crate) fn new() -> Self {
-        Self {
-            socket: UdpSocket::bind("127.0.0.1:0").expect("a socket"),
-            encoder: Encoder::new(Codec::Pcmu),
-            sine: Sine::new(2000.0, 8000, 8000),
-            sequence: 30_000,
-        }
-    }
-
-    pub(crate) fn send_audio(&mut self, to: SocketAddr) {
-        let (mut samples, mut payload) = ([0; EDGE_FRAME], [0; Codec::FRAME_OCTETS]);
-        self.sine.fill(&mut samples[..160]);
-        self.encoder.encode(&samples, &mut payload);
-        let header = RtpHeader {
-            marker: false,
-            payload_type: 0,
-            sequence: self.sequence,
-            timestamp: u32::from(self.sequence) * 160,
-            ssrc: 99,
-        };
-        self.sequence += 1;
-        let mut octets = [0; RtpHeader::OCTETS];
-        header.write(&mut octets);
-        let packet = [&octets[..], &payload].concat();
-        self.socket.send_to(&packet, to).expect("loopback takes it");
-    }
+/// Returns a source of a tone of 2,000 Hz, at a port that belongs to no call.
+pub(crate) fn foreign_source() -> RtpPeer {
+    RtpPeer::bind(Ipv4Addr::LOCALHOST, Codec::Pcmu, 2000.0)
+        .with_ssrc(99)
+        .with_sequence(30_000)
 }
 
 /// Waits until the phone hears its partner while a stranger sends to `port`. The stranger must never be heard.
 fn hears_only_partner(
     phone: &mut Phone,
-    stranger: &mut Stranger,
+    stranger: &mut RtpPeer,
     port: SocketAddr,
     partner: &mut Phone,
 ) {
     until("the stranger is not heard", || {
         phone.clear_audio();
         for _ in 0..50 {
-            stranger.send_audio(port);
+            stranger.send_tone(port);
             talk(&mut [&mut *partner, &mut *phone], Duration::from_millis(20));
         }
         // This holds even while the machine is too busy for the partner's audio.
@@ -366,17 +334,17 @@ fn foreign_and_late_media_dropped() {
         phones[1].louder(440.0, 1000.0) >= 20.0
     });
     let port = anna.media_target();
-    let mut stranger = Stranger::new();
+    let mut stranger = foreign_source();
     hears_only_partner(&mut bert, &mut stranger, port, &mut anna);
     // The stranger continues to send while the call ends, until the trace reports it.
     let is_reported = AtomicBool::new(false);
-    let source = stranger.socket.local_addr().expect("bound");
+    let source = stranger.address();
     let id = record_id(&node);
     let ladder = std::thread::scope(|scope| {
         scope.spawn(|| {
             let start = Instant::now();
             while !is_reported.load(Ordering::Acquire) && start.elapsed() < TIMEOUT {
-                stranger.send_audio(port);
+                stranger.send_tone(port);
                 std::thread::sleep(Duration::from_millis(20));
             }
         });

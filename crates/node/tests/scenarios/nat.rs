@@ -7,7 +7,7 @@ use tandem_sip_proto::{HeaderName, Message};
 use tandem_test_kit::until;
 
 use crate::direct;
-use crate::hostile::{SDP, ScriptedAgent, Stranger, ended};
+use crate::hostile::{SDP, ScriptedAgent, ended, foreign_source};
 use crate::outbound::Testbed;
 use crate::support::{Node, rtp_ports, write_node_config};
 
@@ -91,12 +91,11 @@ fn advertised_address_per_network() {
             wanted
         );
         peer.request(node.sip, "ACK", tag, ("", ""));
-        let mut voice = Stranger::new();
-        voice.socket.set_nonblocking(true).expect("a socket");
+        let mut voice = foreign_source();
         let port = SocketAddr::new(OWN.parse().expect("an address"), media_port(&answer));
         until("the peer receives media", || {
-            voice.send_audio(port);
-            voice.socket.recv(&mut [0; 1500]).ok()
+            voice.send_tone(port);
+            voice.try_receive()
         });
         peer.request(node.sip, "BYE", tag, ("", ""));
         peer.expect_status(200);

@@ -7,7 +7,6 @@ use std::process::Command;
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use tandem_audio::tone::Sine;
 use tandem_rtp_proto::Codec;
 use tandem_test_kit::{
     ChildProcess, Phone, free_port, free_ports, require, talk, talk_until, until,
@@ -164,7 +163,7 @@ fn recording_with(node: SocketAddr, field: &str, value: impl Into<Value>) -> Val
 /// Sends one tone from each phone for a second, and returns that time in Unix nanoseconds.
 fn sing(phones: &mut [&mut Phone], tones: &[f32]) -> Range<u64> {
     for (phone, hertz) in phones.iter_mut().zip(tones) {
-        phone.sine = Sine::new(*hertz, phone.codec.sample_rate(), 8000);
+        phone.set_tone(*hertz);
     }
     let start = tandem_telemetry::now().unix_nanos;
     talk(phones, SECOND);

@@ -7,7 +7,7 @@ use tandem_sip_proto::HeaderName;
 use tandem_test_kit::until;
 
 use crate::direct;
-use crate::hostile::{SDP, ScriptedAgent, Stranger, ended, notices};
+use crate::hostile::{SDP, ScriptedAgent, ended, foreign_source, notices};
 use crate::outbound::Testbed;
 use crate::secure::names::{self, NameServer};
 use crate::support::{Node, write_node_config};
@@ -88,11 +88,10 @@ fn refused_addresses_from_caller() {
     let port = description.split("m=audio ").nth(1).expect("audio");
     let port = port.split(' ').next().and_then(|port| port.parse().ok());
     // The node sends media to the source of the caller's packets.
-    let mut media = Stranger::new();
-    media.socket.set_nonblocking(true).expect("a socket");
+    let mut media = foreign_source();
     until("the peer receives media", || {
-        media.send_audio(SocketAddr::from(([127, 0, 0, 1], port.expect("a port"))));
-        media.socket.recv(&mut [0; 1500]).ok()
+        media.send_tone(SocketAddr::from(([127, 0, 0, 1], port.expect("a port"))));
+        media.try_receive()
     });
     remove(&node, "sip_eve");
     let bye = caller.expect("BYE");

@@ -7,8 +7,8 @@ mod support;
 use std::sync::{Arc, Barrier};
 
 use support::{
-    Membership, Node, Phone, Sink, audio, hear_each_other, join, known, nodes, room, room_owned_by,
-    set_alive,
+    Membership, Node, Sink, ToneParticipant, audio, hear_each_other, join, known, nodes, room,
+    room_owned_by, set_alive,
 };
 use tandem_model::{ReasonCode, RoomConfig, Timestamp};
 use tandem_rooms::{Entering, NotEntered, RemovalReason, RoomEvent};
@@ -30,8 +30,8 @@ fn callers_on_different_nodes_hear_each_other() {
         (2, [Codec::Pcma, Codec::G722]),
     ] {
         let name = room_owned_by(&nodes[owner], "talk");
-        let mut one = Phone::call(&nodes[0], &name, "a", codecs[0], 440.0).joined();
-        let mut other = Phone::call(&nodes[1], &name, "b", codecs[1], 1000.0).joined();
+        let mut one = ToneParticipant::call(&nodes[0], &name, "a", codecs[0], 440.0).joined();
+        let mut other = ToneParticipant::call(&nodes[1], &name, "b", codecs[1], 1000.0).joined();
         wait_until("the first caller gets an event", || {
             one.sink.has(|event| event == RoomEvent::Heard)
         });
@@ -67,7 +67,8 @@ fn concurrent_first_callers_create_one_room() {
                     scope.spawn(move || {
                         let identity = node.id.to_string();
                         barrier.wait();
-                        let phone = Phone::call(node, name, &identity, Codec::Pcmu, 440.0);
+                        let phone =
+                            ToneParticipant::call(node, name, &identity, Codec::Pcmu, 440.0);
                         let mut phone = phone.joined();
                         let membership = phone.membership.take().expect("the caller has joined");
                         (membership, Arc::clone(&phone.sink))
@@ -94,10 +95,10 @@ fn callers_of_a_lost_owner_meet_at_the_next_node() {
     let lost = room_owned_by(&nodes[2], "lost");
     let kept = room_owned_by(&nodes[1], "kept");
     let mut stays = [
-        Phone::call(&nodes[0], &kept, "a", Codec::Pcmu, 440.0).joined(),
-        Phone::call(&nodes[1], &kept, "b", Codec::Pcmu, 1000.0).joined(),
+        ToneParticipant::call(&nodes[0], &kept, "a", Codec::Pcmu, 440.0).joined(),
+        ToneParticipant::call(&nodes[1], &kept, "b", Codec::Pcmu, 1000.0).joined(),
     ];
-    let moved = Phone::call(&nodes[0], &lost, "c", Codec::Pcmu, 440.0).joined();
+    let moved = ToneParticipant::call(&nodes[0], &lost, "c", Codec::Pcmu, 440.0).joined();
     nodes[2].kill();
     wait_until("the caller of the lost room gets an event", || {
         moved
@@ -111,8 +112,8 @@ fn callers_of_a_lost_owner_meet_at_the_next_node() {
     }
 
     // No node has noticed the loss yet: the next node in order hosts the room instead.
-    let again = Phone::call(&nodes[0], &lost, "d", Codec::Pcmu, 440.0).joined();
-    let later = Phone::call(&nodes[1], &lost, "e", Codec::Pcmu, 440.0).joined();
+    let again = ToneParticipant::call(&nodes[0], &lost, "d", Codec::Pcmu, 440.0).joined();
+    let later = ToneParticipant::call(&nodes[1], &lost, "e", Codec::Pcmu, 440.0).joined();
     let there = |node: &Node| node.cluster.here().list_participants(&lost).len();
     assert!(matches!(
         (there(&nodes[0]), there(&nodes[1])),
@@ -125,8 +126,8 @@ fn callers_of_a_lost_owner_meet_at_the_next_node() {
 fn callers_of_a_lost_gateway_are_removed() {
     let mut nodes = nodes(3);
     let name = room_owned_by(&nodes[1], "left");
-    let gone = Phone::call(&nodes[0], &name, "a", Codec::Pcmu, 440.0).joined();
-    let stays = Phone::call(&nodes[2], &name, "b", Codec::Pcmu, 440.0).joined();
+    let gone = ToneParticipant::call(&nodes[0], &name, "a", Codec::Pcmu, 440.0).joined();
+    let stays = ToneParticipant::call(&nodes[2], &name, "b", Codec::Pcmu, 440.0).joined();
     nodes[0].kill();
     wait_until("the caller of the lost gateway is removed", || {
         nodes[1].cluster.here().list_participants(&name).len() == 1
@@ -147,10 +148,10 @@ fn returned_owner_redirects_to_the_existing_room() {
     for node in &nodes[1..] {
         node.cluster.set_nodes(known(&nodes[1..], |_| true));
     }
-    let first = Phone::call(&nodes[1], &name, "a", Codec::Pcmu, 440.0).joined();
+    let first = ToneParticipant::call(&nodes[1], &name, "a", Codec::Pcmu, 440.0).joined();
     set_alive(&nodes, |_| true);
-    let second = Phone::call(&nodes[0], &name, "b", Codec::Pcmu, 1000.0).joined();
-    let third = Phone::call(&nodes[2], &name, "c", Codec::Pcmu, 1700.0).joined();
+    let second = ToneParticipant::call(&nodes[0], &name, "b", Codec::Pcmu, 1000.0).joined();
+    let third = ToneParticipant::call(&nodes[2], &name, "c", Codec::Pcmu, 1700.0).joined();
     let mut people: Vec<usize> = nodes
         .iter()
         .map(|node| node.cluster.here().list_participants(&name).len())
@@ -162,7 +163,7 @@ fn returned_owner_redirects_to_the_existing_room() {
     for node in &nodes {
         node.block_on(node.cluster.report_rooms());
     }
-    let fourth = Phone::call(&nodes[0], &name, "d", Codec::Pcmu, 1700.0).joined();
+    let fourth = ToneParticipant::call(&nodes[0], &name, "d", Codec::Pcmu, 1700.0).joined();
     let listed = nodes[0].block_on(nodes[0].cluster.list_participants(&name));
     assert_eq!(listed.expect("answered").len(), 4);
     drop((first, second, third, fourth));
@@ -175,10 +176,10 @@ fn rooms_split_by_a_partition_stay_separate_until_reported() {
     for (node, side) in nodes.iter().zip([&nodes[..1], &nodes[1..], &nodes[1..]]) {
         node.cluster.set_nodes(known(side, |_| true));
     }
-    let one = Phone::call(&nodes[0], &name, "a", Codec::Pcmu, 440.0).joined();
+    let one = ToneParticipant::call(&nodes[0], &name, "a", Codec::Pcmu, 440.0).joined();
     let others = [1, 2].map(|node: usize| {
         let identity = node.to_string();
-        Phone::call(&nodes[node], &name, &identity, Codec::Pcmu, 440.0).joined()
+        ToneParticipant::call(&nodes[node], &name, &identity, Codec::Pcmu, 440.0).joined()
     });
     let people = || {
         let there = |node: &Node| node.cluster.here().list_participants(&name).len();
@@ -192,12 +193,12 @@ fn rooms_split_by_a_partition_stay_separate_until_reported() {
     set_alive(&nodes, |_| true);
     let own = usize::from(split[1] == 0) + 1;
     let outside = 3 - own;
-    let late = Phone::call(&nodes[outside], &name, "late", Codec::Pcmu, 440.0).joined();
+    let late = ToneParticipant::call(&nodes[outside], &name, "late", Codec::Pcmu, 440.0).joined();
     assert_eq!(people()[0], 2, "other nodes find the owner's room");
     assert_eq!(people()[own], 2);
     drop((one, late));
     wait_until("the owner's room ends", || people()[0] == 0);
-    let next = Phone::call(&nodes[0], &name, "next", Codec::Pcmu, 440.0).joined();
+    let next = ToneParticipant::call(&nodes[0], &name, "next", Codec::Pcmu, 440.0).joined();
     assert_eq!((people()[0], people()[own]), (0, 3));
     drop((others, next));
 }
@@ -207,12 +208,13 @@ fn draining_node_keeps_rooms_and_creates_none() {
     let nodes = nodes(3);
     let old = room_owned_by(&nodes[0], "old");
     let new = room_owned_by(&nodes[0], "new");
-    let inside = Phone::call(&nodes[1], &old, "a", Codec::Pcmu, 440.0).joined();
+    let inside = ToneParticipant::call(&nodes[1], &old, "a", Codec::Pcmu, 440.0).joined();
     nodes[0].cluster.set_draining(true);
     let callers = [1, 2].map(|node: usize| {
         let identity = node.to_string();
-        [&old, &new]
-            .map(|name| Phone::call(&nodes[node], name, &identity, Codec::Pcmu, 440.0).joined())
+        [&old, &new].map(|name| {
+            ToneParticipant::call(&nodes[node], name, &identity, Codec::Pcmu, 440.0).joined()
+        })
     });
     let people = |name| {
         let there = |node: &Node| node.cluster.here().list_participants(name).len();
@@ -247,7 +249,7 @@ fn every_node_answers_client_requests() {
     assert_eq!(&*made.expect("made").metadata, "about");
     assert_eq!(rooms_of(&nodes), [0, 1], "on its owner node");
 
-    let mut phone = Phone::call(near, &name, "caller", Codec::Pcmu, 440.0).joined();
+    let mut phone = ToneParticipant::call(near, &name, "caller", Codec::Pcmu, 440.0).joined();
     if let Some(Membership::Remote(participant)) = &mut phone.membership {
         participant.set_attributes(&[("sip.callStatus", "active")]);
     }
@@ -270,8 +272,8 @@ fn every_node_answers_client_requests() {
         assert_eq!((listed[0].participants, listed[0].created_at), (1, at));
     }
 
-    let second = Phone::call(far, &name, "second", Codec::Pcmu, 440.0).joined();
-    let third = Phone::call(near, &name, "third", Codec::Pcmu, 440.0);
+    let second = ToneParticipant::call(far, &name, "second", Codec::Pcmu, 440.0).joined();
+    let third = ToneParticipant::call(near, &name, "third", Codec::Pcmu, 440.0);
     wait_until("the full room rejects the caller", || {
         third
             .sink
@@ -304,10 +306,10 @@ fn abandoned_joins_leave_nothing() {
     let nodes = nodes(2);
     let name = room_owned_by(&nodes[1], "given-up");
     for _ in 0..40 {
-        let phone = Phone::call(&nodes[0], &name, "a", Codec::Pcmu, 440.0);
+        let phone = ToneParticipant::call(&nodes[0], &name, "a", Codec::Pcmu, 440.0);
         drop(phone);
     }
-    let last = Phone::call(&nodes[0], &name, "z", Codec::Pcmu, 440.0).joined();
+    let last = ToneParticipant::call(&nodes[0], &name, "z", Codec::Pcmu, 440.0).joined();
     wait_until("only the last caller remains", || {
         nodes[1].cluster.here().list_participants(&name).len() == 1
     });
@@ -323,7 +325,7 @@ fn unreachable_owner_is_reported() {
     let name = room_owned_by(&nodes[1], "nowhere");
     nodes[0].cluster.set_nodes(known(&nodes[1..], |_| true));
     nodes[1].kill();
-    let phone = Phone::call(&nodes[0], &name, "a", Codec::Pcmu, 440.0);
+    let phone = ToneParticipant::call(&nodes[0], &name, "a", Codec::Pcmu, 440.0);
     wait_until("the caller gets an error", || {
         phone
             .sink

@@ -10,13 +10,13 @@ use tandem_rooms::{
 use tandem_rtp_proto::Codec;
 use tandem_test_kit::wait_until;
 
-use crate::support::{Membership, Phone, Sink, join, nodes, room_owned_by};
+use crate::support::{Membership, Sink, ToneParticipant, join, nodes, room_owned_by};
 
 #[test]
 fn rpc_reaches_the_gateway_and_is_answered() {
     let nodes = nodes(2);
     let name = room_owned_by(&nodes[1], "rpc");
-    let phone = Phone::call(&nodes[0], &name, "a", Codec::Pcmu, 440.0).joined();
+    let phone = ToneParticipant::call(&nodes[0], &name, "a", Codec::Pcmu, 440.0).joined();
     let Some(Membership::Remote(participant)) = &phone.membership else {
         panic!("the room is on the other node");
     };
@@ -66,7 +66,7 @@ fn clients_learn_why_a_callee_has_left() {
         ..join(&name, "agent", None, &sink)
     };
     nodes[1].cluster.here().join(agent).expect("joined");
-    let mut phone = Phone::call(&nodes[0], &name, "a", Codec::Pcmu, 440.0).joined();
+    let mut phone = ToneParticipant::call(&nodes[0], &name, "a", Codec::Pcmu, 440.0).joined();
     let mut membership = phone.membership.take().expect("joined");
     let Membership::Remote(participant) = &mut membership else {
         panic!("the room is on the other node");

@@ -6,11 +6,13 @@ use tandem_rtp_proto::Codec;
 use tandem_test_kit::wait_until;
 
 use crate::rooms_of;
-use crate::support::{Node, Phone, hear_each_other, join, known, nodes, room_owned_by, set_alive};
+use crate::support::{
+    Node, ToneParticipant, hear_each_other, join, known, nodes, room_owned_by, set_alive,
+};
 
 /// A caller whose call has the same id at every gateway.
-fn caller(node: &Node, room: &RoomName, hertz: f32, unix_nanos: u64) -> Phone {
-    let phone = Phone::call_with(node, Codec::Pcmu, hertz, |leg, sink| {
+fn caller(node: &Node, room: &RoomName, hertz: f32, unix_nanos: u64) -> ToneParticipant {
+    let phone = ToneParticipant::call_with(node, Codec::Pcmu, hertz, |leg, sink| {
         let mut join = join(room, &hertz.to_string(), Some(leg), sink);
         join.attributes
             .insert("sip.callID".into(), join.identity.clone());
@@ -79,7 +81,7 @@ fn lost_call_ends_its_bridge() {
     let name = room_owned_by(&nodes[0], "bridged");
     let [mut partner, mut lost] =
         [(&nodes[0], 1000.0_f32), (&nodes[1], 440.0)].map(|(node, hertz)| {
-            let phone = Phone::call_with(node, Codec::Pcmu, hertz, |leg, sink| {
+            let phone = ToneParticipant::call_with(node, Codec::Pcmu, hertz, |leg, sink| {
                 let mut join = join(&name, &hertz.to_string(), Some(leg), sink);
                 join.attributes
                     .insert("sip.callID".into(), join.identity.clone());

@@ -1,11 +1,9 @@
 //! Several nodes with rooms in one process, connected by gRPC and relayed audio over the loopback interface.
 
-use std::net::{IpAddr, Ipv4Addr, SocketAddr, UdpSocket};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use tandem_audio::tone::{self, Sine};
-use tandem_audio::{Decoder, EDGE_FRAME, Encoder};
 use tandem_model::{Attributes, RoomName, Timestamp};
 use tandem_rooms::{
     Cluster, Entering, Join, ParticipantHandle, ParticipantKind, ParticipantSink, PlainDial,
@@ -16,9 +14,9 @@ use tandem_rtp_io::{
     LegConfig, LegId, Media, MediaConfig, MediaEvent, MediaEvents, PortRange, Relay, RelayConfig,
     start,
 };
+use tandem_rtp_proto::Codec;
 use tandem_rtp_proto::sdp::AudioStream;
-use tandem_rtp_proto::{Codec, RtpHeader, RtpPacket};
-use tandem_test_kit::{media_ports, wait_until};
+use tandem_test_kit::{RtpPeer, media_ports, wait_until};
 use tokio::net::TcpListener;
 use tokio_stream::wrappers::TcpListenerStream;
 use tonic::transport::Server;
@@ -191,23 +189,17 @@ impl Drop for Membership {
     }
 }
 
-/// A caller on a node that sends a tone and records the audio it receives.
-pub(crate) struct Phone {
+/// A participant with a leg on a node, and the peer at the far end of that leg.
+pub(crate) struct ToneParticipant {
     pub(crate) sink: Arc<Sink>,
     pub(crate) membership: Option<Membership>,
     pub(crate) leg: LegId,
     media: Media,
-    socket: UdpSocket,
-    codec: Codec,
+    rtp: RtpPeer,
     engine: SocketAddr,
-    sine: Sine,
-    encoder: Encoder,
-    decoder: Decoder,
-    sequence: u16,
-    heard: Vec<i16>,
 }
 
-impl Phone {
+impl ToneParticipant {
     /// Opens a call on a node and asks to join a room.
     pub(crate) fn call(
         node: &Node,
@@ -228,14 +220,13 @@ impl Phone {
         hertz: f32,
         join: impl FnOnce(LegId, &Arc<Sink>) -> Join,
     ) -> Self {
-        let socket = UdpSocket::bind((HOST, 0)).expect("a socket");
-        socket.set_nonblocking(true).expect("a socket");
+        let rtp = RtpPeer::bind(HOST, codec, hertz);
         let reservation = node.media.reserve(HOST, HOST).expect("a port");
         let engine = reservation.address();
         let config = LegConfig {
             stream: Some(AudioStream {
                 remote_rtcp: SocketAddr::new(HOST, 9),
-                ..AudioStream::plain(codec, socket.local_addr().expect("an address"))
+                ..AudioStream::plain(codec, rtp.address())
             }),
             signalling: tandem_rtp_proto::Signalling::admitted([192, 0, 2, 1].into()),
             media_timeout: None,
@@ -261,14 +252,8 @@ impl Phone {
             membership: Some(membership),
             leg,
             media: node.media.clone(),
-            socket,
-            codec,
+            rtp,
             engine,
-            sine: Sine::new(hertz, codec.sample_rate(), 8000),
-            encoder: Encoder::new(codec),
-            decoder: Decoder::new(codec),
-            sequence: 0,
-            heard: Vec::new(),
         }
     }
 
@@ -280,40 +265,9 @@ impl Phone {
         });
         self
     }
-
-    fn turn(&mut self) {
-        let mut samples = [0; EDGE_FRAME];
-        self.sine.fill(&mut samples[..self.codec.frame_samples()]);
-        let mut packet = [0; RtpHeader::OCTETS + Codec::FRAME_OCTETS];
-        let header = RtpHeader {
-            marker: false,
-            payload_type: self.codec.payload_type(),
-            sequence: self.sequence,
-            timestamp: u32::from(self.sequence) * 160,
-            ssrc: 7,
-        };
-        self.sequence += 1;
-        header.write(packet.first_chunk_mut().expect("a header"));
-        let payload = packet.last_chunk_mut().expect("20 ms");
-        self.encoder.encode(&samples, payload);
-        let sent = self.socket.send_to(&packet, self.engine);
-        sent.expect("loopback takes it");
-        let mut buffer = [0; 1500];
-        while let Ok((count, _)) = self.socket.recv_from(&mut buffer) {
-            let packet = RtpPacket::parse(&buffer[..count]).expect("the engine sends RTP");
-            let mut samples = [0; EDGE_FRAME];
-            let said = self.decoder.decode(packet.payload, &mut samples);
-            self.heard.extend_from_slice(said);
-        }
-    }
-
-    /// The difference in level between two tones, in decibels.
-    pub(crate) fn louder(&self, wanted: f32, unwanted: f32) -> f32 {
-        tone::louder(&self.heard, wanted, unwanted, self.codec.sample_rate())
-    }
 }
 
-impl Drop for Phone {
+impl Drop for ToneParticipant {
     fn drop(&mut self) {
         self.media.close(self.leg);
     }
@@ -342,23 +296,24 @@ const TALK_TIME: Duration = Duration::from_millis(600);
 
 /// Lets two callers talk until each hears the other and not itself. Repeats the check, because a busy machine causes
 /// gaps.
-pub(crate) fn hear_each_other(pair: [&mut Phone; 2], tones: [f32; 2]) {
+pub(crate) fn hear_each_other(pair: [&mut ToneParticipant; 2], tones: [f32; 2]) {
     let [one, other] = pair;
     wait_until("the callers hear each other", || {
-        one.heard.clear();
-        other.heard.clear();
+        one.rtp.clear_heard();
+        other.rtp.clear_heard();
         talk(&mut [one, other], TALK_TIME);
-        one.louder(tones[1], tones[0]) > 20.0 && other.louder(tones[0], tones[1]) > 20.0
+        one.rtp.louder(tones[1], tones[0]) > 20.0 && other.rtp.louder(tones[0], tones[1]) > 20.0
     });
 }
 
 /// Lets all callers send and receive in real time.
-fn talk(phones: &mut [&mut Phone], time: Duration) {
+fn talk(phones: &mut [&mut ToneParticipant], time: Duration) {
     let start = Instant::now();
     let mut next = Instant::now();
     while start.elapsed() < time {
         for phone in phones.iter_mut() {
-            phone.turn();
+            phone.rtp.send_tone(phone.engine);
+            phone.rtp.listen();
         }
         next += Duration::from_millis(20);
         std::thread::sleep(next.saturating_duration_since(Instant::now()));

@@ -5,19 +5,17 @@
 pub(crate) mod link;
 pub(crate) mod peer;
 
-use std::net::{IpAddr, SocketAddr, UdpSocket};
+use std::net::{IpAddr, SocketAddr};
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Condvar, LazyLock, Mutex};
 use std::time::{Duration, Instant};
 
-use tandem_audio::tone::{self, Sine};
-use tandem_audio::{Decoder, EDGE_FRAME, Encoder, level_below};
 use tandem_rtp_io::{
     LegConfig, LegId, Media, MediaConfig, MediaEvent, MediaEvents, MediaOwner, PortRange, start,
 };
 use tandem_rtp_proto::sdp::{AudioStream, PayloadTypes};
-use tandem_rtp_proto::{COMFORT_NOISE, Codec, RtpHeader, RtpPacket};
-use tandem_test_kit::{MEDIA_PORTS_PER_NODE, TIMEOUT, media_ports, wait_until};
+use tandem_rtp_proto::{COMFORT_NOISE, Codec};
+use tandem_test_kit::{MEDIA_PORTS_PER_NODE, RtpPeer, TIMEOUT, media_ports, wait_until};
 
 /// A loopback address that no other test process uses, because all use the same ports.
 pub(crate) static HOST: LazyLock<IpAddr> = LazyLock::new(|| {
@@ -71,43 +69,28 @@ pub(crate) fn engine(change: impl FnOnce(&mut MediaConfig)) -> (Media, MediaOwne
     (media, owner, events)
 }
 
-/// A phone that sends a tone and records the audio it receives.
-pub(crate) struct Phone {
-    pub(crate) socket: UdpSocket,
-    pub(crate) codec: Codec,
+/// A leg of the engine, and the phone at its far end.
+pub(crate) struct ToneLeg {
+    pub(crate) rtp: RtpPeer,
     pub(crate) engine: SocketAddr,
     pub(crate) leg: LegId,
-    sine: Sine,
     /// The state of a noise generator, which then replaces the tone.
     pub(crate) noise: Option<u32>,
-    encoder: Encoder,
-    decoder: Decoder,
-    sequence: u16,
     /// Timestamp units in which the phone has sent nothing.
-    pub(crate) paused: u32,
-    pub(crate) heard: Vec<i16>,
-    pub(crate) packets: usize,
+    paused: u32,
 }
 
-impl Phone {
+impl ToneLeg {
     /// Opens and starts a leg, outside any mix.
     pub(crate) fn call(media: &Media, codec: Codec, hertz: f32, cookie: u64) -> Self {
-        let socket = UdpSocket::bind((*HOST, 0)).expect("a socket");
-        socket.set_nonblocking(true).expect("a socket");
-        let remote = socket.local_addr().expect("an address");
-        Self::call_from(media, codec, hertz, cookie, socket, remote)
+        let rtp = RtpPeer::bind(*HOST, codec, hertz);
+        let remote = rtp.address();
+        Self::call_from(media, rtp, cookie, remote)
     }
 
     /// Like [`Self::call`], for a phone that the engine reaches at `remote`.
-    pub(crate) fn call_from(
-        media: &Media,
-        codec: Codec,
-        hertz: f32,
-        cookie: u64,
-        socket: UdpSocket,
-        remote: SocketAddr,
-    ) -> Self {
-        let stream = stream(codec, remote);
+    pub(crate) fn call_from(media: &Media, rtp: RtpPeer, cookie: u64, remote: SocketAddr) -> Self {
+        let stream = stream(rtp.codec(), remote);
         let reservation = media
             .reserve_for(*HOST, *HOST, Some(&stream), *HOST)
             .expect("a port");
@@ -124,81 +107,32 @@ impl Phone {
             },
         );
         media.start(leg);
-        let sine = Sine::new(hertz, codec.sample_rate(), 8000);
-        let encoder = Encoder::new(codec);
-        let decoder = Decoder::new(codec);
         Self {
-            socket,
-            codec,
+            rtp,
             engine,
             leg,
-            sine,
             noise: None,
-            encoder,
-            decoder,
-            sequence: 0,
             paused: 0,
-            heard: Vec::new(),
-            packets: 0,
         }
     }
 
     pub(crate) fn packet(&mut self) -> Vec<u8> {
-        let mut samples = [0; EDGE_FRAME];
-        let said = &mut samples[..self.codec.frame_samples()];
+        let timestamp = self.paused + self.rtp.timestamp();
         match &mut self.noise {
-            Some(state) => said.fill_with(|| hiss(state)),
-            None => self.sine.fill(said),
+            Some(state) => self
+                .rtp
+                .audio_packet(timestamp, |frame| frame.fill_with(|| hiss(state))),
+            None => self.rtp.tone_packet(timestamp),
         }
-        let mut payload = [0; Codec::FRAME_OCTETS];
-        let length = self.encoder.encode(&samples, &mut payload);
-        let ticks = u32::from(self.codec.frame_ticks());
-        self.framed(
-            self.codec.payload_type(),
-            self.paused + u32::from(self.sequence) * ticks,
-            &payload[..length],
-        )
-    }
-
-    pub(crate) fn framed(&mut self, payload_type: u8, timestamp: u32, payload: &[u8]) -> Vec<u8> {
-        let header = RtpHeader {
-            marker: false,
-            payload_type,
-            sequence: self.sequence,
-            timestamp,
-            ssrc: 7,
-        };
-        self.sequence += 1;
-        let mut octets = [0; RtpHeader::OCTETS];
-        header.write(&mut octets);
-        [&octets[..], payload].concat()
     }
 
     pub(crate) fn send(&self, packet: &[u8]) {
-        self.socket
-            .send_to(packet, self.engine)
-            .expect("loopback takes it");
-    }
-
-    pub(crate) fn listen(&mut self) {
-        let mut buffer = [0; 1500];
-        while let Ok((count, _)) = self.socket.recv_from(&mut buffer) {
-            let packet = RtpPacket::parse(&buffer[..count]).expect("the engine sends RTP");
-            self.packets += 1;
-            let mut samples = [0; EDGE_FRAME];
-            let heard = self.decoder.decode(packet.payload, &mut samples);
-            self.heard.extend_from_slice(heard);
-        }
+        self.rtp.send(packet, self.engine);
     }
 
     /// The number of packets sent.
     pub(crate) fn packets_sent(&self) -> u64 {
-        self.sequence.into()
-    }
-
-    /// The difference in level between two tones, in decibels.
-    pub(crate) fn louder(&self, wanted: f32, unwanted: f32) -> f32 {
-        tone::louder(&self.heard, wanted, unwanted, self.codec.sample_rate())
+        self.rtp.sequence().into()
     }
 }
 
@@ -235,9 +169,13 @@ const TALK_TIME: Duration = Duration::from_millis(600);
 
 /// Lets all phones talk until a condition on the received audio holds. Repeats the check, because a busy machine causes
 /// gaps.
-pub(crate) fn talk_until(what: &str, phones: &mut [Phone], is_heard: impl Fn(&[Phone]) -> bool) {
+pub(crate) fn talk_until(
+    what: &str,
+    phones: &mut [ToneLeg],
+    is_heard: impl Fn(&[ToneLeg]) -> bool,
+) {
     wait_until(what, || {
-        phones.iter_mut().for_each(|phone| phone.heard.clear());
+        phones.iter_mut().for_each(|phone| phone.rtp.clear_heard());
         talk(phones, TALK_TIME);
         is_heard(phones)
     });
@@ -249,34 +187,34 @@ const QUARTER_TICKS: u32 = 12 * 160;
 
 /// The first phone, with a tone of 440 Hz, talks and then announces comfort noise. Waits until the second phone hears
 /// noise of the announced level. Then the first phone talks again, until that is heard.
-pub(crate) fn announce_silence(phones: &mut [Phone; 2]) {
+pub(crate) fn announce_silence(phones: &mut [ToneLeg; 2]) {
     talk(phones, Duration::from_secs(1));
-    let timestamp = u32::from(phones[0].sequence) * 160;
-    let noise = phones[0].framed(COMFORT_NOISE, timestamp, &[50]);
+    let timestamp = u32::from(phones[0].rtp.sequence()) * 160;
+    let noise = phones[0].rtp.packet(COMFORT_NOISE, timestamp, &[50]);
     phones[0].send(&noise);
     // Earlier audio may still be in the jitter buffer.
     let mut quarters = 0;
     wait_until("the noise has the announced level", || {
-        phones[1].heard.clear();
+        phones[1].rtp.clear_heard();
         talk(&mut phones[1..], QUARTER);
         quarters += 1;
-        !phones[1].heard.is_empty() && (46..=54).contains(&level_below(&phones[1].heard))
+        !phones[1].rtp.heard().is_empty() && (46..=54).contains(&phones[1].rtp.level_below_max())
     });
     phones[0].paused = quarters * QUARTER_TICKS;
     talk_until("the tone is heard again", phones, |phones| {
-        phones[1].louder(440.0, 1700.0) > 20.0
+        phones[1].rtp.louder(440.0, 1700.0) > 20.0
     });
 }
 
 /// Lets all phones send and receive in real time.
-pub(crate) fn talk(phones: &mut [Phone], time: Duration) {
+pub(crate) fn talk(phones: &mut [ToneLeg], time: Duration) {
     let mut next = Instant::now();
     // Counts packets instead of time, so that a late machine sends all of them.
     for _ in 0..time.as_millis() / 20 {
         for phone in phones.iter_mut() {
             let packet = phone.packet();
             phone.send(&packet);
-            phone.listen();
+            phone.rtp.listen();
         }
         next += Duration::from_millis(20);
         std::thread::sleep(next.saturating_duration_since(Instant::now()));

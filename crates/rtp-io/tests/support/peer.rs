@@ -11,14 +11,14 @@ use tandem_test_kit::TIMEOUT;
 use super::{Events, HOST};
 
 /// A peer that follows the negotiated session. `ends` has the SRTP state, if the session is encrypted.
-pub(crate) struct Peer {
+pub(crate) struct ScriptedStream {
     pub(crate) socket: UdpSocket,
     pub(crate) to: SocketAddr,
     pub(crate) header: RtpHeader,
     pub(crate) ends: Option<(Protector, Unprotector)>,
 }
 
-impl Peer {
+impl ScriptedStream {
     pub(crate) fn new(media: &Media) -> (Self, Reservation) {
         let socket = UdpSocket::bind((*HOST, 0)).expect("a socket");
         socket.set_read_timeout(Some(TIMEOUT)).expect("a socket");

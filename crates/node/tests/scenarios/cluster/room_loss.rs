@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use tandem_audio::tone::Sine;
 use tandem_rtp_proto::Codec;
 use tandem_test_kit::{Phone, talk, talk_until, until};
 
@@ -116,7 +115,7 @@ fn backlog_of_a_pause_is_dropped() {
         for (signal, hertz) in [("STOP", 1700.0), ("CONT", 440.0)] {
             phone.clear_audio();
             node.signal(signal);
-            phone.sine = Sine::new(hertz, 8000, 8000);
+            phone.set_tone(hertz);
             talk(&mut [&mut phone], Duration::from_millis(700));
         }
         (phone.louder(440.0, 1700.0) >= 35.0).then_some(())
