@@ -13,9 +13,8 @@ use tandem_sip_io::{
     CertFiles, Config, Listener, SipIo, StartError, Tls, TlsFiles, TransactionUser, start,
 };
 use tandem_sip_proto::{Endpoint, Event, Reply, Transport};
+use tandem_test_kit::TIMEOUT;
 
-/// Long enough for a busy machine.
-const TIMEOUT: Duration = Duration::from_secs(60);
 const NAME: &str = "sip.example.com";
 
 /// Answers all requests.

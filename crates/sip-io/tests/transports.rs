@@ -2,13 +2,11 @@
 
 use std::io::{Read as _, Write as _};
 use std::net::{SocketAddr, TcpListener, TcpStream, UdpSocket};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use tandem_sip_io::{CommandSender, Config, Listener, SipIo, TransactionUser, start};
 use tandem_sip_proto::{Endpoint, Event, Method, Reply, ServerTx, Transport};
-
-/// Long enough for a busy machine.
-const TIMEOUT: Duration = Duration::from_secs(60);
+use tandem_test_kit::{TIMEOUT, wait_until};
 
 /// Answers OPTIONS at once, and INVITE on command.
 struct Answerer {
@@ -84,11 +82,9 @@ impl Server {
     /// Waits until the snapshot, which is updated once a second, has this many connections.
     fn await_connections(&self, count: usize) {
         let watch = self.sip.watcher();
-        let deadline = Instant::now() + TIMEOUT;
-        while watch().connections != count {
-            assert!(Instant::now() < deadline, "it is not noticed");
-            std::thread::yield_now();
-        }
+        wait_until(&format!("{count} connections are open"), || {
+            watch().connections == count
+        });
     }
 
     fn address(&self, transport: Transport) -> SocketAddr {

@@ -20,4 +20,4 @@ pub use reservations::{
 pub use response::response;
 pub use rtp_peer::RtpPeer;
 pub use sip_socket::SipSocket;
-pub use wait::{TIMEOUT, until, wait_until};
+pub use wait::{TIMEOUT, until, until_async, wait_until, wait_until_async};

@@ -23,6 +23,26 @@ pub fn wait_until(condition: &str, mut is_true: impl FnMut() -> bool) {
     until(condition, || is_true().then_some(()));
 }
 
+/// [`until`] for a test on tokio's clock. The timeout also ends an attempt that hangs.
+pub async fn until_async<T>(condition: &str, mut attempt: impl AsyncFnMut() -> Option<T>) -> T {
+    let attempts = async {
+        loop {
+            if let Some(found) = attempt().await {
+                return found;
+            }
+            tokio::time::sleep(PAUSE).await;
+        }
+    };
+    tokio::time::timeout(TIMEOUT, attempts)
+        .await
+        .unwrap_or_else(|_| panic!("{condition}: not in {TIMEOUT:?}"))
+}
+
+/// [`wait_until`] for a test on tokio's clock.
+pub async fn wait_until_async(condition: &str, mut is_true: impl FnMut() -> bool) {
+    until_async(condition, async || is_true().then_some(())).await;
+}
+
 #[track_caller]
 pub(crate) fn until_within<T>(
     timeout: Duration,

@@ -13,6 +13,7 @@ use rustls::crypto::ring;
 use rustls::pki_types::PrivateKeyDer;
 use tandem_http_client::{ChosenBy, Networks};
 use tandem_model::WebhookUrl;
+use tandem_test_kit::TIMEOUT;
 use tandem_webhooks::{
     Delivery, DeliveryState, Receivers, RetryPolicy, Subject, Target, Webhooks, WebhooksConfig,
     WebhooksOwner,
@@ -23,9 +24,6 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio_rustls::TlsAcceptor;
-
-/// Timeout of all steps, far above the time that they take on a busy machine.
-const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// More requests than any test sends.
 const MAX_RECEIVED: usize = 100;

@@ -10,6 +10,7 @@ use tandem_api::Options;
 use tandem_control_plane::{
     Channels, ClusterConfig, Config, ControlPlane, Leader, Member, Roles, Timing, Vault,
 };
+use tandem_test_kit::{TIMEOUT, wait_until_async};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::call_response::Outcome;
 use tandem_wire::internal::forward_client::ForwardClient;
@@ -19,7 +20,7 @@ use tokio_stream::wrappers::TcpListenerStream;
 use tonic::transport::Server;
 
 use crate::conditions::all;
-use crate::support::{Reply, Servers, TIMEOUT};
+use crate::support::{Reply, Servers};
 
 const CREATE: &str = "livekit.SIP/CreateSIPInboundTrunk";
 /// A busy machine may delay a leader for longer than the usual timing allows. That must not cause an election.
@@ -139,11 +140,10 @@ impl Nodes {
             nodes.at(1).changed("ClusterPromote", &promote).await;
         }
         for id in 1..=count {
-            nodes
-                .until("a leader is known", || {
-                    nodes.at(id).servers.plane.leader() != Leader::Nobody
-                })
-                .await;
+            wait_until_async("a leader is known", || {
+                nodes.at(id).servers.plane.leader() != Leader::Nobody
+            })
+            .await;
         }
         nodes
     }
@@ -169,15 +169,6 @@ impl Nodes {
         let leader = self.leader();
         let mut ids = self.0.keys().copied();
         ids.find(|id| Some(*id) != leader).expect("two nodes")
-    }
-
-    async fn until(&self, what: &str, is_so: impl Fn() -> bool) {
-        let so = async {
-            while !is_so() {
-                tokio::time::sleep(Duration::from_millis(5)).await;
-            }
-        };
-        tokio::time::timeout(TIMEOUT, so).await.expect(what);
     }
 
     async fn stop(&mut self, id: u64) {
@@ -389,7 +380,7 @@ async fn reads_without_a_majority() {
     assert_eq!(status, 200, "calls need no leader: {text}");
     // A short silence is no staleness. Once it is too long, all of it counts.
     let is_stale = || servers.plane.status().staleness > Some(Duration::ZERO);
-    nodes.until("the silence counts", is_stale).await;
+    wait_until_async("the silence counts", is_stale).await;
     let waited = u64::try_from(cut_off.elapsed().as_millis()).expect("short");
     let shown = nodes
         .at(last)
@@ -418,11 +409,10 @@ async fn leader_without_majority_does_not_answer_not_found() {
         answer.text()
     );
     assert_eq!(servers.readiness().await.0, 200);
-    nodes
-        .until("it cannot write", || {
-            servers.plane.status().write_obstacle.is_some()
-        })
-        .await;
+    wait_until_async("it cannot write", || {
+        servers.plane.status().write_obstacle.is_some()
+    })
+    .await;
     let signal = servers.send(Method::GET, "/writez", &[], "").await;
     assert_eq!(signal.status, StatusCode::SERVICE_UNAVAILABLE);
     nodes.stop_all().await;
@@ -511,11 +501,10 @@ async fn membership_changes_through_any_node() {
     assert_eq!(change("ClusterPromote", 4).await, "not_found");
     assert_eq!(change("ClusterPromote", 0).await, "invalid_argument");
     assert_eq!(change("ClusterTransferLeader", follower).await, "ok");
-    nodes
-        .until("the lead is handed over", || {
-            nodes.leader() == Some(follower)
-        })
-        .await;
+    wait_until_async("the lead is handed over", || {
+        nodes.leader() == Some(follower)
+    })
+    .await;
     let again = nodes.at(1).admin("ClusterInit", &json!({})).await;
     assert_eq!(again.error().1, "failed_precondition");
     let denied = nodes

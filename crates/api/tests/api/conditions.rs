@@ -5,11 +5,12 @@ use std::time::Duration;
 use http::StatusCode;
 use serde_json::{Value, json};
 use tandem_api::Options;
+use tandem_test_kit::TIMEOUT;
 use tandem_wire::livekit as wire;
 use tandem_wire::livekit::sip_client::SipClient;
 use tonic::{Code, Request};
 
-use crate::support::{Reply, Servers, TIMEOUT, all_grants};
+use crate::support::{Reply, Servers, all_grants};
 
 /// Concurrent writers.
 const WRITERS: usize = 16;

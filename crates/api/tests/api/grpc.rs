@@ -1,5 +1,6 @@
 //! The same methods over gRPC.
 
+use tandem_test_kit::TIMEOUT;
 use tandem_wire::admin::ListCallsRequest;
 use tandem_wire::admin::admin_client::AdminClient;
 use tandem_wire::livekit as wire;
@@ -15,7 +16,7 @@ use tonic_reflection::pb::v1::server_reflection_client::ServerReflectionClient;
 use tonic_reflection::pb::v1::server_reflection_request::MessageRequest;
 use tonic_reflection::pb::v1::server_reflection_response::MessageResponse;
 
-use crate::support::{Servers, TIMEOUT, all_grants};
+use crate::support::{Servers, all_grants};
 
 async fn channel(servers: &Servers) -> Channel {
     let endpoint = Channel::from_shared(servers.grpc()).expect("an address");

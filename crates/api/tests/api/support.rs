@@ -3,7 +3,6 @@
 use std::net::SocketAddr;
 use std::path::Path;
 use std::sync::{Arc, LazyLock};
-use std::time::Duration;
 
 use bytes::Bytes;
 use http::{HeaderMap, Method, Request, StatusCode};
@@ -29,12 +28,11 @@ use tandem_rooms::{
 use tandem_rtp_io::{LegId, MixId};
 use tandem_sip_proto::RefusedNetworks;
 use tandem_telemetry::instruments::{self, MetricsPage};
+use tandem_test_kit::{TIMEOUT, until_async};
 use tandem_webhooks::WebhooksConfig;
 use tandem_wire::internal::forward_server::ForwardServer;
 use tempfile::TempDir;
 
-/// The time limit of every step, far above its duration on a busy machine.
-pub(crate) const TIMEOUT: Duration = Duration::from_secs(60);
 /// The longest body that these servers accept.
 pub(crate) const MAX_BODY: usize = 256 << 10;
 
@@ -247,16 +245,11 @@ impl Servers {
 
     /// Waits until the node is ready, and returns the text of `/readyz`.
     pub(crate) async fn ready(&self) -> String {
-        let ready = async {
-            loop {
-                let (status, text) = self.readiness().await;
-                if status == 200 {
-                    return text;
-                }
-                tokio::time::sleep(Duration::from_millis(5)).await;
-            }
-        };
-        tokio::time::timeout(TIMEOUT, ready).await.expect("ready")
+        until_async("the node is ready", async || {
+            let (status, text) = self.readiness().await;
+            (status == 200).then_some(text)
+        })
+        .await
     }
 
     /// Posts JSON with a token that has all grants.

@@ -3,11 +3,12 @@
 use http::{Method, StatusCode};
 use prost::Message as _;
 use serde_json::json;
+use tandem_test_kit::TIMEOUT;
 use tandem_wire::livekit as wire;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 
-use crate::support::{MAX_BODY, Servers, TIMEOUT, all_grants, token};
+use crate::support::{MAX_BODY, Servers, all_grants, token};
 
 const CREATE: &str = "/twirp/livekit.SIP/CreateSIPInboundTrunk";
 const LIST: &str = "/twirp/livekit.SIP/ListSIPInboundTrunk";

@@ -9,12 +9,13 @@ use hyper_util::client::legacy::Client;
 use hyper_util::rt::TokioExecutor;
 use serde_json::{Value, json};
 use tandem_api::{Options, WatchBounds};
+use tandem_test_kit::TIMEOUT;
 use tandem_wire::admin::admin_client::AdminClient;
 use tandem_wire::admin::change_event::Kind;
 use tandem_wire::admin::{WatchRequest, WatchResponse};
 use tonic::{Code, Streaming};
 
-use crate::support::{Servers, TIMEOUT, all_grants, token};
+use crate::support::{Servers, all_grants, token};
 
 /// A stream of server-sent events.
 struct Events {

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::path::Path;
 use std::sync::Arc;
-use std::time::Duration;
 
 use tandem_consensus::rpc::{Channels, server};
 use tandem_consensus::{
@@ -12,6 +11,7 @@ use tandem_consensus::{
     Retention, Role, Start, Status, SubmitError,
 };
 use tandem_model::Revision;
+use tandem_test_kit::TIMEOUT;
 use tempfile::TempDir;
 use tokio::net::TcpListener;
 use tokio::task::JoinHandle;
@@ -21,9 +21,6 @@ use tonic::transport::{Server, ServerTlsConfig};
 
 use super::memory::Memory;
 use super::{CLUSTER, RecordingObserver, STEADY, create_trunk};
-
-/// Timeout for any condition, far above the usual time on a busy machine.
-const CONDITION_TIMEOUT: Duration = Duration::from_secs(60);
 
 pub(crate) enum Net {
     Memory(Memory),
@@ -176,7 +173,7 @@ impl Cluster {
         why: &str,
         wanted: impl FnMut(&Status) -> bool,
     ) -> Status {
-        let reached = timeout(CONDITION_TIMEOUT, self.node(id).status_when(wanted)).await;
+        let reached = timeout(TIMEOUT, self.node(id).status_when(wanted)).await;
         match reached {
             Ok(status) => status.unwrap_or_else(|| panic!("node {id} stopped before it {why}")),
             Err(_) => panic!("node {id} never {why}: {:?}", self.node(id).status()),
@@ -186,7 +183,7 @@ impl Cluster {
     /// Waits until a node has applied a revision.
     pub(crate) async fn until_revision(&self, id: NodeId, revision: Revision) {
         let mut revisions = self.node(id).revisions();
-        let reached = timeout(CONDITION_TIMEOUT, revisions.wait_for(|at| *at >= revision)).await;
+        let reached = timeout(TIMEOUT, revisions.wait_for(|at| *at >= revision)).await;
         let reached = reached.unwrap_or_else(|_| panic!("node {id} never had {revision}"));
         assert_eq!(*reached.expect("runs"), revision);
     }
@@ -215,7 +212,7 @@ impl Cluster {
     where
         F: Future<Output = Result<(), MembershipError>>,
     {
-        let changed = timeout(CONDITION_TIMEOUT, async {
+        let changed = timeout(TIMEOUT, async {
             loop {
                 match change().await {
                     Ok(()) => return,
@@ -236,7 +233,7 @@ impl Cluster {
 
     /// Records a trunk at the present leader, or at the next one.
     pub(crate) async fn record_anywhere(&self, number: u64, left_out: &[NodeId]) -> NodeId {
-        let tried = timeout(CONDITION_TIMEOUT, async {
+        let tried = timeout(TIMEOUT, async {
             loop {
                 let leader = self.leader_except(left_out).await;
                 match self.node(leader).submit(create_trunk(number)).await {

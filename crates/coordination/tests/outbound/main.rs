@@ -4,9 +4,10 @@ mod support;
 
 use std::sync::atomic::Ordering;
 
-use support::{Node, call, cluster, hear, route, stop, until};
+use support::{Node, call, cluster, hear, route, stop};
 use tandem_coordination::outbound::{CallFailed, CallPlaced, OutboundRequest, PlaceError};
 use tandem_model::{ReasonCode, RoutePolicy};
+use tandem_test_kit::wait_until_async;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::calls_client::CallsClient;
 use tokio_stream::StreamExt as _;
@@ -79,14 +80,14 @@ async fn call_without_requester_is_abandoned() {
             ..waiting(call(id, "US"))
         };
         let asked = tokio::spawn(async move { coordination.outbound().place_call(request).await });
-        until("it rings", || {
+        wait_until_async("it rings", || {
             nodes[1].gateway.calls().contains(&id.to_owned())
         })
         .await;
         asked.abort();
         asked.await.expect_err("it was aborted");
         if ends {
-            until("it is abandoned", || abandoned().contains(&id.to_owned())).await;
+            wait_until_async("it is abandoned", || abandoned().contains(&id.to_owned())).await;
         }
     }
     assert_eq!(abandoned(), ["SCL_far", "SCL_near"]);
@@ -104,7 +105,7 @@ async fn requester_gets_answer_or_failure() {
             .place_call(waiting(call("SCL_1", "US")))
             .await
     });
-    until("it rings", || counts(&nodes) == [0, 1]).await;
+    wait_until_async("it rings", || counts(&nodes) == [0, 1]).await;
     nodes[1].gateway.answers(Ok(()));
     let answered = asked.await.expect("no panic");
     assert_eq!(
@@ -200,7 +201,7 @@ async fn gateway_lost_after_go_is_not_replaced() {
             .place_call(call("SCL_1", "US"))
             .await
     });
-    until("the gateway received the order to place the call", || {
+    wait_until_async("the gateway received the order to place the call", || {
         counts(&nodes) == [0, 1, 0]
     })
     .await;

@@ -24,6 +24,7 @@ use tandem_model::{
     Sealed, SipTransport, TrunkId,
 };
 use tandem_provisioning::{Actor, Command};
+use tandem_test_kit::{TIMEOUT, wait_until_async};
 use tempfile::TempDir;
 use tokio::net::TcpListener;
 use tokio::runtime::{Builder, Runtime};
@@ -31,8 +32,6 @@ use tokio::sync::watch;
 use tokio_stream::wrappers::TcpListenerStream;
 use tonic::transport::Server;
 
-/// The timeout of each step, long enough for a busy machine.
-pub(crate) const TIMEOUT: Duration = Duration::from_secs(60);
 /// Slower than usual, so that the leader does not change if a busy machine delays its heartbeats.
 const STEADY: Timing = Timing {
     heartbeat: Duration::from_millis(100),
@@ -251,7 +250,7 @@ pub(crate) async fn cluster(regions: &[&str]) -> Vec<Node> {
         tokio::time::timeout(TIMEOUT, added).await.expect("added");
     }
     for node in &nodes {
-        until("all members are known", || {
+        wait_until_async("all members are known", || {
             node.plane.status().members.len() == nodes.len()
                 && node.plane.leader() != Leader::Nobody
                 && node.plane.has_log()
@@ -281,15 +280,6 @@ pub(crate) async fn hear(nodes: &[Node]) {
     };
     let heard = tokio::time::timeout(TIMEOUT, hear).await;
     heard.expect("all hear of all");
-}
-
-pub(crate) async fn until(what: &str, is_so: impl Fn() -> bool) {
-    let so = async {
-        while !is_so() {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
-    };
-    tokio::time::timeout(TIMEOUT, so).await.expect(what);
 }
 
 pub(crate) async fn stop(nodes: Vec<Node>) {

@@ -4,9 +4,8 @@ use std::process::{Child, Command, Stdio};
 
 use nix::sys::socket::{AddressFamily, SockFlag, SockType, SockaddrStorage, bind, socket};
 use tandem_sip_proto::{Failure, Transport, UacPolicy};
-use tandem_test_kit::require;
+use tandem_test_kit::{TIMEOUT, require};
 
-use crate::TIMEOUT;
 use crate::peer::{over_tcp, over_udp};
 use crate::uac::{Report, UacCommand, UacHandle, invitation};
 

@@ -7,8 +7,8 @@ use tandem_sip_io::{
 };
 use tandem_sip_proto::Transport;
 use tandem_sip_proto::locate::Destination;
+use tandem_test_kit::TIMEOUT;
 
-use crate::TIMEOUT;
 use crate::dns::NameServer;
 
 fn listener(transport: Transport, ip: impl Into<IpAddr>) -> Listener {

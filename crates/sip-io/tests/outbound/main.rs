@@ -6,8 +6,3 @@ mod lookups;
 mod peer;
 mod secure;
 mod uac;
-
-use std::time::Duration;
-
-/// Long enough for a busy machine.
-pub(crate) const TIMEOUT: Duration = Duration::from_secs(60);

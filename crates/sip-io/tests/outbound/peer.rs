@@ -5,7 +5,7 @@ use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpListener, UdpSocket};
 use std::thread::JoinHandle;
 
-use crate::TIMEOUT;
+use tandem_test_kit::TIMEOUT;
 
 fn field(message: &str, name: &str) -> String {
     let mut lines = message.lines().filter_map(|line| line.split_once(": "));

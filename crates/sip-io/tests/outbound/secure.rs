@@ -12,8 +12,8 @@ use rustls::server::WebPkiClientVerifier;
 use rustls::{RootCertStore, ServerConfig, ServerConnection, StreamOwned};
 use tandem_sip_io::{Tls, TlsFiles};
 use tandem_sip_proto::{Failure, Invitation, Transport, UacPolicy};
+use tandem_test_kit::TIMEOUT;
 
-use crate::TIMEOUT;
 use crate::peer::{over_stream, over_stream_until, over_udp};
 use crate::uac::{Report, UacCommand, UacHandle, invitation};
 

@@ -10,8 +10,7 @@ use tandem_sip_proto::{
     ClientTx, Dialog, Endpoint, Event, Failure, Flow, HostName, Invitation, Method, RefusedBy,
     Reply, Transport, Uac, UacEvent, UacPolicy,
 };
-
-use crate::TIMEOUT;
+use tandem_test_kit::{TIMEOUT, wait_until};
 
 const SDP: &str = "v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\n\
                    m=audio 40000 RTP/AVP 0\r\n";
@@ -211,11 +210,9 @@ impl UacHandle {
 
     /// Waits until this many connections are open.
     pub(crate) fn await_connections(&self, count: usize) {
-        let until = Instant::now() + TIMEOUT;
-        while self.sip.snapshot().connections != count {
-            assert!(Instant::now() < until, "there are not {count} connections");
-            std::thread::yield_now();
-        }
+        wait_until(&format!("{count} connections are open"), || {
+            self.sip.snapshot().connections == count
+        });
     }
 
     pub(crate) fn end(self) {

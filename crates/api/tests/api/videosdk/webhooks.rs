@@ -19,13 +19,14 @@ use tandem_call_log::{
     VerdictRecord,
 };
 use tandem_model::{CallId, PhoneNumber, Revision, RoomName, TrunkId};
+use tandem_test_kit::TIMEOUT;
 use tokio::net::TcpListener;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 
 use super::failure;
 use crate::cluster::Nodes;
-use crate::support::{Servers, TIMEOUT};
+use crate::support::Servers;
 
 const PATH: &str = "sip/webhooks";
 const MOST_RECEIVED: usize = 100;
