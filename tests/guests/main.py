@@ -17,6 +17,8 @@ from transport import MAX_DATAGRAM_BYTES, STUN_BYTES, udp_socket
 
 # With more guests, a development build is too slow to read any one of them at the rate of its limit.
 GUEST_COUNT = 2
+# Two guests that read each other's data reach the limit only on an idle machine. With more, each packet has several copies.
+GUEST_COUNTS = {"data_packets": 5}
 MIN_ATTACK_SECONDS = 0.2
 # Media that went to the wrong address would show within this many packets.
 WATCHED_PACKETS = 10
@@ -30,7 +32,7 @@ async def attack_meets_limit(attack, node, room):
             counted = await node.limits() - before
             return all(limit in counted for limit in attack.limits)
 
-        async with attack.running(node.ports, room, GUEST_COUNT):
+        async with attack.running(node.ports, room, GUEST_COUNTS.get(attack.name, GUEST_COUNT)):
             await asyncio.sleep(MIN_ATTACK_SECONDS)
             await until(f"the node counts {' and '.join(attack.limits)}", has_met_limits)
         await node.room_service("DeleteRoom", room)
