@@ -73,7 +73,9 @@ pub(crate) fn ci(_: &[&str]) -> bool {
     check_dependencies_and_workflow(&mut report);
     report.step("compatibility", command("tests/compatibility/run"));
     report.step("doc tests", command("cargo test --workspace --doc --quiet"));
-    report.tests("tests", command(RUST_TESTS), || {});
+    // These tests are not repeated, and the cores of a build machine are often shared. So fewer of them run at once.
+    let rust_tests = format!("{RUST_TESTS} --test-threads 2");
+    report.tests("tests", command(&rust_tests), || {});
 
     // Tests with peers mostly wait for calls and timers, so the remaining builds use the time between.
     let (started, start) = mpsc::sync_channel(1);
