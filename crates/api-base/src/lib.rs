@@ -1,4 +1,4 @@
-//! What all external interfaces share: callers and their grants, errors, writes to the catalog, and forwarding.
+//! The shared parts of all external interfaces: callers and their grants, errors, writes to the catalog, and forwarding.
 //!
 //! ```text
 //! listen ─► (Twirp, gRPC) ─► methods::Dispatcher ─┬─► a MethodTable ─► a service ─► Commands ─► the log

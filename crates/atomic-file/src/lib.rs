@@ -22,7 +22,7 @@ pub fn replace(path: &Path, content: &[u8]) -> io::Result<()> {
 /// A power cut may bring back the old content until [`sync_dir`] has run.
 ///
 /// # Errors
-/// Those of `write` and of the file system. `path` is then unchanged. The temporary file may remain, and the next
+/// The errors of `write` and of the file system. `path` is then unchanged. The temporary file may remain, and the next
 /// attempt truncates it.
 pub fn replace_via(
     path: &Path,
@@ -40,7 +40,7 @@ pub fn replace_via(
 /// Makes the file names in a directory survive a power cut.
 ///
 /// # Errors
-/// Those of the file system.
+/// The errors of the file system.
 pub fn sync_dir(dir: &Path) -> io::Result<()> {
     File::open(dir)?.sync_all()
 }

@@ -149,7 +149,7 @@ pub struct Mistake {
     pub line: usize,
     /// A path with dots; empty for the document as a whole.
     pub field: String,
-    /// What is wrong.
+    /// A description of the fault.
     pub problem: String,
     /// The user's next step.
     pub remedy: String,

@@ -1,4 +1,4 @@
-//! What a connection reports to signalling.
+//! The events that a connection reports to signalling.
 
 use std::collections::BTreeMap;
 

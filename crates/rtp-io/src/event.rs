@@ -1,4 +1,4 @@
-//! What the media threads report about a leg.
+//! The events that the media threads report about a leg.
 
 use std::net::SocketAddr;
 use std::time::Duration;

@@ -31,7 +31,7 @@ impl Mixer {
         if leg.place() == Place::Echo && !leg.transcoder().is_prompting() {
             return leg.echo(now);
         }
-        // Nobody hears the frame, but taking it drains the jitter buffer and detects DTMF tones.
+        // The frame has no listener, but taking it drains the jitter buffer and detects DTMF tones.
         leg.next_frame(now);
         if !leg.transcoder().is_prompting() {
             leg.send_frame(None);

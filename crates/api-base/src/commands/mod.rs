@@ -120,7 +120,7 @@ impl Commands {
     /// answer is only given when a majority has confirmed that the catalog is the cluster's.
     ///
     /// # Errors
-    /// Those of `write` and of `check_can_decide`; an undecided one if the answer cannot be confirmed.
+    /// The errors of `write` and of `check_can_decide`; an undecided one if the answer cannot be confirmed.
     pub async fn decide_here(
         &self,
         context: &Context,

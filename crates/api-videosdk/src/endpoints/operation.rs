@@ -2,7 +2,7 @@
 
 use http::StatusCode;
 
-/// What an endpoint does. Its name appears in traces and in the description; aliases share it.
+/// The operation of an endpoint. Its name appears in traces and in the description; aliases share it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Operation {
     CreateRule,

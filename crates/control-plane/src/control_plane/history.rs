@@ -16,7 +16,7 @@ impl ControlPlane {
     /// Runs a query on a thread that may wait for the disk.
     ///
     /// # Errors
-    /// Those of the query, and [`JournalError`] if the disk fails or this node is still fetching its journal.
+    /// The errors of the query, and [`JournalError`] if the disk fails or this node is still fetching its journal.
     pub async fn read_history<T, E>(
         &self,
         query: impl FnOnce(&History) -> Result<T, E> + Send + 'static,
