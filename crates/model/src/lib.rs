@@ -20,6 +20,7 @@ mod policy;
 mod policy_test;
 mod reason;
 mod registration;
+mod residency;
 mod revision;
 mod room;
 mod route;
@@ -53,6 +54,7 @@ pub use policy::{
 pub use policy_test::{Expectation, PolicyTest};
 pub use reason::ReasonCode;
 pub use registration::Registration;
+pub use residency::Residency;
 pub use revision::{Revision, Stamps, Timestamp};
 pub use room::{
     AGENT_DIALLED_ATTRIBUTE, ANNOUNCEMENT_ATTRIBUTE, AgentDispatch, BRIDGE_ATTRIBUTE,

@@ -2,7 +2,9 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Instant;
 
-use tandem_model::{Attributes, InvalidId, ParticipantSid, ReasonCode, Timestamp, TrackId};
+use tandem_model::{
+    Attributes, InvalidId, ParticipantSid, ReasonCode, Residency, Timestamp, TrackId,
+};
 use tandem_room::{
     ClientFeatures, Departure, JoinError, Notification, Output, ParticipantKind, Permissions,
     Profile, PublishError, Publishing, Reception, Room, Subject, TrackFeatures, TrackInfo,
@@ -26,6 +28,8 @@ pub(crate) struct HostedRoom {
     router: MediaRouter,
     sink_by_participant: IdMap<ParticipantSid, Arc<dyn ParticipantSink>>,
     origin_by_caller: IdMap<ParticipantSid, Box<str>>,
+    /// The regions that every participant so far allows. It never widens, because agents and recordings remember.
+    residency: Residency,
     /// Receivers of messages that are not participants, by the identity that they use.
     listeners: IdMap<Box<str>, Arc<dyn ParticipantSink>>,
     /// Recent messages of API clients, which may repeat a request.
@@ -57,6 +61,7 @@ impl HostedRoom {
             router,
             sink_by_participant: IdMap::default(),
             origin_by_caller: IdMap::default(),
+            residency: Residency::ANYWHERE,
             listeners: IdMap::default(),
             nonces: VecDeque::new(),
             has_ended: false,
@@ -75,6 +80,10 @@ impl HostedRoom {
 
     pub(crate) fn state(&self) -> &Room {
         &self.state
+    }
+
+    pub(crate) fn residency(&self) -> &Residency {
+        &self.residency
     }
 
     pub(crate) fn watch(&mut self) -> watch::Receiver<()> {
@@ -112,6 +121,10 @@ impl HostedRoom {
             let call = join.leg.and(call_of(&join.attributes));
             debug!(room = %self.state.sid(), call, "a participant is refused: its identity is taken");
             return Err(JoinError::IdentityTaken);
+        }
+        // The regions of two participants that may both be here have at least this node's region in common.
+        if let Some(common) = self.residency.intersection(&join.residency) {
+            self.residency = common;
         }
         let sid = ParticipantSid::from_random(rand::random());
         let track = caller_track(&sid, &join.identity).expect("a generated id is short");

@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use tandem_model::{Attributes, ParticipantSid, RoomConfig, RoomName, RoomSid, Timestamp};
+use tandem_model::{
+    Attributes, ParticipantSid, Residency, RoomConfig, RoomName, RoomSid, Timestamp,
+};
 use tandem_room::{ClientFeatures, ParticipantKind, Permissions};
 use tandem_rtc_io::PeerId;
 use tandem_rtp_io::LegId;
@@ -33,6 +35,8 @@ pub struct Join {
     /// Settings of the room, if this request creates it.
     pub room_config: Option<Box<RoomConfig>>,
     pub replaces: Replaces,
+    /// The regions in which the room may be while this participant is in it.
+    pub residency: Residency,
     /// Receives the events of the participant.
     pub sink: Arc<dyn ParticipantSink>,
     /// The current wall-clock time.

@@ -11,7 +11,7 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
-use tandem_model::{Attributes, RoomConfig, RoomName, RoomSid, Timestamp, TrackId};
+use tandem_model::{Attributes, Residency, RoomConfig, RoomName, RoomSid, Timestamp, TrackId};
 use tandem_room::{
     Audience, Departure, JoinError, ParticipantInfo, Permissions, PublishError, Room, RoomInfo,
     SubscribeError, Timeouts, TrackInfo, UnknownParticipant, UnknownTrack,
@@ -253,6 +253,12 @@ room.show_to(&handle.participant, &moved)
     #[must_use]
     pub fn room(&self, name: &RoomName) -> Option<RoomInfo> {
         self.change(name, |room| room.state().info())
+    }
+
+    /// The regions in which a room of this node, its agents and its recordings may be.
+    #[must_use]
+    pub fn residency(&self, name: &RoomName) -> Option<Residency> {
+        self.change(name, |room| room.residency().clone())
     }
 
     /// A snapshot of a participant; `None` if it has left.

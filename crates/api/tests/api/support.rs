@@ -19,7 +19,7 @@ use tandem_api::{
 use tandem_control_plane::{Config, ControlPlane, ControlPlaneOwner, Vault};
 use tandem_coordination::{Coordination, CoordinationOwner};
 use tandem_http_client::Networks;
-use tandem_model::{IdSuffix, RoomName};
+use tandem_model::{IdSuffix, Residency, RoomName};
 use tandem_recorder::{Format, PauseKeys, RecorderConfig, SampleRate};
 use tandem_rooms::{
     Bridge, Cluster, Join, Joined, ParticipantKind, ParticipantSink, Replaces, RoomDefaults,
@@ -304,6 +304,7 @@ impl Servers {
             leg: None,
             client: None,
             room_config: None,
+            residency: Residency::ANYWHERE,
             replaces: Replaces::Anybody,
             sink: Arc::new(Silent),
             at: tandem_telemetry::now(),

@@ -1,5 +1,6 @@
 //! The state of the cluster's nodes, from their heartbeats.
 
+mod close_watch;
 mod detector;
 mod from_wire;
 mod links;
@@ -22,6 +23,8 @@ use tokio::sync::watch;
 
 use crate::lock;
 
+pub use close_watch::CloseWatch;
+use close_watch::CloseWatches;
 pub use links::{Link, Links};
 pub use liveness::{Incarnation, Liveness, NodeState};
 use members::Members;
@@ -50,6 +53,7 @@ pub struct Nodes {
     is_ready: AtomicBool,
     admission: watch::Sender<Admission>,
     members: Members,
+    close_watches: CloseWatches,
 }
 
 struct Process {
@@ -78,6 +82,7 @@ impl Nodes {
             is_ready: AtomicBool::new(false),
             admission: watch::Sender::default(),
             members: Members::default(),
+            close_watches: CloseWatches::default(),
         }
     }
 
@@ -148,6 +153,11 @@ impl Nodes {
     #[must_use]
     pub fn watch_liveness(&self) -> watch::Receiver<BTreeMap<NodeId, Liveness>> {
         self.members.watch_liveness()
+    }
+
+    /// Has a member probed fast, so that [`Self::watch_liveness`] shows its silence within about a second.
+    pub fn watch_closely(&self, node: NodeId) -> CloseWatch {
+        self.close_watches.add(node)
     }
 
     /// The round trips to the other members.

@@ -2,7 +2,7 @@
 
 use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::{Attempt, BuiltInRule, HiddenParty, PinInput, merged_media};
-use tandem_model::{HeaderRules, MediaConfig, RingPolicy, TrunkOptions, WaitPolicy};
+use tandem_model::{HeaderRules, MediaConfig, Residency, RingPolicy, TrunkOptions, WaitPolicy};
 
 use super::{Inbound, LiveCall, Side};
 use crate::edge::admits;
@@ -33,6 +33,11 @@ impl LiveCall {
             Side::Inbound(inbound) => inbound.trunk.as_ref()?.spec.options.as_deref(),
             Side::Outbound(outbound) => outbound.request().dial.trunk.options.as_deref(),
         }
+    }
+
+    /// The regions that may have any part of this call.
+    pub(super) fn residency(&self) -> Residency {
+        Residency::ANYWHERE
     }
 
     /// The trunk's mapping between header fields and attributes.

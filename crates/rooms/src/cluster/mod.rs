@@ -27,7 +27,7 @@ use ahash::RandomState;
 use dial::Connections;
 use join_task::JoinTask;
 use relayed::Resumable;
-use tandem_model::{RoomName, Timestamp};
+use tandem_model::{Residency, RoomName, Timestamp};
 use tandem_rtp_io::{LegId, Media, Relay};
 use tandem_rtp_proto::Codec;
 use tandem_wire::internal::rooms_server::RoomsServer;
@@ -294,6 +294,7 @@ impl Cluster {
             leg: Some(leg),
             client: None,
             room_config: None,
+            residency: Residency::ANYWHERE,
             replaces: Replaces::Anybody,
             sink,
             at,

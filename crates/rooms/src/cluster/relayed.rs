@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
-use tandem_model::{ReasonCode, RoomName, Timestamp};
+use tandem_model::{ReasonCode, Residency, RoomName, Timestamp};
 use tandem_rtp_io::{LegId, MediaEvent, MediaEvents, NoSession, RelayKeys, RelaySession};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::room_notice::Notice;
@@ -68,6 +68,7 @@ impl Entry {
             room_config: request
                 .settings
                 .map(|settings| Box::new(from_wire::config(settings))),
+            residency: Residency::ANYWHERE,
             replaces: match request.origin.as_str() {
                 "" if request.replaces_nobody => Replaces::Nobody,
                 "" => Replaces::Anybody,

@@ -4,7 +4,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use tandem_model::{Attributes, RoomName, Timestamp};
+use tandem_model::{Attributes, Residency, RoomName, Timestamp};
 use tandem_rooms::{
     Cluster, Entering, Join, ParticipantHandle, ParticipantKind, ParticipantSink, PlainDial,
     RelayedAudio, RemoteParticipant, Replaces, RoomDefaults, RoomEvent, RoomNode, RoomUpdate,
@@ -285,6 +285,7 @@ pub(crate) fn join(room: &RoomName, identity: &str, leg: Option<LegId>, sink: &A
         leg,
         client: None,
         room_config: None,
+        residency: Residency::ANYWHERE,
         replaces: Replaces::Anybody,
         sink: sink.clone(),
         at: Timestamp { unix_nanos: 7 },

@@ -36,7 +36,7 @@ use tandem_api_base::Handles;
 use tandem_api_base::auth::Keys;
 use tandem_api_base::shutdown::until;
 use tandem_control_plane::ControlPlane;
-use tandem_model::RoomName;
+use tandem_model::{Residency, RoomName};
 use tandem_rooms::{
     Client, ClientFeatures, Cluster, Join, ParticipantInfo, ParticipantSink, PeerId, Replaces, Rtc,
 };
@@ -460,6 +460,7 @@ fn join(
             }),
         })),
         room_config: None,
+        residency: Residency::ANYWHERE,
         replaces: Replaces::Anybody,
         sink,
         at: tandem_telemetry::now(),

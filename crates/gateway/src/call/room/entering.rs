@@ -54,6 +54,7 @@ impl LiveCall {
             leg: self.media.leg(),
             client: None,
             room_config,
+            residency: self.residency(),
             replaces: self.replaces(),
             sink,
             at: tandem_telemetry::now(),
