@@ -31,6 +31,7 @@ use tandem_tcp_io::{FairListener, PortLimits};
 use tandem_telemetry::instruments::MetricsPage;
 use tandem_wire::DESCRIPTORS;
 use tandem_wire::internal::forward_server::ForwardServer;
+use tandem_wire::internal::webhook_copies_server::WebhookCopiesServer;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tonic::transport::Server;
@@ -48,6 +49,7 @@ use crate::http::router::{metrics_router, router};
 use crate::http::state::Http;
 use crate::methods::NodeMethods;
 use crate::ready::Readiness;
+use crate::webhooks::copies::{CopiesOwner, CopiesService};
 use crate::webhooks::notifier::NotifierOwner;
 
 /// The interval of keep-alive pings on gRPC connections.
@@ -79,6 +81,7 @@ pub struct Running {
     stop: watch::Sender<bool>,
     tasks: JoinSet<()>,
     notifier: NotifierOwner,
+    copies: CopiesOwner,
 }
 
 /// Starts both servers.
@@ -126,6 +129,7 @@ async fn start(
 
     // First, because agents, recordings and the limits of clients all send events to it.
     let notifier = NotifierOwner::start(&config, &coordination, rooms.here()).await?;
+    let copies = CopiesOwner::start(&coordination, &notifier.webhooks);
     let (forwarder, leader_connection) =
         Forwarder::new(coordination.plane().clone(), options.forward_timeout);
     tasks.spawn(leader_connection);
@@ -229,6 +233,7 @@ async fn start(
         stop,
         tasks,
         notifier,
+        copies,
     })
 }
 
@@ -281,6 +286,12 @@ impl Running {
         &self.sip_servers
     }
 
+    /// Stores the undelivered webhook events of other nodes. Mount it only where they connect, as it trusts them.
+    #[must_use]
+    pub fn webhook_copies(&self) -> WebhookCopiesServer<CopiesService> {
+        self.copies.server()
+    }
+
     /// Reports on `/readyz` and in gRPC's health service that this node takes no new work. Requests are still served.
     pub fn drain(&self) {
         self.is_draining.store(true, Ordering::Relaxed);
@@ -295,8 +306,10 @@ impl Running {
         if tokio::time::timeout(timeout, all).await.is_err() {
             self.tasks.shutdown().await;
         }
-        // Last, because clients that leave cause events.
+        // After the servers, because clients that leave cause events.
         self.notifier.shutdown(timeout).await;
+        // Other nodes deliver the remaining events, unless this node is back soon.
+        self.copies.shutdown(timeout).await;
     }
 }
 

@@ -91,9 +91,11 @@ fn services(
     let calls = InterceptedService::new(coordination.gateway().server(), require_cluster.clone());
     let standby =
         InterceptedService::new(coordination.replication().server(), require_cluster.clone());
+    let webhooks = InterceptedService::new(api.webhook_copies(), require_cluster.clone());
     // Raft and forwarding need no interceptor, because they check the cluster's name themselves.
     let mut services = Routes::new(coordination.plane().raft_server())
         .add_service(api.forward.clone())
+        .add_service(webhooks)
         .add_service(phones)
         .add_service(usage)
         .add_service(standby)

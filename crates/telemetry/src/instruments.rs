@@ -31,7 +31,9 @@ pub use failover::{failover_call, failover_copies, failover_protected};
 pub use limits::{api_limited, call_limited, connection_limited, new_destination};
 pub use phones::{phone_bindings, phone_registration, phone_subscriptions};
 pub use recordings::{recording_fault, recordings_active};
-pub use webhook::{WebhookOutcome, webhook_backlog, webhook_storage_failed, webhooks};
+pub use webhook::{
+    WebhookOutcome, webhook_backlog, webhook_copies, webhook_storage_failed, webhooks,
+};
 
 const CALLS: &str = "tandem_calls_total";
 const CALLS_ENDED: &str = "tandem_calls_ended_total";

@@ -2,6 +2,7 @@
 //!
 //! ```text
 //! Webhooks::send ─► Outbox (memory) ─► Writer ─► Journal (disk)
+//!                      ├─ while undelivered ─► Mirror ─► HeldCopies of another node
 //!                      └─ once written ─► Dispatcher, by its Schedule ─► attempt.rs ─► HttpClient ─► receiver
 //! ```
 //!
@@ -13,7 +14,9 @@ mod config;
 mod delivery;
 mod dispatcher;
 mod group;
+mod held;
 mod journal;
+mod mirror;
 mod outbox;
 mod receivers;
 mod record;
@@ -26,6 +29,8 @@ mod writer;
 pub use backlog::{Backlog, Waiting};
 pub use config::{CaError, RetryPolicy, WebhooksConfig};
 pub use delivery::{Delivery, DeliveryState, DeliveryStatus};
+pub use held::{HeldCopies, Lease, Orphans, StoreError};
+pub use mirror::{CopyBatch, Mirror};
 pub use receivers::{Receivers, Target};
 pub use record::Subject;
 pub use webhooks::{Webhooks, WebhooksOwner};

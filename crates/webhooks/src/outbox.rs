@@ -2,11 +2,15 @@
 //! object whose end must be reported even after a crash. A delivery that is *set aside* has the state `Failed`, and
 //! waits for an operator to resend it.
 
+mod followers;
+
 use std::collections::{BTreeMap, HashMap};
 use std::ops::RangeBounds;
 
 use prost::Message as _;
 
+pub(crate) use self::followers::FollowerId;
+use self::followers::Followers;
 use crate::group::{Admission, Charge, Group};
 use crate::record::{Change, Record};
 use crate::{Delivery, DeliveryState, DeliveryStatus, Subject};
@@ -35,6 +39,7 @@ pub(crate) struct Outbox {
     dropped: u64,
     /// Pending deliveries that were set aside for others since [`Self::take_displaced`].
     displaced: Vec<Displaced>,
+    followers: Followers,
 }
 
 /// A delivery that its receiver's schedule must forget.
@@ -61,6 +66,17 @@ impl Outbox {
         }
         self.set_aside(sequence);
         DeliveryState::Failed
+    }
+
+    /// Adds a delivery of a lost node. One that was set aside stays so, and a pending one gets all its attempts again.
+    pub(crate) fn adopt(&mut self, delivery: Delivery, status: DeliveryStatus) {
+        if status.state() == DeliveryState::Pending {
+            self.add(delivery);
+            return;
+        }
+        let sequence = self.last_sequence + 1;
+        self.record(sequence, Change::Added(delivery));
+        self.set_status(sequence, status);
     }
 
     pub(crate) fn set_status(&mut self, sequence: u64, status: DeliveryStatus) {
@@ -117,6 +133,24 @@ impl Outbox {
 
     pub(crate) fn last_sequence(&self) -> u64 {
         self.last_sequence
+    }
+
+    pub(crate) fn count(&self) -> usize {
+        self.entries.len()
+    }
+
+    pub(crate) fn followers(&mut self) -> &mut Followers {
+        &mut self.followers
+    }
+
+    /// Lets a new follower begin with the deliveries that are pending or set aside.
+    pub(crate) fn mark_undelivered(&mut self, follower: FollowerId) {
+        let undelivered = self
+            .entries
+            .iter()
+            .filter(|(_, (_, status))| status.state() != DeliveryState::Delivered);
+        let sequences = undelivered.map(|(sequence, _)| *sequence);
+        self.followers.mark_for(follower, sequences);
     }
 
     pub(crate) fn failed_count(&self) -> usize {
@@ -231,10 +265,12 @@ impl Outbox {
         self.group(&delivery, &status)
             .insert(sequence, charge(&delivery));
         self.entries.insert(sequence, (delivery, status));
+        self.followers.mark(sequence);
     }
 
     fn remove(&mut self, sequence: u64) -> Option<Delivery> {
         let (delivery, status) = self.entries.remove(&sequence)?;
+        self.followers.mark(sequence);
         let group = self.group(&delivery, &status);
         group.remove(sequence, charge(&delivery));
         if group.count() == 0 && status.state() == DeliveryState::Pending {

@@ -11,7 +11,9 @@ use crate::journal::Journal;
 use crate::outbox::Outbox;
 use crate::shared::Shared;
 use crate::writer::Writer;
-use crate::{Delivery, DeliveryState, DeliveryStatus, Receivers, Subject, WebhooksConfig};
+use crate::{
+    Delivery, DeliveryState, DeliveryStatus, Mirror, Orphans, Receivers, Subject, WebhooksConfig,
+};
 
 /// The webhook deliveries of a node. Clones share them.
 #[derive(Clone)]
@@ -90,6 +92,26 @@ impl Webhooks {
         let mut released = self.shared.released.subscribe();
         // Cannot fail, because `self` keeps the sender.
         let _ = released.wait_for(|released| *released >= last).await;
+    }
+
+    /// Begins a copy of the undelivered events for another node.
+    #[must_use]
+    pub fn mirror(&self) -> Mirror {
+        Mirror::new(Arc::clone(&self.shared))
+    }
+
+    /// Queues the undelivered events of a lost node, in their order and behind all others.
+    pub fn adopt(&self, orphans: Orphans) {
+        tracing::warn!(
+            node = orphans.lease.owner,
+            events = orphans.entries.len(),
+            "a node does not answer: this node takes over its undelivered webhook events"
+        );
+        self.shared.change(|outbox| {
+            for (delivery, status) in orphans.entries {
+                outbox.adopt(delivery, status);
+            }
+        });
     }
 
     /// The subjects that have not ended, including those of earlier processes. The latest comes first, so that a track

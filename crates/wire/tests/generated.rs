@@ -82,8 +82,14 @@ fn generated_code_is_current() {
 
 /// Generates the protocol between nodes. It has no JSON form, and its descriptors are not published.
 fn generate_internal(proto: &Path, dir: &Path) {
-    let files = ["calls.proto", "forward.proto", "media.proto", "nodes.proto"]
-        .map(|name| format!("tandem/internal/v1/{name}"));
+    let files = [
+        "calls.proto",
+        "forward.proto",
+        "media.proto",
+        "nodes.proto",
+        "webhooks.proto",
+    ]
+    .map(|name| format!("tandem/internal/v1/{name}"));
     let descriptors = protox::compile(files, [proto]);
     let mut config = tonic_prost_build::Config::new();
     config.btree_map(["."]).bytes(["."]).out_dir(dir);

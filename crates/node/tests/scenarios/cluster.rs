@@ -225,7 +225,7 @@ impl Cluster {
     }
 
     /// The text of a page such as `/readyz`.
-    fn page(&self, node: usize, path: &str) -> String {
+    pub(crate) fn page(&self, node: usize, path: &str) -> String {
         let (_, text) = send_request(self.http(node), "GET", path, "", "").expect("it answers");
         text.as_str().unwrap_or_default().to_owned()
     }

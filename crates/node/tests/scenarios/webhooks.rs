@@ -6,9 +6,10 @@ use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
 use tandem_test_kit::{Phone, require, talk_until, until};
 
+use crate::cluster::{Cluster, create_rule_everywhere};
 use crate::direct;
 use crate::receiver::Receiver;
-use crate::support::{Node, TANDEM};
+use crate::support::{Node, TANDEM, send_request};
 use crate::videosdk::manager;
 
 /// Expects exactly these events next, and returns the last one.
@@ -74,6 +75,42 @@ fn killed_node_ends_videosdk_calls() {
     });
     assert_eq!(ended["webhookType"], "call-hangup");
     assert_eq!(ended["data"]["additionalDetails"]["reason"], "node-lost");
+}
+
+#[test]
+fn pending_events_outlive_their_node() {
+    let receiver = Receiver::start();
+    let mut cluster = Cluster::start();
+    let webhook = json!({"url": receiver.url(), "events": ["call-answered", "call-hangup"]});
+    let created = send_request(
+        cluster.http(0),
+        "POST",
+        "/v2/sip/webhooks",
+        &manager(),
+        &webhook.to_string(),
+    );
+    assert_eq!(created.expect("an answer").0, 200);
+    create_rule_everywhere(&cluster, &direct("meeting", ""));
+    receiver.answer_with(503);
+    let mut anna = Phone::new(cluster.sip(0), "anna", "100", Codec::Pcmu, 440.0);
+    anna.call();
+    anna.bye();
+    let refused = receiver.next();
+    until("both events are copied", || {
+        let has_both = |node: &usize| {
+            cluster
+                .page(*node, "/metrics")
+                .contains("tandem_webhook_copies 2")
+        };
+        (1..3).find(has_both)
+    });
+
+    cluster.kill(0);
+    receiver.answer_with(204);
+    let ended = until("the end", || {
+        Some(receiver.next()).filter(|next| *next != refused)
+    });
+    assert_eq!(ended["webhookType"], "call-hangup");
 }
 
 #[test]

@@ -8,11 +8,17 @@ use super::as_f64;
 
 const WEBHOOKS: &str = "tandem_webhook_deliveries_total";
 const BACKLOG: &str = "tandem_webhook_backlog";
+const COPIES: &str = "tandem_webhook_copies";
 const DELAY: &str = "tandem_webhook_delay_seconds";
 const STORAGE_FAILED: &str = "tandem_webhook_storage_failed";
 
 pub(super) fn describe() {
     describe_counter!(WEBHOOKS, Unit::Count, "Webhook deliveries, by outcome");
+    describe_gauge!(
+        COPIES,
+        Unit::Count,
+        "Undelivered webhook events of other nodes that this node has a copy of"
+    );
     describe_gauge!(BACKLOG, Unit::Count, "Undelivered webhook events, by state");
     describe_gauge!(
         DELAY,
@@ -51,6 +57,11 @@ pub fn webhook_backlog(pending: usize, failed: usize, delay: Duration) {
     gauge!(BACKLOG, "state" => "pending").set(as_f64(pending));
     gauge!(BACKLOG, "state" => "failed").set(as_f64(failed));
     gauge!(DELAY).set(delay);
+}
+
+/// Sets the number of undelivered events that this node holds for other nodes.
+pub fn webhook_copies(count: usize) {
+    gauge!(COPIES).set(as_f64(count));
 }
 
 /// Sets whether events are only kept in memory.
