@@ -25,8 +25,9 @@ pub fn duration(
     }
 }
 
-/// A duration in a response.
-pub(crate) fn wire_duration(time: Duration) -> WireDuration {
+/// A duration in a message.
+#[must_use]
+pub fn wire_duration(time: Duration) -> WireDuration {
     let nanos = i32::try_from(time.subsec_nanos()).unwrap_or(0);
     WireDuration {
         seconds: i64::try_from(time.as_secs()).unwrap_or(i64::MAX),

@@ -7,7 +7,7 @@ use tandem_api_base::auth::Grant;
 use tandem_api_base::call::Call;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::other_nodes::unknown_call;
-use tandem_api_base::messages::duration::duration;
+use tandem_api_base::messages::duration::{duration, wire_duration};
 use tandem_api_base::messages::from_wire::{map, room_name};
 use tandem_api_base::rooms::participant_of;
 use tandem_api_base::{ApiError, Code, Outcome};
@@ -55,6 +55,7 @@ impl CallService {
         context.caller.check(Grant::RoomAdmin(&request.room_name))?;
         let room = room_name("room_name", &request.room_name)?;
         let to = match self.plane.catalog().accounts().named(&request.transfer_to) {
+            // The gateway recognises this host, and rings the account itself.
             Some(account) => format!("<sip:{}@{ACCOUNTS_TRUNK}>", account.spec.user),
             None => target(&request.transfer_to)?,
         };
@@ -66,14 +67,14 @@ impl CallService {
         };
         let dialtone = wanted.choose(&number_of(&to), None);
         let participant = participant_of(&self.rooms, &room, &request.participant_identity).await?;
+        let call = call_of(&participant, &room, &self.plane)?;
+        let ringing_timeout = duration("ringing_timeout", request.ringing_timeout)?;
+        let timeout = transfer_timeout(context, ringing_timeout);
         let transfer = TransferRequest {
-            call: call_of(&participant, &room, &self.plane)?,
+            call,
             to: to.into(),
             headers: headers.into_iter().collect(),
-            timeout: transfer_timeout(
-                context,
-                duration("ringing_timeout", request.ringing_timeout)?,
-            ),
+            timeout,
             dialtone,
             owner: self.call_owner(&context.caller, request.headers.keys())?,
         };
@@ -82,10 +83,15 @@ impl CallService {
             // The call is at another gateway, which need not be the node of its room.
             Err(TransferError::UnknownCall) => {
                 let unknown = failed(&TransferError::UnknownCall);
-                let call = Call::protobuf(context, &request);
+                // The other node does not know the client's deadline.
+                let request = wire::TransferSipParticipantRequest {
+                    ringing_timeout: Some(wire_duration(timeout)),
+                    ..request
+                };
+                let forwarded = Call::protobuf(context, &request);
                 let reply = self
                     .forwarder
-                    .to_call_node((SERVICE, METHOD), &call, unknown);
+                    .to_call_node((SERVICE, METHOD), &forwarded, unknown);
                 Ok(reply.await?.read::<Response>()?.into())
             }
             Err(error) => Err(failed(&error)),
@@ -202,16 +208,19 @@ fn failed(error: &TransferError) -> ApiError {
                 text: denied.text.clone(),
             });
         }
-        TransferError::Elsewhere => (Code::InvalidArgument, ""),
-        TransferError::NotEstablished | TransferError::CallGone => (Code::FailedPrecondition, ""),
-        TransferError::Status { status, .. } => (code_of_status(*status), "STR_REJECTED"),
-        TransferError::Unsubscribed => (Code::FailedPrecondition, "STR_SUBSCRIPTION_TERMINATED"),
-        TransferError::TimedOut => (Code::Canceled, "STR_RINGING_TIMEOUT"),
+        TransferError::Elsewhere => (Code::InvalidArgument, None),
+        TransferError::NotEstablished | TransferError::CallGone => (Code::FailedPrecondition, None),
+        TransferError::Status { status, .. } => (code_of_status(*status), Some("STR_REJECTED")),
+        TransferError::Unsubscribed => (
+            Code::FailedPrecondition,
+            Some("STR_SUBSCRIPTION_TERMINATED"),
+        ),
+        TransferError::TimedOut => (Code::Canceled, Some("STR_RINGING_TIMEOUT")),
     };
     let failure = ApiError::new(code, format!("{PREFIX}{error}"));
-    if reason.is_empty() {
+    let Some(reason) = reason else {
         return failure;
-    }
+    };
     let failure = failure
         .with("sip_transfer_reason", reason)
         .with("sip_transfer_id", transfer_id())

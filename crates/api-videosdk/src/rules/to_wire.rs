@@ -83,7 +83,8 @@ impl RuleFields {
             options.api_key
         };
         let mut warnings = Vec::from_iter(dtmf_warning(options.dtmf));
-        if spec.scope.numbers.is_empty() {
+        // A rule that was created without numbers, through LiveKit's API, is not idle and matches every number.
+        if options.is_idle {
             warnings.push("phoneNumbers is empty: the rule matches no call");
         }
         Self {

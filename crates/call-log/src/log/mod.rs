@@ -125,12 +125,15 @@ impl CallLog {
 
     /// Ends a call: applies the last change and moves the record to the ended calls.
     pub fn end(&self, id: &CallId, ended: Timestamp, change: impl FnOnce(&mut CallRecord)) {
-        let Some(mut record) = self.shard(id).remove(id) else {
+        // Held until the record is among the ended calls, so that a reader finds it in one place or the other.
+        let mut live = self.shard(id);
+        let Some(mut record) = live.remove(id) else {
             return;
         };
         self.finish(&mut record, ended, change);
         let forgotten = self.ended().push(&record);
-        // Dropped here, so that memory is freed outside the lock.
+        drop(live);
+        // Dropped here, so that memory is freed outside the locks.
         drop((record, forgotten));
     }
 

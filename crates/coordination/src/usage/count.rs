@@ -44,7 +44,10 @@ impl Count {
 
     /// Takes back a call that began at this time.
     pub(super) fn remove_call(&mut self, began_at: u64) {
-        self.calls = self.calls.saturating_sub(1);
+        // A call of yesterday is not among the calls of today.
+        if began_at / DAY_MS == self.day {
+            self.calls = self.calls.saturating_sub(1);
+        }
         if let Some(calls) = self
             .recent
             .get_mut(steps_between(began_at, self.updated_at))

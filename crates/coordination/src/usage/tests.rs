@@ -46,6 +46,23 @@ fn daily_calls_last_until_midnight() {
 }
 
 #[test]
+fn cancelled_call_of_yesterday_frees_nothing_today() {
+    let mut ledger = ledger(1);
+    let quota = Quota {
+        calls_per_day: 1,
+        ..Quota::default()
+    };
+    let midnight = NOON + DAY_MS / 2;
+    assert_eq!(admit(&mut ledger, 1, quota, midnight - 1), Ok(()));
+    assert_eq!(admit(&mut ledger, 2, quota, midnight), Ok(()));
+    ledger.cancel(&call(1), midnight);
+    assert_eq!(
+        admit(&mut ledger, 3, quota, midnight),
+        Err(ReasonCode::CallsPerDay)
+    );
+}
+
+#[test]
 fn second_slides() {
     let mut ledger = ledger(1);
     let quota = Quota {
