@@ -42,12 +42,12 @@ impl Keys {
     /// Takes pairs of API key and secret.
     #[must_use]
     pub fn new(secrets: impl IntoIterator<Item = (String, String)>) -> Self {
-        let keys = secrets.into_iter().map(|(key, secret)| {
-            let secret = secret.as_bytes();
-            let verifies = (key.clone(), DecodingKey::from_secret(secret));
-            (verifies, (key, EncodingKey::from_secret(secret)))
-        });
-        let (key_by_name, signing_key_by_name) = keys.unzip();
+        let mut key_by_name = BTreeMap::new();
+        let mut signing_key_by_name = BTreeMap::new();
+        for (name, secret) in secrets {
+            key_by_name.insert(name.clone(), DecodingKey::from_secret(secret.as_bytes()));
+            signing_key_by_name.insert(name, EncodingKey::from_secret(secret.as_bytes()));
+        }
         Self(Arc::new(Ring {
             key_by_name,
             signing_key_by_name,
@@ -262,11 +262,9 @@ pub(crate) struct SipGrant {
 
 impl SipGrant {
     fn may_call(&self) -> bool {
-        self.call
-            && ![&self.trunks, &self.destinations]
-                .into_iter()
-                .flatten()
-                .any(Vec::is_empty)
+        // An absent list allows everything, and an empty one nothing.
+        let allows_nothing = |list: &Option<Vec<String>>| list.as_ref().is_some_and(Vec::is_empty);
+        self.call && !allows_nothing(&self.trunks) && !allows_nothing(&self.destinations)
     }
 }
 
@@ -309,7 +307,7 @@ pub enum Grant<'a> {
 }
 
 impl Caller {
-    /// The caller of a VideoSDK token, which grants all SIP methods.
+    /// The caller of a VideoSDK token, which grants all SIP methods, and to create, list and record rooms.
     pub fn of_video_sdk(key: String) -> Self {
         Self {
             key: Some(key),

@@ -7,18 +7,20 @@ use tokio::sync::Notify;
 
 /// The rooms whose agents or recordings may need to change.
 ///
-/// A set of names cannot overflow like a queue of events, and its reader takes no lock while a room is locked.
+/// A set of names cannot overflow like a queue of events, and adding one only takes this short lock, so
+/// a room may do it while it is locked itself.
 #[derive(Default)]
 pub struct ChangedRooms {
     names: Mutex<BTreeSet<RoomName>>,
     notify: Notify,
-    has_all: AtomicBool,
+    /// Whether every change is reported, and not only those of rooms that name an agent or a recording.
+    includes_all: AtomicBool,
 }
 
 impl ChangedRooms {
-    /// Includes rooms that name no agent from now on. Until then, their calls pay nothing for agents.
+    /// Reports the changes of all rooms from now on. Until then, a call in a room without agents does not wake the reader.
     pub fn include_all(&self) {
-        self.has_all.store(true, Ordering::Relaxed);
+        self.includes_all.store(true, Ordering::Relaxed);
     }
 
     /// Waits for a change, and takes the names. For one reader; safe to cancel.
@@ -27,8 +29,9 @@ impl ChangedRooms {
         std::mem::take(&mut self.names())
     }
 
-    pub(crate) fn add(&self, name: &RoomName, is_relevant: bool) {
-        if is_relevant || self.has_all.load(Ordering::Relaxed) {
+    /// `concerns_reader` says that the room has work for the reader, such as an agent that it names.
+    pub(crate) fn add(&self, name: &RoomName, concerns_reader: bool) {
+        if concerns_reader || self.includes_all.load(Ordering::Relaxed) {
             self.names().insert(name.clone());
             self.notify.notify_one();
         }

@@ -43,12 +43,13 @@ pub struct Join {
     pub at: Timestamp,
 }
 
-/// The participants that a new one removes if they have its identity. For any other, its request fails.
+/// Whom a new participant may remove from the room, if its identity is taken. Otherwise the new one is refused.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Replaces {
     Anybody,
     Nobody,
-    /// A caller that has joined with the same value. Others may only be showing its number.
+    /// Only a caller with this origin, which names the trunk that has admitted it. Identities come from caller
+    /// IDs, which a caller on another trunk can forge.
     SameOrigin(Box<str>),
 }
 

@@ -167,9 +167,16 @@ impl Engine {
 
     /// Closes unused sockets, and reports statistics and late packets, if that is due.
     fn sweep(&mut self, now: Instant) {
-        // If the budget is used up, the next slot continues.
-        if now < self.sweep_at || (0..CLOSE_BUDGET).all(|_| self.ports.close_expired(now)) {
+        if now < self.sweep_at {
             return;
+        }
+        let mut closed = 0;
+        while self.ports.close_expired(now) {
+            closed += 1;
+            // Closing a socket is slow, so the next slot continues.
+            if closed == CLOSE_BUDGET {
+                return;
+            }
         }
         self.sweep_at = now + SWEEP_INTERVAL;
         for id in self.reporting.drain(..) {
@@ -225,7 +232,8 @@ impl Engine {
     }
 
     fn handle(&mut self, command: Command, now: Instant) {
-        let Some(command) = self.handover.keep(command) else {
+        // A command for a leg that is on its way to this thread waits for the leg.
+        let Some(command) = self.handover.pass_or_keep(command) else {
             return;
         };
         match command {
@@ -243,8 +251,9 @@ impl Engine {
             Command::Early(leg) => self.with(leg, Leg::start_early),
             Command::Start(leg) => self.with(leg, |leg| leg.start(now)),
             Command::Update(leg, stream) => self.with(leg, |leg| leg.update(*stream, now)),
-            Command::UpdateWebRtc(leg, new) => {
-                self.with(leg, |leg| leg.update_webrtc(new.0, &new.1, now))
+            Command::UpdateWebRtc(leg, update) => {
+                let (stream, parameters) = *update;
+                self.with(leg, |leg| leg.update_webrtc(stream, &parameters, now));
             }
             Command::Trust(leg, signalling) => self.with(leg, |leg| leg.trust(signalling, now)),
             Command::Join(leg, mix) => self.place(leg, Place::Mix(mix)),
@@ -332,7 +341,7 @@ impl Engine {
         let events = self.events_of(&leg);
         // A port of its own outlives the call. It remembers the peer, whose late packets must not reach the next call.
         if let Some(sockets) = leg.sockets()
-            && sockets.claim().is_none()
+            && !sockets.is_shared()
         {
             let rtp = sockets.rtp();
             rtp.last_use().peer = Some((leg.peer(), now + self.config.quarantine));
@@ -521,21 +530,25 @@ impl Engine {
             let event = MediaEvent::Silent(silence);
             self.events.media_event(leg.cookie(), event);
         }
-        if leg.tick_relay(now) {
+        let has_lost_relay = leg.tick_relay(now);
+        if has_lost_relay {
             leg.own_events()
                 .unwrap_or(&self.events)
                 .media_event(leg.cookie(), MediaEvent::RelayLost);
         }
-        if leg.tick_webrtc(now) {
+        let has_webrtc_failed = leg.tick_webrtc(now);
+        if has_webrtc_failed {
             self.events
                 .media_event(leg.cookie(), MediaEvent::WebRtcFailed);
         }
-        if leg.report(ntp, now) {
+        let has_sent_report = leg.report(ntp, now);
+        if has_sent_report {
             self.reporting.push(leg.id());
         }
         leg.forks_mut().tick(now);
         self.unreported += leg.take_stats_delta();
-        if leg.dial() {
+        let has_sent_last_key = leg.dial();
+        if has_sent_last_key {
             self.events.media_event(leg.cookie(), MediaEvent::Dialled);
         }
         if let Some(digit) = leg.take_detected_key() {

@@ -47,7 +47,7 @@ impl Handover {
     }
 
     /// Keeps a command if its leg is on its way. Returns it otherwise.
-    pub(crate) fn keep(&mut self, command: Command) -> Option<Command> {
+    pub(crate) fn pass_or_keep(&mut self, command: Command) -> Option<Command> {
         let Some(kept) = command.leg().and_then(|leg| self.awaited.get_mut(&leg)) else {
             return Some(command);
         };

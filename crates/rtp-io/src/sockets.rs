@@ -41,7 +41,7 @@ impl LegSockets {
 
     /// Whether [`Self::send_rtcp`] has a port to send from.
     pub(crate) fn has_rtcp(&self) -> bool {
-        self.claim().is_some() || self.rtcp().is_some()
+        self.is_shared() || self.rtcp().is_some()
     }
 
     /// Opens the RTCP port on the first call. Returns whether it was opened.
@@ -84,6 +84,11 @@ impl LegSockets {
     /// `None` unless the ports are shared.
     pub(crate) fn claim(&self) -> Option<&Claim> {
         self.reservation.claim()
+    }
+
+    /// Whether the leg uses the port that many calls share, and not one of its own.
+    pub(crate) fn is_shared(&self) -> bool {
+        self.claim().is_some()
     }
 
     pub(crate) fn rtp(&self) -> &Arc<RtpSocket> {

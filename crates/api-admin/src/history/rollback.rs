@@ -24,6 +24,7 @@ impl HistoryService {
         request: wire::RollbackRequest,
     ) -> Outcome<wire::RollbackResponse> {
         context.caller.check(Grant::SipAdmin)?;
+        // The dispatcher leaves this check to methods that have a dry run.
         if !request.dry_run {
             self.commands.check_key_may_change(&context.caller)?;
         }
@@ -111,7 +112,12 @@ impl HistoryService {
         };
         let found = self.plane.read_history(move |history| {
             let revision = last_change(history, &filter)?.unwrap_or_default();
-            Ok::<_, ApiError>((revision, history.entry(revision, &filter, 0)?.envelope))
+            // Only the envelope is needed, and none of its changes.
+            let max_changes = 0;
+            Ok::<_, ApiError>((
+                revision,
+                history.entry(revision, &filter, max_changes)?.envelope,
+            ))
         });
         // The conflict is the error to report, even without these details.
         let Ok((revision, envelope)) = found.await else {
@@ -130,53 +136,83 @@ impl HistoryService {
     }
 }
 
+/// Where a rollback leads.
+#[derive(Clone, Copy)]
+enum Target {
+    /// To the states before this revision, for the objects that it changed.
+    Undo(Revision),
+    /// To the states at this revision.
+    To(Revision),
+}
+
+impl Target {
+    fn of(
+        history: &History,
+        request: &wire::RollbackRequest,
+        filter: &Filter,
+    ) -> Result<Self, ApiError> {
+        let has_to = !request.to.is_empty();
+        let has_undo = request.undo > 0;
+        if has_to && !has_undo {
+            return Self::to(history, &request.to);
+        }
+        if has_undo && !has_to {
+            return revision(history, "undo", request.undo).map(Self::Undo);
+        }
+        // With only an id, the object's last change is undone.
+        if !has_to && filter.id.is_some() {
+            return match last_change(history, filter)? {
+                Some(last) => Ok(Self::Undo(last)),
+                None => Self::to(history, &request.to),
+            };
+        }
+        let text =
+            "the rollback needs one target: set either to or undo, or only the id of an object";
+        Err(ApiError::invalid(text).with("field", "to"))
+    }
+
+    fn to(history: &History, text: &str) -> Result<Self, ApiError> {
+        let to = point(history, "to", text)?;
+        // Revision 0 is the empty catalog. A mistyped date must not delete the objects.
+        if to == Revision::ZERO && text != "0" {
+            let text = format!(
+                "{text} is before the first revision: write a later time, or 0 to delete the objects"
+            );
+            return Err(ApiError::invalid(text).with("field", "to"));
+        }
+        Ok(Self::To(to))
+    }
+
+    /// The description of the rollback in the history.
+    fn summary(self) -> String {
+        match self {
+            Self::Undo(undone) => format!("undo revision {undone}"),
+            Self::To(to) => format!("roll back to revision {to}"),
+        }
+    }
+}
+
 /// The states that a request asks for, and a description for the history.
 fn resolve(
     history: &History,
     request: &wire::RollbackRequest,
 ) -> Result<(Rollback, String), ApiError> {
     let filter = filter(history, &request.kind, &request.id)?;
-    // With only an id, the object's last change is undone. With `to`, no single revision is.
-    let undone = match (&*request.to, request.undo) {
-        ("", 0) if filter.id.is_some() => last_change(history, &filter)?,
-        ("", undo @ 1..) => Some(revision(history, "undo", undo)?),
-        (to, 0) if !to.is_empty() => None,
-        _ => {
-            let text =
-                "the rollback needs one target: set either to or undo, or only the id of an object";
-            return Err(ApiError::invalid(text).with("field", "to"));
+    let target = Target::of(history, request, &filter)?;
+    let summary = target.summary();
+    let (later, earlier) = match target {
+        Target::To(to) if filter.selects_all() => {
+            let objects = history.catalog_at(to)?.objects().collect();
+            return Ok((Rollback::Everything(objects), summary));
         }
+        Target::To(to) => (history.revision(), to),
+        Target::Undo(undone) => (undone, Revision(undone.0 - 1)),
     };
-    let (from, to, summary) = match undone {
-        Some(undone) => (
-            undone,
-            Revision(undone.0 - 1),
-            format!("undo revision {undone}"),
-        ),
-        None => {
-            let to = point(history, "to", &request.to)?;
-            // Revision 0 is the empty catalog. A mistyped date must not delete the objects.
-            if to == Revision::ZERO && request.to != "0" {
-                let text = format!(
-                    "{} is before the first revision: write a later time, or 0 to delete the objects",
-                    request.to
-                );
-                return Err(ApiError::invalid(text).with("field", "to"));
-            }
-            (
-                history.revision(),
-                to,
-                format!("roll back to revision {to}"),
-            )
-        }
-    };
-    if undone.is_none() && filter.selects_all() {
-        let objects = history.catalog_at(to)?.objects().collect();
-        return Ok((Rollback::Everything(objects), summary));
+    let mut changes = Vec::new();
+    for found in history.changes(&filter, later, earlier, ObjectKey::default())? {
+        let (_key, change) = found?;
+        changes.push(change);
     }
-    let found = history.changes(&filter, from, to, ObjectKey::default())?;
-    let changes = found.map(|found| found.map(|(_, change)| change));
-    let changes: Vec<_> = changes.collect::<Result<_, _>>()?;
     if let Some(id) = filter.id.as_ref().filter(|_| changes.len() > 1) {
         let text = format!("several objects have the id {id}: add the kind, such as trunk or rule");
         return Err(ApiError::invalid(text).with("field", "kind"));

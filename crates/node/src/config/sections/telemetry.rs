@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Telemetry {
-    /// Filter for log lines: a level, or levels by target such as `info,tandem_gateway=debug`.
+    /// Filter for log lines: a level, or levels by target such as `info,tandem_gateway=debug`. `RUST_LOG` overrides it.
     #[schemars(length(min = 1))]
     pub log: String,
     /// Format of log lines.
