@@ -16,7 +16,7 @@ use crate::auth::guessing::DelayedRequests;
 use crate::auth::{Authenticator, SharedAuth, StaleCredentials};
 use crate::call::failover::{Failover, fence, save};
 use crate::call::inbound::intake;
-use crate::call::outbound::{placing, redirect};
+use crate::call::outbound::placing;
 use crate::call::ringing::revocation::Revocations;
 use crate::call::ringing::{Ringing, revocation};
 use crate::call::room::events;
@@ -413,10 +413,9 @@ impl TransactionUser for Gateway {
                 .with_call(Slot::of(slot), |call, _| {
                     call.keep_last_attributes(attributes)
                 }),
-            GatewayCommand::Redirected(slot, uri, found) => cx
-                .with_call(Slot::of(slot), |call, cx| {
-                    redirect::follow(call, &uri, found, cx)
-                }),
+            GatewayCommand::Redirected(slot, uri, found) => {
+                route::redirection(Slot::of(slot), &uri, found, cx)
+            }
             GatewayCommand::MediaHost(slot, name, found) => cx
                 .with_call(Slot::of(slot), |call, cx| {
                     call.media_host_found(&name, &found, cx)

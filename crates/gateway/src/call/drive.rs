@@ -13,9 +13,9 @@ use tandem_telemetry::instruments;
 use super::dialog::sender;
 use super::failover::resume;
 use super::outbound::{placing, responses};
-use super::transfer::refer_out;
+use super::session_timer::SessionStep;
 use super::wait::fallback_call;
-use super::{CallContext, LiveCall, Side, recording, ringing, session_timer, trace, wait};
+use super::{CallContext, LiveCall, Side, recording, ringing, trace, wait};
 use crate::record;
 use crate::services::Services;
 
@@ -42,6 +42,14 @@ impl LiveCall {
         self.state_machine.handle_input(input, now);
     }
 
+    /// Passes on the inputs that a part has returned, if any. [`Self::drive`] must follow.
+    pub(super) fn handle_inputs(&mut self, inputs: impl IntoIterator<Item = Input>, now: Instant) {
+        for input in inputs {
+            self.handle_input(input, now);
+        }
+    }
+
+    /// Asks every part, because the table keeps only the earliest deadline of a call.
     pub(crate) fn handle_timeout(&mut self, cx: &mut CallContext<'_>) {
         // The table has already removed the deadline that was due. `drive` sets the next one.
         self.deadline = None;
@@ -53,8 +61,23 @@ impl LiveCall {
             outbound.handle_timeout(cx.endpoint, cx.now);
         }
         self.reliable_due(cx);
-        refer_out::handle_timeout(self, cx);
-        session_timer::handle_timeout(self, cx);
+        let transferred = self
+            .transfer
+            .handle_timeout(&self.media, cx.services, cx.now);
+        self.handle_inputs(transferred, cx.now);
+        match self
+            .session
+            .handle_timeout(&self.id, &mut self.media, cx.now)
+        {
+            None => {}
+            Some(SessionStep::End(input)) => self.handle_input(input, cx.now),
+            Some(SessionStep::Refresh(request)) => {
+                if !self.ask(request, cx.endpoint, cx.now) {
+                    self.session
+                        .handle_unsent(&self.id, &mut self.media, cx.now);
+                }
+            }
+        }
         if self.media.liveness_mut().handle_timeout(cx.now) {
             self.handle_input(Input::MediaTimedOut, cx.now);
         }
@@ -71,13 +94,10 @@ impl LiveCall {
         while !self.is_finished {
             // Outputs come first: the state machine must be drained before it gets the next response of a callee.
             if let Some(output) = self.state_machine.poll_output() {
-                if let Some(input) = self.carry_out(output, cx) {
-                    self.handle_input(input, cx.now);
-                }
+                let input = self.carry_out(output, cx);
+                self.handle_inputs(input, cx.now);
             } else if let Some(inputs) = responses::next_inputs(self, cx) {
-                for input in inputs {
-                    self.handle_input(input, cx.now);
-                }
+                self.handle_inputs(inputs, cx.now);
             } else {
                 return self.settle(cx);
             }
@@ -86,7 +106,7 @@ impl LiveCall {
 
     /// Follows up on whatever an event may have changed, so that no handler has to remember it.
     fn settle(&mut self, cx: &mut CallContext<'_>) {
-        self.media.find_host(self.slot, self.flow, cx);
+        self.media.find_host(self.slot, self.flow, cx.node());
         sender::find_peer_addresses(self, cx);
         cx.failover.save_soon(self, cx.services, cx.now);
         self.follow_hold(cx);
@@ -103,9 +123,7 @@ impl LiveCall {
         [
             self.state_machine.poll_timeout(),
             of_invite,
-            self.transfer
-                .as_ref()
-                .and_then(|transfer| transfer.poll_timeout()),
+            self.transfer.poll_timeout(),
             self.session.poll_timeout(),
             self.media.poll_timeout(),
             self.failover.poll_timeout(),
@@ -177,6 +195,27 @@ impl LiveCall {
         }
     }
 
+    /// Starts or stops the music, and shows a change of the hold state in the room, in the record and by webhook.
+    pub(super) fn follow_hold(&mut self, cx: &CallContext<'_>) {
+        if let Some(leg) = self.media.leg()
+            && let Some(playing) = self.hold.poll_music()
+        {
+            let music = playing.music(&self.id, self.wait_policy(), cx.node());
+            cx.services.media.set_music(leg, music);
+        }
+        // Before the answer, `sendonly` is early media.
+        if !self.state_machine.is_answered() || self.participant.is_none() {
+            return;
+        }
+        if let Some(stream) = self.media.stream() {
+            let changes = self.hold.follow_direction(stream.direction);
+            if !changes.is_empty() {
+                self.set_attributes(&changes, cx.services);
+            }
+        }
+        self.hold.report(&self.id, cx.services);
+    }
+
     /// Records that the call was answered.
     pub(super) fn remember_answer(&mut self, now: Instant, services: &Services) {
         self.spans.answered();
@@ -199,7 +238,7 @@ impl LiveCall {
         ringing::end(self, cx);
         cx.calls.release(self);
         cx.services.coordination.usage().end(&self.id);
-        refer_out::end(self, cx.services);
+        self.transfer.end(cx.services);
         let mut referrer = None;
         match &mut self.side {
             Side::Inbound(inbound) => {

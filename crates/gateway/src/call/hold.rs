@@ -9,7 +9,7 @@ use tandem_model::{Attributes, CallId, Hold, ReasonCode, SEND_ONLY_ATTRIBUTE, Wa
 use tandem_rtp_io::Music;
 use tandem_rtp_proto::sdp::Direction;
 
-use super::{CallContext, LiveCall};
+use super::node::LocalNode;
 use crate::services::Services;
 
 /// The hold state of one call.
@@ -71,11 +71,45 @@ impl Peer {
 
 /// The audio that replaces the room.
 #[derive(Clone, PartialEq, Eq, Default)]
-enum Playing {
+pub(super) enum Playing {
     #[default]
     Nothing,
     WaitPolicy,
     Hold(Box<str>),
+}
+
+impl Playing {
+    /// The sounds to play. A built-in one replaces each that this node does not have.
+    pub(super) fn music(
+        &self,
+        call: &CallId,
+        wait_policy: Option<WaitPolicy>,
+        node: LocalNode<'_>,
+    ) -> Option<Music> {
+        let sound = |name: &str, built_in: fn() -> Sound| {
+            let own = node.config.sounds.get(name).cloned();
+            if own.is_none() && name != WaitPolicy::BUILT_IN_SOUND {
+                node.services.notice(call, ReasonCode::UnknownSound);
+            }
+            own.unwrap_or_else(built_in)
+        };
+        match self {
+            Self::Nothing => None,
+            Self::Hold(name) => Some(Music {
+                intro: None,
+                repeated: sound(name, Sound::music),
+            }),
+            // Without music, a caller that is answered hears ringback.
+            Self::WaitPolicy => wait_policy.map(|policy| Music {
+                intro: policy
+                    .announcement
+                    .map(|name| sound(&name, Sound::please_hold)),
+                repeated: policy
+                    .music
+                    .map_or_else(Sound::ringback, |name| sound(&name, Sound::music)),
+            }),
+        }
+    }
 }
 
 impl CallHold {
@@ -114,8 +148,21 @@ impl CallHold {
         }
     }
 
+    /// The audio that must replace the room from now on, if it has changed.
+    pub(super) fn poll_music(&mut self) -> Option<Playing> {
+        let wanted = self.wanted();
+        if wanted == self.playing {
+            return None;
+        }
+        self.playing = wanted.clone();
+        Some(wanted)
+    }
+
     /// Takes the negotiated direction, which is ours. Returns the attributes that change; an empty value removes one.
-    fn follow_direction(&mut self, direction: Direction) -> Vec<(&'static str, &'static str)> {
+    pub(super) fn follow_direction(
+        &mut self,
+        direction: Direction,
+    ) -> Vec<(&'static str, &'static str)> {
         let former = self.peer.attribute();
         self.peer = self.peer.after(direction);
         let current = self.peer.attribute();
@@ -128,7 +175,7 @@ impl CallHold {
     }
 
     /// Shows a change of the hold in the record and by webhook.
-    fn report(&mut self, call: &CallId, services: &Services) {
+    pub(super) fn report(&mut self, call: &CallId, services: &Services) {
         let hold = self.current();
         if self.reported != hold {
             self.reported = hold;
@@ -137,56 +184,5 @@ impl CallHold {
             calls.update(call, |record| record.hold = hold);
             calls.tell(call, CallEvent::Hold);
         }
-    }
-}
-
-impl LiveCall {
-    /// Shows a change of the hold state in the room, in the record and by webhook, and starts or stops the music.
-    pub(super) fn follow_hold(&mut self, cx: &CallContext<'_>) {
-        let wanted = self.hold.wanted();
-        if let Some(leg) = self.media.leg()
-            && wanted != self.hold.playing
-        {
-            cx.services.media.set_music(leg, music(self, &wanted, cx));
-            self.hold.playing = wanted;
-        }
-        // Before the answer, `sendonly` is early media.
-        if !self.state_machine.is_answered() || self.participant.is_none() {
-            return;
-        }
-        if let Some(stream) = self.media.stream() {
-            let changes = self.hold.follow_direction(stream.direction);
-            if !changes.is_empty() {
-                self.set_attributes(&changes, cx.services);
-            }
-        }
-        self.hold.report(&self.id, cx.services);
-    }
-}
-
-/// The sounds for a state. A built-in one replaces each that this node does not have.
-fn music(call: &LiveCall, playing: &Playing, cx: &CallContext<'_>) -> Option<Music> {
-    let sound = |name: &str, built_in: fn() -> Sound| {
-        let own = cx.config.sounds.get(name).cloned();
-        if own.is_none() && name != WaitPolicy::BUILT_IN_SOUND {
-            cx.services.notice(&call.id, ReasonCode::UnknownSound);
-        }
-        own.unwrap_or_else(built_in)
-    };
-    match playing {
-        Playing::Nothing => None,
-        Playing::Hold(name) => Some(Music {
-            intro: None,
-            repeated: sound(name, Sound::music),
-        }),
-        // Without music, a caller that is answered hears ringback.
-        Playing::WaitPolicy => call.wait_policy().map(|policy| Music {
-            intro: policy
-                .announcement
-                .map(|name| sound(&name, Sound::please_hold)),
-            repeated: policy
-                .music
-                .map_or_else(Sound::ringback, |name| sound(&name, Sound::music)),
-        }),
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! An event finds its call once, by [`CallContext::with_call`]. The call passes it to its state machine, and `drive.rs`
 //! carries out the outputs. Parts with state of their own are types of their own: [`CallMedia`], [`SessionRefresh`],
-//! [`CallHold`], [`LiveTransfer`] and others. Procedures that involve several parts or a second call, such as a transfer
+//! [`CallHold`], [`OutgoingTransfer`] and others. Procedures that involve several parts or a second call, such as a transfer
 //! or a fallback, are functions of their modules.
 
 mod authority;
@@ -12,6 +12,7 @@ pub(crate) mod failover;
 mod hold;
 pub(crate) mod inbound;
 mod media;
+mod node;
 mod options;
 pub(crate) mod outbound;
 mod recording;
@@ -41,16 +42,18 @@ use self::failover::{CallFailover, Failover};
 use self::hold::CallHold;
 use self::media::CallMedia;
 use self::media::dtmf::DtmfFilter;
+use self::node::LocalNode;
 use self::outbound::Outbound;
 use self::ringing::Ringing;
 use self::ringing::revocation::Revocations;
 use self::room::RoomParticipant;
 use self::room::announcement::Announcement;
+use self::room::rpc::EndRequest;
 use self::session_timer::SessionRefresh;
 use self::spans::CallSpans;
 use self::table::CallTable;
-use self::transfer::refer_in::LiveReferral;
-use self::transfer::refer_out::LiveTransfer;
+use self::transfer::refer_in::IncomingTransfer;
+use self::transfer::refer_out::OutgoingTransfer;
 use self::wait::fallback_call::FallbackCalls;
 use crate::auth::{Authenticator, StaleCredentials};
 use crate::command::GatewayCommand;
@@ -82,12 +85,11 @@ pub(crate) struct LiveCall {
     participant: Option<RoomParticipant>,
     hold: CallHold,
     announcement: Announcement,
-    /// Header fields for the message that ends the call; `None` until a participant requests the end.
-    requested_fields: Option<Box<[(String, String)]>>,
+    end_request: EndRequest,
     /// The last transfer of the peer, requested by an API client.
-    transfer: Option<Box<LiveTransfer>>,
+    transfer: OutgoingTransfer,
     /// The last call that the peer requested by REFER.
-    referral: Option<Box<LiveReferral>>,
+    referral: IncomingTransfer,
     failover: CallFailover,
     began: Instant,
     /// Its entry in the timers of the [`CallTable`].
@@ -159,7 +161,17 @@ pub(crate) struct CallContext<'a> {
     pub(crate) siprec: &'a mut RecordingSessions,
 }
 
-impl CallContext<'_> {
+impl<'a> CallContext<'a> {
+    /// The piece that the parts of a call are given.
+    fn node(&self) -> LocalNode<'a> {
+        LocalNode {
+            config: self.config,
+            services: self.services,
+            command_sender: self.command_sender,
+            resolver: self.resolver,
+        }
+    }
+
     /// Runs `work` on a call. Returns `None` if the call is gone, as it may be for any late event.
     ///
     /// The call is out of the table meanwhile, so `work` can reach a second call in the same way, but not this one.
@@ -214,9 +226,7 @@ impl CallContext<'_> {
 
     /// The id of a new call of this thread.
     fn new_call_id(&self) -> CallId {
-        // Ids are drawn until one maps to this thread, so that requests find the call without a shared table.
-        self.command_sender
-            .draw_tag(|| CallId::from_random(rand::random()))
+        self.node().new_call_id()
     }
 
     /// Why this gateway takes no new call. After a 503 the peer tries another one, but not after a 403 or 404 (RFC 3263
@@ -247,9 +257,9 @@ impl LiveCall {
             participant: None,
             hold: CallHold::default(),
             announcement: Announcement::default(),
-            requested_fields: None,
-            transfer: None,
-            referral: None,
+            end_request: EndRequest::default(),
+            transfer: OutgoingTransfer::default(),
+            referral: IncomingTransfer::default(),
             failover: CallFailover::default(),
             began: call.began,
             deadline: None,

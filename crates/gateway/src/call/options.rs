@@ -182,10 +182,7 @@ impl LiveCall {
     /// Custom header fields of the BYE, CANCEL or refusal that ends a call. Requested fields replace those of the trunk.
     pub(super) fn closing_fields(&self, services: &Services) -> Vec<(String, String)> {
         let mut fields = self.fields(false, services);
-        for requested in self.requested_fields.iter().flatten() {
-            fields.retain(|(name, _)| !name.eq_ignore_ascii_case(&requested.0));
-            fields.push(requested.clone());
-        }
+        self.end_request.apply_to(&mut fields);
         fields
     }
 }

@@ -1,4 +1,5 @@
-//! Passes events to their calls. These are the events that need a response or a clean-up even if their call is gone.
+//! Passes events to their calls. These are the events that concern one part of a call, and those that need a response
+//! or a clean-up even if their call is gone.
 
 use std::net::SocketAddr;
 
@@ -12,8 +13,7 @@ use tandem_sip_proto::{DialogError, ServerTx};
 use tandem_sip_trace::MediaFact;
 
 use super::room::move_room;
-use super::transfer::refer_out;
-use super::{CallContext, recording};
+use super::{CallContext, Side, recording, transfer};
 use crate::call::media::events;
 use crate::command::orders::{MoveOrder, TransferOrder};
 use crate::sip::dialog_tags::named_call;
@@ -76,6 +76,17 @@ fn media_after_end(slot: Slot, source: SocketAddr, packets: u64, cx: &CallContex
     }
 }
 
+/// Passes on the addresses of a contact that a 3xx has named.
+pub(crate) fn redirection(slot: Slot, uri: &[u8], found: LookupResult, cx: &mut CallContext<'_>) {
+    cx.with_call(slot, |call, cx| {
+        if let Side::Outbound(outbound) = &mut call.side
+            && outbound.follow_redirection(uri, found, slot, cx.node(), cx.endpoint, cx.now)
+        {
+            call.drive(cx);
+        }
+    });
+}
+
 /// Invites the recorder whose addresses were looked up for a call.
 pub(crate) fn recorder(id: &CallId, found: LookupResult, cx: &mut CallContext<'_>) {
     let call = cx
@@ -89,7 +100,7 @@ pub(crate) fn recorder(id: &CallId, found: LookupResult, cx: &mut CallContext<'_
 
 pub(crate) fn transfer_order(order: TransferOrder, cx: &mut CallContext<'_>) {
     match cx.calls.slot_of(order.request.call.as_str()) {
-        Some(slot) => cx.with_call(slot, |call, cx| refer_out::begin(call, order, cx)),
+        Some(slot) => cx.with_call(slot, |call, cx| transfer::handle_order(call, order, cx)),
         None => {
             // The requester may have disconnected.
             let _ = order.requester.send(Err(TransferError::UnknownCall));

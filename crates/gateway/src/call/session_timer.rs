@@ -4,13 +4,13 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use tandem_call::Input;
-use tandem_model::ReasonCode;
+use tandem_model::{CallId, ReasonCode};
 use tandem_sip_proto::session_timer::{
     RefreshMethod, Refresher, SessionAnswer, SessionDue, SessionExpires, SessionTimer,
 };
 use tandem_sip_proto::{DialogRequest, Failure, HeaderName, Message, Method};
 
-use super::{CallContext, LiveCall};
+use super::media::CallMedia;
 use crate::sip::invitation::refreshed_by_caller;
 
 /// The session timer of a call.
@@ -21,6 +21,14 @@ pub(crate) struct SessionRefresh {
     agreed: Option<SessionExpires>,
     /// How the first refresh is sent.
     method: RefreshMethod,
+}
+
+/// The work of a call whose session timer is due.
+pub(super) enum SessionStep {
+    /// Send this request. If that fails, call [`SessionRefresh::handle_unsent`].
+    Refresh(DialogRequest),
+    /// Pass this input to the state machine, which ends the call.
+    End(Input),
 }
 
 impl SessionRefresh {
@@ -100,34 +108,76 @@ impl SessionRefresh {
         self.timer.as_ref().map(SessionTimer::poll_timeout)
     }
 
+    /// Refreshes the session or ends it, if either is due.
+    pub(super) fn handle_timeout(
+        &mut self,
+        call: &CallId,
+        media: &mut CallMedia,
+        now: Instant,
+    ) -> Option<SessionStep> {
+        let timer = self.timer.as_mut()?;
+        let asked = timer.asked();
+        let method = match timer.handle_timeout(now)? {
+            SessionDue::Refresh(method) => method,
+            SessionDue::Expired => return Some(SessionStep::End(self.expire())),
+        };
+        tracing::debug!(%call, ?method, "a session is due for its refresh");
+        let request = refresh(method, asked, media);
+        if request.is_none() {
+            tracing::debug!(%call, "a refresh waits for the answer to an earlier offer");
+            self.postpone(now);
+        }
+        request.map(SessionStep::Refresh)
+    }
+
+    /// The request of [`SessionStep::Refresh`] could not be sent, and is made again later.
+    pub(super) fn handle_unsent(&mut self, call: &CallId, media: &mut CallMedia, now: Instant) {
+        tracing::debug!(%call, "a refresh cannot be sent now");
+        // No response will close the offer of this re-INVITE, and an open offer blocks all later ones of both sides. An
+        // UPDATE has none: an offer that is open then belongs to another exchange.
+        if self.timer.map(|timer| timer.method()) == Some(RefreshMethod::Invite) {
+            media.session_mut().withdraw();
+        }
+        self.postpone(now);
+    }
+
     /// Takes the final response to our refresh. A refusal leaves the session as it is, and the timer decides on the next
-    /// refresh. Returns whether the session is over.
+    /// refresh. Returns the input that ends the call, if the session is over.
     pub(super) fn handle_response(
         &mut self,
         response: &Message,
         is_caller: bool,
         now: Instant,
-    ) -> bool {
-        let Some(timer) = &mut self.timer else {
-            return false;
-        };
+    ) -> Option<Input> {
+        let timer = self.timer.as_mut()?;
         if (200..300).contains(&response.status()) {
             self.timer = timer.refreshed(response, now);
-            return false;
+            return None;
         }
-        timer.refused(response, is_caller, rand::random(), now)
+        let is_over = timer.refused(response, is_caller, rand::random(), now);
+        is_over.then(|| self.expire())
     }
 
     /// Our refresh got no response: the peer is gone (RFC 4028 §10), or only the connection to it has failed. Returns
-    /// whether the session is over.
-    pub(super) fn handle_failure(&mut self, failure: Failure, now: Instant) -> bool {
+    /// the input that ends the call, if the session is over.
+    pub(super) fn handle_failure(&mut self, failure: Failure, now: Instant) -> Option<Input> {
         match failure {
-            Failure::Timeout => self.timer.as_ref().is_some_and(SessionTimer::is_refreshing),
+            Failure::Timeout => {
+                // A peer that has refreshed the session itself meanwhile is still there.
+                let is_over = self.timer.as_ref().is_some_and(SessionTimer::is_refreshing);
+                is_over.then(|| self.expire())
+            }
             Failure::Unreachable | Failure::Untrusted | Failure::Handshake => {
                 self.postpone(now);
-                false
+                None
             }
         }
+    }
+
+    fn expire(&mut self) -> Input {
+        // The call may outlast this input, for example until an ACK, and an expired timer would stay due.
+        self.timer = None;
+        Input::HangupRequested(ReasonCode::SessionExpired)
     }
 
     fn postpone(&mut self, now: Instant) {
@@ -151,52 +201,84 @@ fn takes_timers(message: &Message) -> bool {
     tags.any(|tag| tag.eq_ignore_ascii_case(b"timer"))
 }
 
-/// Refreshes the session or ends the call, if either is due.
-pub(super) fn handle_timeout(call: &mut LiveCall, cx: &mut CallContext<'_>) {
-    let Some(timer) = &mut call.session.timer else {
-        return;
-    };
-    let asked = timer.asked();
-    match timer.handle_timeout(cx.now) {
-        None => {}
-        Some(SessionDue::Refresh(method)) => {
-            let is_sent = refresh(call, method, asked, cx);
-            tracing::debug!(call = %call.id, ?method, is_sent, "a session is due for its refresh");
-            if !is_sent {
-                call.session.postpone(cx.now);
-            }
-        }
-        Some(SessionDue::Expired) => expire(call, cx.now),
-    }
-}
-
-/// Ends a call whose session is over.
-pub(super) fn expire(call: &mut LiveCall, now: Instant) {
-    call.session.timer = None;
-    call.handle_input(Input::HangupRequested(ReasonCode::SessionExpired), now);
-}
-
-/// Refreshes by UPDATE, or by a re-INVITE with the current offer. Returns whether the request was sent.
+/// An UPDATE, or a re-INVITE with the current offer. `None` while an earlier offer has no answer (RFC 3264 §4).
 fn refresh(
-    call: &mut LiveCall,
     method: RefreshMethod,
     asked: SessionExpires,
-    cx: &mut CallContext<'_>,
-) -> bool {
+    media: &mut CallMedia,
+) -> Option<DialogRequest> {
     let (method, offer) = match method {
         RefreshMethod::Update => (Method::Update, None),
-        RefreshMethod::Invite => match call.media.offer() {
-            Some(offer) => (Method::Invite, Some(offer)),
-            None => return false,
-        },
+        RefreshMethod::Invite => (Method::Invite, Some(media.offer()?)),
     };
-    let request = DialogRequest {
+    Some(DialogRequest {
         method,
         headers: vec![
             ("Session-Expires".to_owned(), asked.value()),
             ("Supported".to_owned(), "timer".to_owned()),
         ],
         body: offer.map(|offer| ("application/sdp", Bytes::from(offer))),
-    };
-    call.ask(request, cx.endpoint, cx.now)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use tandem_model::MediaConfig;
+    use tandem_rtp_proto::Trust;
+    use tandem_sip_proto::{Limits, Transport};
+
+    use super::*;
+    use crate::sip::offer::session;
+
+    #[test]
+    fn unsent_reinvite_is_repeated_with_an_offer() {
+        let mut call = Refreshed::with_peer_that_allows("INVITE");
+        let first = call.next_unsent_refresh();
+        assert_eq!(first.method, Method::Invite);
+        assert!(!call.media.session().is_offering());
+        assert_eq!(call.next_unsent_refresh(), first);
+    }
+
+    #[test]
+    fn unsent_update_keeps_the_offer_of_another_exchange() {
+        let mut call = Refreshed::with_peer_that_allows("INVITE, UPDATE");
+        call.media.offer().expect("an offer");
+        assert_eq!(call.next_unsent_refresh().method, Method::Update);
+        assert!(call.media.session().is_offering());
+    }
+
+    /// The parts of a call whose session we refresh.
+    struct Refreshed {
+        session: SessionRefresh,
+        media: CallMedia,
+    }
+
+    impl Refreshed {
+        fn with_peer_that_allows(methods: &str) -> Self {
+            let text = format!(
+                "SIP/2.0 200 OK\r\nVia: SIP/2.0/UDP a;branch=z9hG4bK1\r\nFrom: <sip:a@b>;tag=1\r\n\
+                 To: <sip:b@b>;tag=2\r\nCall-ID: 1\r\nCSeq: 1 INVITE\r\nAllow: {methods}\r\n\
+                 Session-Expires: 90;refresher=uac\r\nContent-Length: 0\r\n\r\n"
+            );
+            let answer = Message::parse(text.into(), &Limits::default()).expect("a response");
+            let description = session(&MediaConfig::default(), Transport::Udp);
+            let local = "192.0.2.1:4000".parse().expect("an address");
+            Self {
+                session: SessionRefresh::of_answer(&answer, Instant::now()),
+                media: CallMedia::new(description, None, local, Trust::Admitted),
+            }
+        }
+
+        /// The next refresh, which then cannot be sent.
+        fn next_unsent_refresh(&mut self) -> DialogRequest {
+            let id = CallId::from_random(1);
+            let due = self.session.poll_timeout().expect("a timer");
+            let step = self.session.handle_timeout(&id, &mut self.media, due);
+            let Some(SessionStep::Refresh(request)) = step else {
+                panic!("no refresh was due");
+            };
+            self.session.handle_unsent(&id, &mut self.media, due);
+            request
+        }
+    }
 }

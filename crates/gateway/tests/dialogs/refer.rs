@@ -17,13 +17,19 @@ struct Scene {
 
 impl Scene {
     fn new() -> Self {
+        Self::with_trunk(|_, _| {})
+    }
+
+    /// A scene whose outbound trunk, which leads to the target, is changed by `adjust`.
+    fn with_trunk(adjust: impl FnOnce(&mut OutboundTrunkSpec, &Bench)) -> Self {
         let bench = Bench::new();
         let target = ScriptedDialog::new(&bench);
-        let outbound = OutboundTrunkSpec {
+        let mut outbound = OutboundTrunkSpec {
             address: target.address().to_string().into(),
             numbers: vec![PhoneNumber::new("+4930111")],
             ..OutboundTrunkSpec::default()
         };
+        adjust(&mut outbound, &bench);
         let made = bench.execute(Command::CreateOutboundTrunk(Box::new(outbound)));
         let outbound = made.events.iter().find_map(Event::outbound_trunk);
         let options = TrunkOptions {
@@ -141,6 +147,22 @@ fn failed_refer_keeps_call() {
         );
     }
     assert_eq!(scene.caller.ask("UPDATE", 4, "", SDP).status(), 200);
+}
+
+#[test]
+fn call_that_cannot_begin_frees_its_quota() {
+    let scene = Scene::with_trunk(|trunk, bench| {
+        // The gateway does not call itself, so this trunk has no address.
+        trunk.address = bench.address.to_string().into();
+        let mut options = TrunkOptions::default();
+        options.limits.quota.calls_at_once = 1;
+        trunk.options = options.boxed();
+    });
+    for number in [2, 3] {
+        assert_eq!(scene.caller.ask("REFER", number, TO, "").status(), 202);
+        assert_eq!(scene.next_notify().0, "SIP/2.0 100 Trying");
+        assert_eq!(scene.next_notify().0, "SIP/2.0 503 Service Unavailable");
+    }
 }
 
 #[test]

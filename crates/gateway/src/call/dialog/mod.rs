@@ -14,9 +14,8 @@ use tandem_sip_proto::{
 };
 use tandem_telemetry::spans;
 
-use super::media::dtmf;
-use super::transfer::{refer_in, refer_out};
-use super::{CallContext, LiveCall, Side};
+use super::media::events;
+use super::{CallContext, LiveCall, Side, transfer};
 use crate::pending_byes::PendingBye;
 use crate::services::Services;
 use crate::sip::headers;
@@ -40,9 +39,9 @@ impl LiveCall {
             // The peer asks whether the call still exists (RFC 3261 §12.2.2).
             Method::Options => cx.endpoint.respond(request.tx, &capabilities(200), cx.now),
             Method::Prack => self.handle_prack(request, cx),
-            Method::Info => dtmf::handle_info(self, request, cx),
-            Method::Notify => refer_out::handle_notify(self, request, cx),
-            Method::Refer => refer_in::handle_refer(self, request, cx),
+            Method::Info => events::handle_info(self, request, cx),
+            Method::Notify => transfer::handle_notify(self, request, cx),
+            Method::Refer => transfer::handle_refer(self, request, cx),
             // The gateway answers these without a call.
             Method::Ack
             | Method::Cancel

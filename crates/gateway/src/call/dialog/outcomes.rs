@@ -2,12 +2,11 @@
 
 use std::time::Instant;
 
-use tandem_call::{Input, TransferInput};
+use tandem_call::Input;
 use tandem_sip_proto::{ClientTx, Failure, Message, Method, RequestOutcome};
 
 use crate::call::failover::resume;
-use crate::call::transfer::{refer_in, refer_out};
-use crate::call::{CallContext, LiveCall, Side, session_timer};
+use crate::call::{CallContext, LiveCall, Side, transfer};
 
 pub(super) fn handle_response(
     call: &mut LiveCall,
@@ -35,9 +34,14 @@ pub(super) fn handle_response(
         return;
     };
     match method {
-        Method::Refer => refer_out::handle_response(call, &message, cx),
+        Method::Refer => {
+            let input =
+                call.transfer
+                    .handle_response(Some(&message), &call.media, cx.services, cx.now);
+            call.handle_inputs(input, cx.now);
+        }
         Method::Update | Method::Invite => refreshed(call, method, &message, cx),
-        Method::Notify => refer_in::handle_notify_response(call, Some(message.status()), cx),
+        Method::Notify => transfer::handle_notify_response(call, Some(message.status()), cx),
         // Every status shows that the peer is there, except these two, which end a dialog (RFC 3261 §12.2.1.2).
         Method::Options if matches!(message.status(), 408 | 481) => {
             call.handle_input(Input::MediaTimedOut, cx.now)
@@ -67,9 +71,14 @@ pub(super) fn handle_failure(
         return;
     };
     match method {
-        Method::Refer => refer_out::step(call, TransferInput::Unanswered, cx),
+        Method::Refer => {
+            let input = call
+                .transfer
+                .handle_response(None, &call.media, cx.services, cx.now);
+            call.handle_inputs(input, cx.now);
+        }
         Method::Update | Method::Invite => refresh_failed(call, method, failure, cx.now),
-        Method::Notify => refer_in::handle_notify_response(call, None, cx),
+        Method::Notify => transfer::handle_notify_response(call, None, cx),
         // OPTIONS has a shorter timeout of its own, in `Liveness`.
         Method::Options
         | Method::Ack
@@ -103,9 +112,8 @@ fn refreshed(call: &mut LiveCall, method: Method<'_>, response: &Message, cx: &C
         }
     }
     let is_caller = call.dialog().is_some_and(|dialog| dialog.is_caller());
-    if call.session.handle_response(response, is_caller, cx.now) {
-        session_timer::expire(call, cx.now);
-    }
+    let expired = call.session.handle_response(response, is_caller, cx.now);
+    call.handle_inputs(expired, cx.now);
 }
 
 fn refresh_failed(call: &mut LiveCall, method: Method<'_>, failure: Failure, now: Instant) {
@@ -113,7 +121,6 @@ fn refresh_failed(call: &mut LiveCall, method: Method<'_>, failure: Failure, now
         call.media.session_mut().withdraw();
         call.failover.reinvite_failed(now);
     }
-    if call.session.handle_failure(failure, now) {
-        session_timer::expire(call, now);
-    }
+    let expired = call.session.handle_failure(failure, now);
+    call.handle_inputs(expired, now);
 }

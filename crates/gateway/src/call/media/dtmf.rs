@@ -2,14 +2,11 @@
 
 use std::time::{Duration, Instant};
 
-use tandem_call::Input;
-use tandem_call_log::CallEvent;
 use tandem_limits::{Rate, TokenBucket};
 use tandem_model::ReasonCode;
-use tandem_sip_proto::{DTMF_BODIES, DtmfInfoError, Reply, dtmf_from_info};
+use tandem_sip_proto::{DTMF_BODIES, DtmfInfoError, Message, dtmf_from_info};
 
-use crate::call::{CallContext, LiveCall};
-use crate::sip::request::{IncomingRequest, Refused};
+use crate::sip::request::Refused;
 
 /// A key that is detected in the audio and signalled within this time counts once. INFO may follow only when the key is
 /// released.
@@ -41,7 +38,7 @@ pub(crate) struct DtmfFilter {
 
 impl DtmfFilter {
     /// Whether this is a new key press, within the call's rate.
-    fn register_press(&mut self, source: DtmfSource, key: char, now: Instant) -> bool {
+    pub(super) fn register_press(&mut self, source: DtmfSource, key: char, now: Instant) -> bool {
         self.is_new(source, key, now) && self.presses.take(KEY_RATE, now)
     }
 
@@ -62,52 +59,17 @@ impl DtmfFilter {
     }
 }
 
-/// Handles a DTMF key that arrived in this way.
-pub(super) fn handle_key(
-    call: &mut LiveCall,
-    source: DtmfSource,
-    key: char,
-    cx: &mut CallContext<'_>,
-) {
-    if !call.dtmf.register_press(source, key, cx.now) {
-        return;
-    }
-    // Before the call is in a room, keys belong to its PIN.
-    if let Some(participant) = &call.participant {
-        participant.send_key(key, cx.services);
-        cx.services
-            .plane
-            .calls()
-            .tell(&call.id, CallEvent::Dtmf(key));
-    }
-    call.feed(Input::Digit(key), cx);
-}
-
-/// Handles INFO (RFC 6086), whose body may have a DTMF key.
-pub(crate) fn handle_info(
-    call: &mut LiveCall,
-    info: IncomingRequest<'_>,
-    cx: &mut CallContext<'_>,
-) {
-    let key = match dtmf_from_info(info.message) {
-        Ok(key) => key,
-        Err(DtmfInfoError::OtherBody) => {
-            let refused = Refused::new(415, ReasonCode::BadRequest).with("Accept", DTMF_BODIES);
-            return call.refuse_request(info, &refused, cx.endpoint, cx.now);
+/// The key in an INFO (RFC 6086), if it has one.
+///
+/// # Errors
+/// The refusal of a body that has another type, or cannot be read.
+pub(super) fn key_of_info(info: &Message) -> Result<Option<char>, Refused> {
+    dtmf_from_info(info).map_err(|error| match error {
+        DtmfInfoError::OtherBody => {
+            Refused::new(415, ReasonCode::BadRequest).with("Accept", DTMF_BODIES)
         }
-        Err(DtmfInfoError::Unreadable) => {
-            return call.refuse_request(
-                info,
-                &Refused::new(400, ReasonCode::BadRequest),
-                cx.endpoint,
-                cx.now,
-            );
-        }
-    };
-    cx.endpoint.respond(info.tx, &Reply::new(200), cx.now);
-    if let Some(key) = key {
-        handle_key(call, DtmfSource::Info, key, cx);
-    }
+        DtmfInfoError::Unreadable => Refused::new(400, ReasonCode::BadRequest),
+    })
 }
 
 #[cfg(test)]

@@ -1,25 +1,41 @@
-//! Passes the events of a media leg to its call.
-
-use std::time::Duration;
+//! Passes the events of a media leg, and the keys that come by INFO, to their call.
 
 use tandem_audio::Prompt;
 use tandem_call::{Input, PinPrompt};
+use tandem_call_log::CallEvent;
 use tandem_model::ReasonCode;
-use tandem_rtp_io::{LegReport, MediaEvent};
-use tandem_rtp_proto::sdp::Direction;
-use tandem_sip_proto::{DialogRequest, Method};
+use tandem_rtp_io::MediaEvent;
+use tandem_sip_proto::Reply;
 
 use super::dtmf;
 use super::dtmf::DtmfSource;
 use crate::call::{CallContext, LiveCall, trace};
 use crate::record;
+use crate::sip::request::IncomingRequest;
 
 pub(crate) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContext<'_>) {
     trace::media_event(call, event, cx.now, cx.services);
     match event {
         MediaEvent::Closed(report) => call.finish(Some(report), cx),
-        MediaEvent::Report(report) => media_reported(call, &report, cx),
-        MediaEvent::Silent(silence) => media_silent(call, silence, cx),
+        MediaEvent::Report(report) => {
+            let calls = cx.services.plane.calls();
+            calls.update(&call.id, |entry| {
+                entry.media = Some(record::media_report(&report))
+            });
+        }
+        // Before the ACK, the ACK timeout ends the call.
+        MediaEvent::Silent(_) if cx.calls.awaits_first_ack(call) => {}
+        MediaEvent::Silent(silence) => {
+            if let Some(options) = call
+                .media
+                .handle_silence(&call.id, silence, cx.services, cx.now)
+            {
+                // If too many requests are pending, OPTIONS is not sent, and a response to one of the others counts in
+                // its place.
+                let _ = call.ask(options, cx.endpoint, cx.now);
+                call.drive(cx);
+            }
+        }
         MediaEvent::Returned => call.media.liveness.media_returned(),
         MediaEvent::OtherPayloadType(payload_type) => {
             // The peer has switched to another codec of its answer.
@@ -35,8 +51,8 @@ pub(crate) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
             }
             call.confirm_by_media(cx);
         }
-        MediaEvent::Digit(key) => dtmf::handle_key(call, DtmfSource::Events, key, cx),
-        MediaEvent::DtmfDetected(key) => dtmf::handle_key(call, DtmfSource::Tone, key, cx),
+        MediaEvent::Digit(key) => handle_key(call, DtmfSource::Events, key, cx),
+        MediaEvent::DtmfDetected(key) => handle_key(call, DtmfSource::Tone, key, cx),
         MediaEvent::PromptDone(prompt) => {
             if let Some(prompt) = pin_prompt(prompt) {
                 call.feed(Input::PromptPlayed(prompt), cx);
@@ -49,6 +65,38 @@ pub(crate) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
     }
 }
 
+/// Handles INFO, whose body may have a DTMF key.
+pub(crate) fn handle_info(
+    call: &mut LiveCall,
+    info: IncomingRequest<'_>,
+    cx: &mut CallContext<'_>,
+) {
+    let key = match dtmf::key_of_info(info.message) {
+        Ok(key) => key,
+        Err(refused) => return call.refuse_request(info, &refused, cx.endpoint, cx.now),
+    };
+    cx.endpoint.respond(info.tx, &Reply::new(200), cx.now);
+    if let Some(key) = key {
+        handle_key(call, DtmfSource::Info, key, cx);
+    }
+}
+
+/// Handles a DTMF key that arrived in this way.
+fn handle_key(call: &mut LiveCall, source: DtmfSource, key: char, cx: &mut CallContext<'_>) {
+    if !call.dtmf.register_press(source, key, cx.now) {
+        return;
+    }
+    // Before the call is in a room, keys belong to its PIN.
+    if let Some(participant) = &call.participant {
+        participant.send_key(key, cx.services);
+        cx.services
+            .plane
+            .calls()
+            .tell(&call.id, CallEvent::Dtmf(key));
+    }
+    call.feed(Input::Digit(key), cx);
+}
+
 fn pin_prompt(prompt: Prompt) -> Option<PinPrompt> {
     match prompt {
         Prompt::EnterPin => Some(PinPrompt::EnterPin),
@@ -57,38 +105,4 @@ fn pin_prompt(prompt: Prompt) -> Option<PinPrompt> {
         // Only the test phone plays it.
         Prompt::TestCall => None,
     }
-}
-
-/// Shows the audio quality of a live call in its record.
-fn media_reported(call: &LiveCall, report: &LegReport, cx: &CallContext<'_>) {
-    let calls = cx.services.plane.calls();
-    calls.update(&call.id, |entry| {
-        entry.media = Some(record::media_report(report))
-    });
-}
-
-/// Checks by OPTIONS in the dialog whether a peer that has sent no media for this long is still there.
-fn media_silent(call: &mut LiveCall, silence: Duration, cx: &mut CallContext<'_>) {
-    // Before the ACK, the ACK timeout ends the call.
-    if cx.calls.awaits_first_ack(call) {
-        return;
-    }
-    let stream = call.media.stream.as_ref();
-    // Silence is normal on hold and in a one-way call, so only a two-way call gets the notice.
-    if stream.is_some_and(|stream| stream.direction == Direction::SendRecv) {
-        cx.services.notice(&call.id, ReasonCode::NoMedia);
-    }
-    if !call.media.liveness.media_silent(silence, cx.now) {
-        return;
-    }
-    tracing::debug!(call = %call.id, ?silence, "a silent peer is asked whether it is still there");
-    let options = DialogRequest {
-        method: Method::Options,
-        headers: vec![("Accept".to_owned(), "application/sdp".to_owned())],
-        body: None,
-    };
-    // If too many requests are pending, OPTIONS is not sent, and a response to one of the others counts in its
-    // place.
-    let _ = call.ask(options, cx.endpoint, cx.now);
-    call.drive(cx);
 }

@@ -6,19 +6,20 @@ pub(super) mod dtmf;
 pub(super) mod events;
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use tandem_audio::{Prompt, Ringback, Signal};
 use tandem_call::{Liveness, PinPrompt};
 use tandem_call_log::{CallRecord, KeyExchange};
-use tandem_model::{Dialtone, ReasonCode};
+use tandem_model::{CallId, Dialtone, ReasonCode};
 use tandem_rtp_io::{LegConfig, LegId, Media, Reservation, Toward};
-use tandem_rtp_proto::sdp::AudioStream;
+use tandem_rtp_proto::sdp::{AudioStream, Direction};
 use tandem_rtp_proto::{DialString, Signalling, Trust, sdp};
 use tandem_sip_io::{LookupError, LookupResult};
 use tandem_sip_proto::locate::Destination;
-use tandem_sip_proto::{Flow, Transport};
+use tandem_sip_proto::{DialogRequest, Flow, Method, Transport};
 
+use super::node::LocalNode;
 use super::{CallContext, LiveCall, trace};
 use crate::command::GatewayCommand;
 use crate::forwarders::media_cookie;
@@ -191,6 +192,32 @@ impl CallMedia {
         });
     }
 
+    /// The peer has sent no media for this long. Returns the OPTIONS that asks whether it is still there, if one is due.
+    fn handle_silence(
+        &mut self,
+        call: &CallId,
+        silence: Duration,
+        services: &Services,
+        now: Instant,
+    ) -> Option<DialogRequest> {
+        // Silence is normal on hold and in a one-way call, so only a two-way call gets the notice.
+        if self
+            .stream()
+            .is_some_and(|stream| stream.direction == Direction::SendRecv)
+        {
+            services.notice(call, ReasonCode::NoMedia);
+        }
+        if !self.liveness.media_silent(silence, now) {
+            return None;
+        }
+        tracing::debug!(%call, ?silence, "a silent peer is asked whether it is still there");
+        Some(DialogRequest {
+            method: Method::Options,
+            headers: vec![("Accept".to_owned(), "application/sdp".to_owned())],
+            body: None,
+        })
+    }
+
     /// Frees the port. Returns whether a leg will still report its statistics.
     pub(super) fn close(&mut self, services: &Services) -> bool {
         self.reservation = None;
@@ -248,9 +275,9 @@ impl CallMedia {
     }
 
     /// Looks up the host name in the peer's SDP, once for each name.
-    pub(super) fn find_host(&mut self, slot: Slot, flow: Flow, cx: &CallContext<'_>) {
+    pub(super) fn find_host(&mut self, slot: Slot, flow: Flow, node: LocalNode<'_>) {
         // At the start of a node, calls may come before the resolver. The look-up then waits for the next event of the call.
-        let Some(resolver) = cx.resolver else {
+        let Some(resolver) = node.resolver else {
             return;
         };
         let name = self.session.peer_host();
@@ -269,7 +296,7 @@ impl CallMedia {
             transport: Some(flow.transport),
             is_secure: false,
         };
-        let command_sender = cx.command_sender.clone();
+        let command_sender = node.command_sender.clone();
         resolver.look_up(destination, move |found| {
             if command_sender
                 .post(GatewayCommand::MediaHost(slot.number(), name, found))

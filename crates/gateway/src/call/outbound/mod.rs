@@ -1,7 +1,7 @@
 //! Outbound calls: `placing.rs` begins one and sends its INVITE, and `responses.rs` applies the callee's responses.
 
 pub(crate) mod placing;
-pub(crate) mod redirect;
+mod redirect;
 pub(super) mod responses;
 
 use std::net::IpAddr;

@@ -1,14 +1,18 @@
 //! Follows redirections of outbound calls within a policy (RFC 3261 §8.1.3.4).
 
+use std::time::Instant;
+
 use tandem_model::{OutboundTrunkSpec, SipTransport};
 use tandem_sip_io::LookupResult;
 use tandem_sip_proto::locate::Destination;
-use tandem_sip_proto::{Contacts, Flow, ForkingUac, Message, Transport};
+use tandem_sip_proto::{Contacts, Endpoint, Flow, ForkingUac, Message, Transport};
 
-use crate::call::{CallContext, LiveCall, Side};
+use super::Outbound;
+use crate::call::node::LocalNode;
 use crate::command::GatewayCommand;
 use crate::config::RedirectPolicy;
 use crate::sip::next_hop::MAX_TARGETS;
+use crate::slot::Slot;
 use crate::toll;
 
 /// The redirections of one call.
@@ -55,79 +59,69 @@ impl Redirects {
     }
 }
 
-/// Handles a 3xx response: tries its contacts in order of preference.
-pub(super) fn redirected(
-    call: &mut LiveCall,
-    message: Message,
-    contacts: Contacts,
-    cx: &mut CallContext<'_>,
-) {
-    if let Side::Outbound(outbound) = &mut call.side {
+impl Outbound {
+    /// Handles a 3xx response: tries its contacts in order of preference.
+    pub(super) fn handle_redirection(
+        &mut self,
+        message: Message,
+        contacts: Contacts,
+        slot: Slot,
+        node: LocalNode<'_>,
+    ) {
         tracing::debug!(
-            call = %call.id,
+            call = %self.request.call,
             status = message.status(),
             "an outbound call is redirected"
         );
-        outbound.redirects.open = Some((message, contacts));
-        look_up_redirect(call, cx);
+        self.redirects.open = Some((message, contacts));
+        self.look_up_contact(slot, node);
     }
-}
 
-/// Looks up the next contact. Without one, the call fails with the 3xx.
-fn look_up_redirect(call: &mut LiveCall, cx: &CallContext<'_>) {
-    let policy = &cx.config.redirects;
-    let Side::Outbound(outbound) = &mut call.side else {
-        return;
-    };
-    let trunk = &outbound.request.dial.trunk;
-    let next = std::iter::from_fn(|| outbound.redirects.next(policy, trunk))
-        .find(|(uri, _)| toll::may_redirect(cx.services, &outbound.request, uri));
-    match next {
-        Some((uri, hop)) => {
-            let slot = call.slot;
-            let command_sender = cx.command_sender.clone();
-            outbound.resolver.look_up(hop, move |found| {
-                if command_sender
-                    .post(GatewayCommand::Redirected(slot.number(), uri, found))
-                    .is_err()
-                {
-                    tracing::error!("the target of a redirection was lost");
-                }
-            });
+    /// Calls a contact that was looked up, or tries the next one. Returns `false` if the INVITE has ended meanwhile.
+    pub(in crate::call) fn follow_redirection(
+        &mut self,
+        uri: &[u8],
+        found: LookupResult,
+        slot: Slot,
+        node: LocalNode<'_>,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) -> bool {
+        let mut targets: Vec<Flow> = found.unwrap_or_default();
+        targets.truncate(MAX_TARGETS);
+        let Some(uac) = self.invite().and_then(ForkingUac::redirected) else {
+            return false;
+        };
+        if !targets.is_empty() && uac.redirect(uri, targets, endpoint, now).is_ok() {
+            self.redirects.open = None;
+        } else {
+            self.look_up_contact(slot, node);
         }
-        None => {
-            let open = outbound.redirects.open.take();
-            if let (Some((message, _)), Some(uac)) =
-                (open, outbound.invite().and_then(ForkingUac::redirected))
+        true
+    }
+
+    /// Looks up the next contact. Without one, the call fails with the 3xx.
+    fn look_up_contact(&mut self, slot: Slot, node: LocalNode<'_>) {
+        let trunk = &self.request.dial.trunk;
+        // The callee has chosen the contact, so its number is checked like a dialled one.
+        let next = std::iter::from_fn(|| self.redirects.next(&node.config.redirects, trunk))
+            .find(|(uri, _)| toll::may_redirect(node.services, &self.request, uri));
+        let Some((uri, hop)) = next else {
+            if let Some((message, _)) = self.redirects.open.take()
+                && let Some(uac) = self.invite().and_then(ForkingUac::redirected)
             {
                 uac.give_up(message);
             }
-        }
+            return;
+        };
+        let command_sender = node.command_sender.clone();
+        self.resolver.look_up(hop, move |found| {
+            let command = GatewayCommand::Redirected(slot.number(), uri, found);
+            if command_sender.post(command).is_err() {
+                tracing::error!("the target of a redirection was lost");
+            }
+        });
     }
-}
-
-/// Calls a contact that was looked up, or tries the next one.
-pub(crate) fn follow(
-    call: &mut LiveCall,
-    uri: &[u8],
-    found: LookupResult,
-    cx: &mut CallContext<'_>,
-) {
-    let mut targets: Vec<Flow> = found.unwrap_or_default();
-    targets.truncate(MAX_TARGETS);
-    let Side::Outbound(outbound) = &mut call.side else {
-        return;
-    };
-    let Some(uac) = outbound.invite().and_then(ForkingUac::redirected) else {
-        return;
-    };
-    let is_called = !targets.is_empty() && uac.redirect(uri, targets, cx.endpoint, cx.now).is_ok();
-    if is_called {
-        outbound.redirects.open = None
-    } else {
-        look_up_redirect(call, cx)
-    }
-    call.drive(cx);
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ use tandem_model::{MediaEncryption, ReasonCode};
 use tandem_rtp_proto::sdp::NotAgreed;
 use tandem_sip_proto::{Answered, DialogClient, Message, UacEvent};
 
-use super::{Stage, redirect};
+use super::Stage;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::{CallContext, LiveCall, Side};
 use crate::owner::Owner;
@@ -38,7 +38,7 @@ pub(crate) fn next_inputs(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Opti
             vec![input]
         }
         UacEvent::Redirected { message, contacts } => {
-            redirect::redirected(call, message, contacts, cx);
+            outbound.handle_redirection(message, contacts, call.slot, cx.node());
             Vec::new()
         }
         UacEvent::Refused(refused) => {

@@ -42,7 +42,7 @@ pub(super) fn join(call: &mut LiveCall, bridge: &str, services: &Services) {
 
 pub(super) fn leave(call: &mut LiveCall, services: &Services) {
     // In a blind transfer, phones hang up before the target is in the room. The target takes their place.
-    if call.facts.bridge.take().is_some() && !call.is_referring() {
+    if call.facts.bridge.take().is_some() && !call.referral.is_pending() {
         call.set_attributes(&[(BRIDGE_ATTRIBUTE, "")], services);
     }
 }

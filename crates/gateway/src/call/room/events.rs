@@ -4,6 +4,7 @@ use tandem_call::Input;
 use tandem_model::ReasonCode;
 use tandem_rooms::{Checkpoint, RemovalReason, RoomEvent, RpcRequest};
 
+use super::rpc::PhoneMethod;
 use super::{RoomParticipant, rpc};
 use crate::call::{CallContext, LiveCall};
 use crate::forwarders::sink;
@@ -36,7 +37,21 @@ pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext
 }
 
 pub(crate) fn handle_rpc(call: &mut LiveCall, request: &RpcRequest, cx: &mut CallContext<'_>) {
-    rpc::answer(call, request, cx.services, cx.now);
+    let result = PhoneMethod::of(request).and_then(|method| match method {
+        PhoneMethod::GetRemoteHeaders(method) => Ok(method.run(call, cx.services)),
+        PhoneMethod::EndCall(method) => {
+            let input = call.end_request.accept(method)?;
+            call.handle_input(input, cx.now);
+            Ok(rpc::EMPTY_REPLY.to_owned())
+        }
+    });
+    rpc::reply(
+        request,
+        result,
+        &call.id,
+        call.participant.as_ref(),
+        cx.services,
+    );
     call.drive(cx);
 }
 

@@ -4,7 +4,7 @@ pub(super) mod announcement;
 mod entering;
 pub(crate) mod events;
 pub(super) mod move_room;
-mod rpc;
+pub(super) mod rpc;
 mod suffix;
 
 use tandem_model::{Attributes, ParticipantSid, ReasonCode};

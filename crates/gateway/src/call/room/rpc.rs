@@ -1,17 +1,17 @@
 //! The methods that other participants can call on a phone. Their payloads are JSON.
 
 use std::collections::BTreeMap;
-use std::time::Instant;
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use tandem_call::Input;
+use tandem_model::CallId;
 use tandem_rooms::{RpcError, RpcRequest};
 use tandem_sip_proto::{HeaderName, check_header};
 
+use super::RoomParticipant;
 use crate::call::LiveCall;
 use crate::services::Services;
-use crate::sip::header_filter::HeaderFilter;
 
 const GET_REMOTE_HEADERS: &str = "lk.sip.GetRemoteHeaders";
 const END_CALL: &str = "lk.sip.EndCall";
@@ -22,10 +22,61 @@ const CHALLENGES: [u16; 2] = [401, 407];
 /// The most octets of the header fields of one request, so that the message still fits into a few datagrams.
 const MAX_FIELD_OCTETS: usize = 4_096;
 
+/// The reply of a method without a result.
+pub(super) const EMPTY_REPLY: &str = "{}";
+
+/// A method with its payload.
+pub(super) enum PhoneMethod {
+    GetRemoteHeaders(GetRemoteHeaders),
+    EndCall(EndCall),
+}
+
+impl PhoneMethod {
+    pub(super) fn of(request: &RpcRequest) -> Result<Self, RpcError> {
+        match request.method.as_str() {
+            GET_REMOTE_HEADERS => parse(&request.payload).map(Self::GetRemoteHeaders),
+            END_CALL => parse(&request.payload).map(Self::EndCall),
+            _ => Err(RpcError::new(
+                RpcError::UNSUPPORTED_METHOD,
+                "Method not supported at destination",
+            )),
+        }
+    }
+}
+
+/// The request of a participant to end the call.
+#[derive(Default)]
+pub(crate) struct EndRequest {
+    /// Header fields for the message that ends the call; `None` until a participant requests the end.
+    fields: Option<Box<[(String, String)]>>,
+}
+
+impl EndRequest {
+    /// Takes the first valid request, and returns the input for the call's state machine. That delays the end, so that
+    /// the reply arrives before the participant leaves.
+    pub(super) fn accept(&mut self, request: EndCall) -> Result<Input, RpcError> {
+        let status = request.status()?;
+        request.check_headers()?;
+        if self.fields.is_some() {
+            return Err(invalid("call already ended"));
+        }
+        self.fields = Some(request.headers.into_iter().collect());
+        Ok(Input::EndRequested(status))
+    }
+
+    /// Adds the requested header fields, in place of any with the same name.
+    pub(crate) fn apply_to(&self, fields: &mut Vec<(String, String)>) {
+        for (name, value) in self.fields.iter().flatten() {
+            fields.retain(|(other, _)| !other.eq_ignore_ascii_case(name));
+            fields.push((name.clone(), value.clone()));
+        }
+    }
+}
+
 /// The payload of `lk.sip.GetRemoteHeaders`. Names match in any case.
 #[derive(Deserialize, Default)]
 #[serde(default, deny_unknown_fields)]
-struct GetRemoteHeaders {
+pub(super) struct GetRemoteHeaders {
     /// Empty for all fields.
     include: Vec<String>,
     exclude: Vec<String>,
@@ -40,7 +91,7 @@ struct RemoteHeadersReply<'a> {
 /// The payload of `lk.sip.EndCall`.
 #[derive(Deserialize, Default)]
 #[serde(default, deny_unknown_fields)]
-struct EndCall {
+pub(super) struct EndCall {
     /// For the BYE, the CANCEL or the refusal.
     headers: BTreeMap<String, String>,
     /// Tandem's own field: the final response if an inbound call still rings.
@@ -48,7 +99,8 @@ struct EndCall {
 }
 
 impl GetRemoteHeaders {
-    fn run(&self, call: &LiveCall, filter: &HeaderFilter<'_>) -> String {
+    pub(super) fn run(&self, call: &LiveCall, services: &Services) -> String {
+        let filter = call.header_filter(services);
         let has =
             |names: &[String], name: &str| names.iter().any(|one| one.eq_ignore_ascii_case(name));
         let fields = call.facts.remote_headers.to_map(call.hides_number());
@@ -64,18 +116,6 @@ impl GetRemoteHeaders {
 }
 
 impl EndCall {
-    fn run(self, call: &mut LiveCall, now: Instant) -> Result<String, RpcError> {
-        let status = self.status()?;
-        self.check_headers()?;
-        if call.requested_fields.is_some() {
-            return Err(invalid("call already ended"));
-        }
-        call.requested_fields = Some(self.headers.into_iter().collect());
-        // The state machine delays the end, so that this reply arrives before the participant leaves.
-        call.handle_input(Input::EndRequested(status), now);
-        Ok("{}".to_owned())
-    }
-
     fn status(&self) -> Result<u16, RpcError> {
         let status = self.status.unwrap_or(DEFAULT_STATUS);
         if !(400..=699).contains(&status) || CHALLENGES.contains(&status) {
@@ -135,26 +175,21 @@ fn invalid(message: &str) -> RpcError {
     RpcError::new(RpcError::APPLICATION_ERROR, &message[..end])
 }
 
-/// Runs a method, and sends its answer to the requester. The state machine may have outputs afterwards.
-pub(super) fn answer(call: &mut LiveCall, request: &RpcRequest, services: &Services, now: Instant) {
-    let result = match request.method.as_str() {
-        GET_REMOTE_HEADERS => {
-            let filter = call.header_filter(services);
-            parse(&request.payload).map(|method: GetRemoteHeaders| method.run(call, &filter))
-        }
-        END_CALL => parse(&request.payload).and_then(|method: EndCall| method.run(call, now)),
-        _ => Err(RpcError::new(
-            RpcError::UNSUPPORTED_METHOD,
-            "Method not supported at destination",
-        )),
-    };
+/// Sends the result of a method to the requester.
+pub(super) fn reply(
+    request: &RpcRequest,
+    result: Result<String, RpcError>,
+    call: &CallId,
+    participant: Option<&RoomParticipant>,
+    services: &Services,
+) {
     let error = result.as_ref().err().map(|error| error.code);
-    tracing::debug!(call = %call.id, error, "a participant has called a method of the phone");
-    let record = services.plane.calls().get(&call.id);
+    tracing::debug!(%call, error, "a participant has called a method of the phone");
+    let record = services.plane.calls().get(call);
     let identity = record
         .and_then(|record| record.identity)
         .unwrap_or_default();
-    if let Some(participant) = &call.participant {
+    if let Some(participant) = participant {
         for answer in request.answers(&identity, result) {
             participant.send_packet(answer, services);
         }

@@ -1,8 +1,140 @@
 //! Hands a call to another party.
 //!
 //! We send a REFER in `refer_out.rs`, and the peer sends one in `refer_in.rs`. In `replaces.rs`, a new peer takes the
-//! place of the old one.
+//! place of the old one. This file passes the events of both kinds of REFER to their parts of a call.
 
 pub(crate) mod refer_in;
 pub(super) mod refer_out;
 pub(crate) mod replaces;
+
+use tandem_coordination::outbound::{TransferError, TransferRequest};
+use tandem_model::REFERRER_ATTRIBUTE;
+use tandem_sip_proto::{ReferProgress, Reply};
+
+use self::refer_in::ReferrerStep;
+use super::{CallContext, LiveCall, ringing};
+use crate::command::orders::{ReferTarget, TransferOrder};
+use crate::sip::request::IncomingRequest;
+use crate::toll;
+
+/// Begins the transfer that an API client has requested, or reports why it cannot.
+pub(super) fn handle_order(call: &mut LiveCall, order: TransferOrder, cx: &mut CallContext<'_>) {
+    let Some(order) = ringing::transfer::take_order(call, order, cx) else {
+        return;
+    };
+    let Some(order) = call.transfer.join(order) else {
+        return;
+    };
+    if let Err(error) = send_refer(call, &order.request, cx) {
+        tracing::debug!(call = %call.id, "a transfer cannot begin");
+        // The requester may have disconnected.
+        let _ = order.requester.send(Err(error));
+        return;
+    }
+    call.transfer.begin(order, &call.media, cx.services, cx.now);
+    call.drive(cx);
+}
+
+fn send_refer(
+    call: &mut LiveCall,
+    request: &TransferRequest,
+    cx: &mut CallContext<'_>,
+) -> Result<(), TransferError> {
+    if !call.state_machine.is_answered() {
+        return Err(TransferError::NotEstablished);
+    }
+    let policy = call.toll_policy(&request.owner, cx.services);
+    toll::admit_transfer(cx.services, &policy, request).map_err(TransferError::Denied)?;
+    if call.ask(refer_out::refer(request, cx.services), cx.endpoint, cx.now) {
+        Ok(())
+    } else {
+        Err(TransferError::NotEstablished)
+    }
+}
+
+/// Handles NOTIFY, with which the peer reports the progress of our REFER.
+pub(super) fn handle_notify(
+    call: &mut LiveCall,
+    notify: IncomingRequest<'_>,
+    cx: &mut CallContext<'_>,
+) {
+    let Ok(progress) = ReferProgress::of(notify.message) else {
+        return refer_out::refuse_notify(notify, cx.endpoint, cx.now);
+    };
+    cx.endpoint.respond(notify.tx, &Reply::new(200), cx.now);
+    let body = notify.message.body();
+    let input = call
+        .transfer
+        .handle_progress(&progress, body, &call.media, cx.services, cx.now);
+    call.handle_inputs(input, cx.now);
+    call.drive(cx);
+}
+
+/// Accepts or refuses a REFER of the peer.
+pub(super) fn handle_refer(
+    call: &mut LiveCall,
+    refer: IncomingRequest<'_>,
+    cx: &mut CallContext<'_>,
+) {
+    let (refer_request, mut request, resolver) =
+        match refer_in::referred_request(call, refer.message, cx) {
+            Ok(all) => all,
+            Err(refused) => return call.refuse_request(refer, &refused, cx.endpoint, cx.now),
+        };
+    request.limits.transfers = refer_in::transfers(call) + 1;
+    if call.facts.bridge.is_some() {
+        let attributes = &mut request.participant.attributes;
+        attributes.insert(REFERRER_ATTRIBUTE.into(), call.id.as_str().into());
+    }
+    let contact = call.contact();
+    call.referral.accept(
+        refer,
+        refer_request.wants_notify,
+        &contact,
+        cx.endpoint,
+        cx.now,
+    );
+    tracing::debug!(call = %call.id, new_call = %request.call, "a REFER is accepted");
+    // A new subscription gets its first NOTIFY at once (RFC 3515 §2.4.4).
+    call.notify_referrer(100, cx);
+    // Only `referred_by_phone` sets a role. Its call rings as a branch, which another gateway may place.
+    if request.role.is_some() {
+        return ringing::transfer::ring_referred(call, request, cx);
+    }
+    let referral = ReferTarget {
+        referrer: call.slot,
+        refer_request,
+    };
+    refer_in::look_up_referred(referral, request, resolver, cx);
+}
+
+impl LiveCall {
+    /// Reports the status of the call that the peer has requested by REFER.
+    pub(super) fn notify_referrer(&mut self, status: u16, cx: &mut CallContext<'_>) {
+        if let Some(step) = self.referral.handle_status(&self.id, status, cx.services) {
+            take_referrer_step(self, step, cx);
+        }
+    }
+}
+
+/// Handles the response status of our NOTIFY; `None` if no response came.
+pub(super) fn handle_notify_response(
+    call: &mut LiveCall,
+    status: Option<u16>,
+    cx: &mut CallContext<'_>,
+) {
+    if let Some(step) = call.referral.handle_notify_response(&call.id, status) {
+        take_referrer_step(call, step, cx);
+    }
+}
+
+fn take_referrer_step(call: &mut LiveCall, step: ReferrerStep, cx: &mut CallContext<'_>) {
+    match step {
+        ReferrerStep::End(input) => call.feed(input, cx),
+        ReferrerStep::Notify(notify) => {
+            if !call.ask(notify, cx.endpoint, cx.now) {
+                handle_notify_response(call, None, cx);
+            }
+        }
+    }
+}

@@ -1,18 +1,19 @@
 //! REFER from a peer (RFC 3515): calls the transfer target and adds it to the peer's room. The call uses the outbound
 //! trunk that is set as `refer_trunk` in the peer's trunk.
 
+use std::time::Instant;
+
 use rand::seq::IndexedRandom as _;
 use tandem_call::{Input, Referral, ReferralStep};
 use tandem_call_log::TransferStep;
 use tandem_coordination::outbound::{Dial, OutboundRequest, OwnAddresses};
 use tandem_model::{
-    BRIDGE_ATTRIBUTE, OutboundTrunk, PhoneNumber, REFERRER_ATTRIBUTE, ReasonCode,
-    international_prefix,
+    BRIDGE_ATTRIBUTE, CallId, OutboundTrunk, PhoneNumber, ReasonCode, international_prefix,
 };
 use tandem_sip_io::{LookupError, Resolver};
 use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{
-    DialogRequest, Flow, Message, Method, ReferRequest, Reply, Uri, reason_phrase,
+    DialogRequest, Endpoint, Flow, Message, Method, ReferRequest, Reply, Uri, reason_phrase,
 };
 use tracing::Span;
 
@@ -35,82 +36,99 @@ const SUBSCRIBED_FOR_S: u32 = 3600;
 const MAX_TRANSFERS: u8 = 10;
 const SIPFRAG: &str = "message/sipfrag;version=2.0";
 
-/// A pending or finished REFER.
-pub(crate) struct LiveReferral {
+/// The last REFER of a call's peer, pending or finished. Without one, all events are ignored.
+#[derive(Default)]
+pub(crate) struct IncomingTransfer {
+    /// Boxed, because most peers never send a REFER.
+    last: Option<Box<Subscription>>,
+}
+
+/// The subscription that a REFER implies.
+struct Subscription {
     state_machine: Referral,
     /// The `id` in its NOTIFYs. Absent for the first REFER of a dialog (RFC 3515 §2.4.6).
     id: Option<u32>,
 }
 
-impl LiveCall {
-    /// Whether a REFER of the peer has no outcome yet.
-    pub(crate) fn is_referring(&self) -> bool {
-        self.referral
+/// The next work of a call whose peer has sent a REFER.
+pub(super) enum ReferrerStep {
+    /// Send this NOTIFY. One that cannot be sent counts as unanswered.
+    Notify(DialogRequest),
+    /// Pass this input to the state machine: the target has taken the peer's place.
+    End(Input),
+}
+
+impl IncomingTransfer {
+    /// Whether a REFER has no outcome yet.
+    pub(crate) fn is_pending(&self) -> bool {
+        self.last
             .as_ref()
-            .is_some_and(|referral| !referral.state_machine.is_over())
+            .is_some_and(|last| !last.state_machine.is_over())
     }
 
-    /// Reports the status of the call that the peer has requested by REFER.
-    pub(crate) fn notify_referrer(&mut self, status: u16, cx: &mut CallContext<'_>) {
-        let Some(referral) = &mut self.referral else {
-            return;
-        };
-        let Some(step) = referral.state_machine.handle_status(status) else {
-            return;
-        };
-        if (200..300).contains(&status) {
-            cx.services
-                .report_transfer(&self.id, TransferStep::Completed);
+    /// Responds to a REFER with 202, and begins its subscription.
+    pub(super) fn accept(
+        &mut self,
+        refer: IncomingRequest<'_>,
+        wants_notify: bool,
+        contact: &str,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        let mut reply = Reply::new(202);
+        if !wants_notify {
+            // Confirms that there is no subscription (RFC 4488 §4).
+            reply = reply.header("Refer-Sub", "false");
         }
-        take_step(self, step, cx);
+        endpoint.respond(refer.tx, &reply.header("Contact", contact), now);
+        let sequence = refer.message.cseq().map(|cseq| cseq.sequence).ok();
+        self.last = Some(Box::new(Subscription {
+            state_machine: Referral::new(wants_notify),
+            id: sequence.filter(|_| self.last.is_some()),
+        }));
+    }
+
+    /// Takes a status of the call that the peer has requested.
+    pub(super) fn handle_status(
+        &mut self,
+        call: &CallId,
+        status: u16,
+        services: &Services,
+    ) -> Option<ReferrerStep> {
+        let last = self.last.as_mut()?;
+        let step = last.state_machine.handle_status(status)?;
+        if (200..300).contains(&status) {
+            services.report_transfer(call, TransferStep::Completed);
+        }
+        Some(last.work_for(call, step))
+    }
+
+    /// Takes the response status of our NOTIFY; `None` if no response came.
+    pub(super) fn handle_notify_response(
+        &mut self,
+        call: &CallId,
+        status: Option<u16>,
+    ) -> Option<ReferrerStep> {
+        let last = self.last.as_mut()?;
+        let step = last.state_machine.handle_notify_response(status)?;
+        Some(last.work_for(call, step))
     }
 }
 
-/// Accepts or refuses a REFER.
-pub(crate) fn handle_refer(
-    call: &mut LiveCall,
-    refer: IncomingRequest<'_>,
-    cx: &mut CallContext<'_>,
-) {
-    let (refer_request, mut request, resolver) = match referred_request(call, refer.message, cx) {
-        Ok(all) => all,
-        Err(refused) => return call.refuse_request(refer, &refused, cx.endpoint, cx.now),
-    };
-    let mut reply = Reply::new(202);
-    if !refer_request.wants_notify {
-        // Confirms that there is no subscription (RFC 4488 §4).
-        reply = reply.header("Refer-Sub", "false");
+impl Subscription {
+    fn work_for(&self, call: &CallId, step: ReferralStep) -> ReferrerStep {
+        tracing::debug!(%call, ?step, "a REFER of the peer takes a step");
+        match step {
+            ReferralStep::Release => ReferrerStep::End(Input::Transferred),
+            ReferralStep::Notify { status, is_last } => {
+                ReferrerStep::Notify(notify(status, is_last, self.id))
+            }
+        }
     }
-    request.limits.transfers = transfers(call) + 1;
-    if call.facts.bridge.is_some() {
-        let attributes = &mut request.participant.attributes;
-        attributes.insert(REFERRER_ATTRIBUTE.into(), call.id.as_str().into());
-    }
-    let contact = call.contact();
-    cx.endpoint
-        .respond(refer.tx, &reply.header("Contact", &contact), cx.now);
-    let sequence = refer.message.cseq().map(|cseq| cseq.sequence).ok();
-    let had_referral = call.referral.is_some();
-    call.referral = Some(Box::new(LiveReferral {
-        state_machine: Referral::new(refer_request.wants_notify),
-        id: sequence.filter(|_| had_referral),
-    }));
-    tracing::debug!(call = %call.id, new_call = %request.call, "a REFER is accepted");
-    // A new subscription gets its first NOTIFY at once (RFC 3515 §2.4.4).
-    call.notify_referrer(100, cx);
-    // Only `referred_by_phone` sets a role. Its call rings as a branch, which another gateway may place.
-    if request.role.is_some() {
-        return ringing::transfer::ring_referred(call, request, cx);
-    }
-    let referral = ReferTarget {
-        referrer: call.slot,
-        refer_request,
-    };
-    look_up_referred(referral, request, resolver, cx);
 }
 
 /// The call that a REFER requests.
-fn referred_request(
+pub(super) fn referred_request(
     call: &LiveCall,
     refer: &Message,
     cx: &CallContext<'_>,
@@ -127,7 +145,7 @@ fn referred_request(
         return Err(refused());
     }
     let resolver = cx.resolver.cloned().ok_or_else(refused)?;
-    if call.is_referring() {
+    if call.referral.is_pending() {
         return Err(Refused::new(491, ReasonCode::RequestPending));
     }
     if cx.is_draining {
@@ -182,7 +200,7 @@ fn referred_request(
 }
 
 /// The transfers that have led to a call.
-fn transfers(call: &LiveCall) -> u8 {
+pub(super) fn transfers(call: &LiveCall) -> u8 {
     match &call.side {
         Side::Inbound(_) => 0,
         Side::Outbound(outbound) => outbound.request().limits.transfers,
@@ -223,7 +241,7 @@ fn may_name_replaced(
     })
 }
 
-fn look_up_referred(
+pub(super) fn look_up_referred(
     referral: ReferTarget,
     request: OutboundRequest,
     resolver: Resolver,
@@ -287,36 +305,11 @@ pub(crate) fn begin_referred(referred: Referred, cx: &mut CallContext<'_>) {
         referral: Some(referred.referral),
     };
     placing::begin(order, cx);
-    // The call could not begin, so it will never report a status itself.
+    // The call could not begin, so it will neither free its quota nor report a status itself.
     if cx.calls.slot_of(id.as_str()).is_none() {
+        // It has been counted since the REFER, so that a limit could refuse the REFER itself.
+        cx.services.coordination.usage().cancel(&id);
         cx.with_call(referrer, |referrer, cx| referrer.notify_referrer(503, cx));
-    }
-}
-
-/// Handles the response status of our NOTIFY; `None` if no response came.
-pub(crate) fn handle_notify_response(
-    call: &mut LiveCall,
-    status: Option<u16>,
-    cx: &mut CallContext<'_>,
-) {
-    if let Some(referral) = &mut call.referral
-        && let Some(step) = referral.state_machine.handle_notify_response(status)
-    {
-        take_step(call, step, cx);
-    }
-}
-
-fn take_step(call: &mut LiveCall, step: ReferralStep, cx: &mut CallContext<'_>) {
-    tracing::debug!(call = %call.id, ?step, "a REFER of the peer takes a step");
-    match step {
-        ReferralStep::Release => call.feed(Input::Transferred, cx),
-        ReferralStep::Notify { status, is_last } => {
-            let id = call.referral.as_ref().and_then(|referral| referral.id);
-            if !call.ask(notify(status, is_last, id), cx.endpoint, cx.now) {
-                // A NOTIFY that cannot be sent counts as unanswered.
-                handle_notify_response(call, None, cx);
-            }
-        }
     }
 }
 

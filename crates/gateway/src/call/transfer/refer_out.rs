@@ -7,26 +7,137 @@ use tandem_call_log::TransferStep as Step;
 use tandem_coordination::outbound::{TransferError, TransferRequest, Transferred};
 use tandem_model::ReasonCode;
 use tandem_rtp_io::Toward;
-use tandem_sip_proto::{DialogRequest, Message, Method, ReferProgress, Reply};
+use tandem_sip_proto::{DialogRequest, Endpoint, Message, Method, ReferProgress, Reply};
 use tokio::sync::oneshot;
 
 use crate::call::authority::live_record;
 use crate::call::media::{CallMedia, ringback};
-use crate::call::{CallContext, LiveCall, ringing};
 use crate::command::orders::TransferOrder;
 use crate::services::Services;
 use crate::sip::dialog_tags::named_call;
 use crate::sip::headers;
 use crate::sip::request::IncomingRequest;
-use crate::toll;
 
 /// Maximum number of requesters that wait for one transfer.
 const MAX_REQUESTERS: usize = 8;
 /// Maximum length of a reported reason phrase, in characters.
 const MAX_PHRASE: usize = 200;
 
+/// The last transfer of a call's peer that an API client has requested. Without one, all events are ignored.
+///
+/// Methods that return an [`Input`] want it passed to the call's state machine.
+#[derive(Default)]
+pub(crate) struct OutgoingTransfer {
+    /// Boxed, because most calls are never transferred.
+    last: Option<Box<LiveTransfer>>,
+}
+
+impl OutgoingTransfer {
+    /// Adds the order to a pending transfer. Without one the order is returned, and needs a REFER of its own.
+    pub(super) fn join(&mut self, order: TransferOrder) -> Option<TransferOrder> {
+        match &mut self.last {
+            Some(pending) if !pending.state_machine.is_over() => {
+                pending.join(order);
+                None
+            }
+            Some(_) | None => Some(order),
+        }
+    }
+
+    /// Begins to wait for the outcome of an order whose REFER was sent.
+    pub(super) fn begin(
+        &mut self,
+        order: TransferOrder,
+        media: &CallMedia,
+        services: &Services,
+        now: Instant,
+    ) {
+        let transfer = self.last.insert(Box::new(LiveTransfer::new(order, now)));
+        services.report_transfer(&transfer.request.call, Step::Initiated);
+        transfer.set_ringback(true, media, services);
+    }
+
+    /// Handles the final response to our REFER; `None` if no response came.
+    pub(crate) fn handle_response(
+        &mut self,
+        response: Option<&Message>,
+        media: &CallMedia,
+        services: &Services,
+        now: Instant,
+    ) -> Option<Input> {
+        let transfer = self.last.as_mut()?;
+        let Some(response) = response else {
+            return transfer.handle_input(TransferInput::Unanswered, media, services, now);
+        };
+        transfer.phrase = String::from_utf8_lossy(response.reason()).into();
+        let input = match response.status() {
+            200..=299 => {
+                transfer.was_accepted = true;
+                transfer.report_step(Step::Accepted, services);
+                TransferInput::Accepted
+            }
+            status => TransferInput::Refused(status),
+        };
+        transfer.handle_input(input, media, services, now)
+    }
+
+    /// Takes the progress that a NOTIFY with this body reports (RFC 3515 §2.4.4).
+    pub(super) fn handle_progress(
+        &mut self,
+        progress: &ReferProgress,
+        body: &[u8],
+        media: &CallMedia,
+        services: &Services,
+        now: Instant,
+    ) -> Option<Input> {
+        let transfer = self.last.as_mut()?;
+        transfer.phrase = phrase(body);
+        match progress.status {
+            180 | 183 => transfer.report_step(Step::Ringing, services),
+            0..=199 => transfer.report_step(Step::Trying, services),
+            _ => {}
+        }
+        // The status comes first: the end of the subscription is a failure only if there was no final one.
+        let notified = TransferInput::Notified(progress.status);
+        let input = transfer.handle_input(notified, media, services, now);
+        if !progress.is_last {
+            return input;
+        }
+        input.or(transfer.handle_input(TransferInput::Unsubscribed, media, services, now))
+    }
+
+    /// Reports a transfer that has taken too long. Returns the input that hangs up a transferred peer that has stayed.
+    pub(crate) fn handle_timeout(
+        &mut self,
+        media: &CallMedia,
+        services: &Services,
+        now: Instant,
+    ) -> Option<Input> {
+        let transfer = self.last.as_mut()?;
+        let step = transfer.state_machine.handle_timeout(now)?;
+        transfer.take_step(step, media, services)
+    }
+
+    pub(crate) fn poll_timeout(&self) -> Option<Instant> {
+        self.last.as_ref()?.state_machine.poll_timeout()
+    }
+
+    /// Ends the transfer of a call that has ended or has a new peer, and reports the outcome if there was none before.
+    pub(crate) fn end(&mut self, services: &Services) {
+        let Some(mut transfer) = self.last.take() else {
+            return;
+        };
+        let step = transfer
+            .state_machine
+            .handle_input(TransferInput::CallOver, Instant::now());
+        if let Some(TransferStep::Outcome(outcome)) = step {
+            transfer.report(outcome, services);
+        }
+    }
+}
+
 /// A transfer, and the requesters that wait for it.
-pub(crate) struct LiveTransfer {
+struct LiveTransfer {
     state_machine: Transfer,
     request: TransferRequest,
     was_accepted: bool,
@@ -38,23 +149,47 @@ pub(crate) struct LiveTransfer {
 }
 
 impl LiveTransfer {
-    pub(crate) fn poll_timeout(&self) -> Option<Instant> {
-        self.state_machine.poll_timeout()
+    fn new(order: TransferOrder, now: Instant) -> Self {
+        Self {
+            state_machine: Transfer::new(order.request.timeout, now),
+            request: order.request,
+            was_accepted: false,
+            last_step: Step::Initiated,
+            phrase: "".into(),
+            requesters: vec![order.requester],
+        }
     }
 
-    /// Ends the transfer because the call is over. Returns the outcome, if there was none before.
-    fn call_is_over(&mut self) -> Option<TransferOutcome> {
-        let step = self
-            .state_machine
-            .handle_input(TransferInput::CallOver, Instant::now());
-        let Some(TransferStep::Outcome(outcome)) = step else {
-            return None;
-        };
-        self.report(outcome);
-        Some(outcome)
+    fn handle_input(
+        &mut self,
+        input: TransferInput,
+        media: &CallMedia,
+        services: &Services,
+        now: Instant,
+    ) -> Option<Input> {
+        let step = self.state_machine.handle_input(input, now)?;
+        self.take_step(step, media, services)
     }
 
-    fn report(&mut self, outcome: TransferOutcome) {
+    fn take_step(
+        &mut self,
+        step: TransferStep,
+        media: &CallMedia,
+        services: &Services,
+    ) -> Option<Input> {
+        // After either step, the peer no longer waits for the target.
+        self.set_ringback(false, media, services);
+        match step {
+            TransferStep::Outcome(outcome) => {
+                self.report(outcome, services);
+                None
+            }
+            TransferStep::Hangup => Some(Input::Transferred),
+        }
+    }
+
+    /// Reports the outcome to the requesters, and by webhook.
+    fn report(&mut self, outcome: TransferOutcome, services: &Services) {
         let status = |status| TransferError::Status {
             status,
             phrase: self.phrase.clone(),
@@ -72,17 +207,7 @@ impl LiveTransfer {
             // The requester may have disconnected.
             let _ = requester.send(result.clone());
         }
-    }
-
-    fn new(order: TransferOrder, now: Instant) -> Self {
-        Self {
-            state_machine: Transfer::new(order.request.timeout, now),
-            request: order.request,
-            was_accepted: false,
-            last_step: Step::Initiated,
-            phrase: "".into(),
-            requesters: vec![order.requester],
-        }
+        services.report_transfer(&self.request.call, last_step(outcome));
     }
 
     /// Lets another request for the same target share the outcome, and refuses one for another target.
@@ -114,142 +239,22 @@ impl LiveTransfer {
     }
 }
 
-/// Sends REFER, or reports why it cannot.
-pub(crate) fn begin(call: &mut LiveCall, order: TransferOrder, cx: &mut CallContext<'_>) {
-    let Some(order) = ringing::transfer::take_order(call, order, cx) else {
-        return;
+/// Refuses a NOTIFY that reports no progress of a REFER.
+pub(super) fn refuse_notify(notify: IncomingRequest<'_>, endpoint: &mut Endpoint, now: Instant) {
+    let event = notify.message.header_by_text(b"Event");
+    // `o` is the compact form of Event (RFC 6665 §8.2.1).
+    let event = event.or_else(|| notify.message.header_by_text(b"o"));
+    let (status, phrase) = match event {
+        None => (400, "no event in NOTIFY request"),
+        Some(event) if event.starts_with(b"refer") => (400, "invalid notify body"),
+        Some(_) => (489, "Bad Event"),
     };
-    if let Some(running) = &mut call.transfer
-        && !running.state_machine.is_over()
-    {
-        return running.join(order);
-    }
-    if let Err(error) = send_refer(call, &order.request, cx) {
-        tracing::debug!(call = %call.id, "a transfer cannot begin");
-        // The requester may have disconnected.
-        let _ = order.requester.send(Err(error));
-        return;
-    }
-    let transfer = call
-        .transfer
-        .insert(Box::new(LiveTransfer::new(order, cx.now)));
-    cx.services.report_transfer(&call.id, Step::Initiated);
-    transfer.set_ringback(true, &call.media, cx.services);
-    call.drive(cx);
-}
-
-fn send_refer(
-    call: &mut LiveCall,
-    request: &TransferRequest,
-    cx: &mut CallContext<'_>,
-) -> Result<(), TransferError> {
-    if !call.state_machine.is_answered() {
-        return Err(TransferError::NotEstablished);
-    }
-    let policy = call.toll_policy(&request.owner, cx.services);
-    toll::admit_transfer(cx.services, &policy, request).map_err(TransferError::Denied)?;
-    let completed = with_dialog_secret(request, cx.services);
-    if call.ask(refer(&completed), cx.endpoint, cx.now) {
-        Ok(())
-    } else {
-        Err(TransferError::NotEstablished)
-    }
-}
-
-/// Handles the final response to our REFER.
-pub(crate) fn handle_response(call: &mut LiveCall, response: &Message, cx: &CallContext<'_>) {
-    let Some(transfer) = &mut call.transfer else {
-        return;
-    };
-    transfer.phrase = String::from_utf8_lossy(response.reason()).into();
-    let input = match response.status() {
-        200..=299 => {
-            transfer.was_accepted = true;
-            transfer.report_step(Step::Accepted, cx.services);
-            TransferInput::Accepted
-        }
-        status => TransferInput::Refused(status),
-    };
-    step(call, input, cx);
-}
-
-/// Handles NOTIFY, which reports the progress of a transfer (RFC 3515 §2.4.4).
-pub(crate) fn handle_notify(
-    call: &mut LiveCall,
-    notify: IncomingRequest<'_>,
-    cx: &mut CallContext<'_>,
-) {
-    let Ok(progress) = ReferProgress::of(notify.message) else {
-        let event = notify.message.header_by_text(b"Event");
-        // `o` is the compact form of Event (RFC 6665 §8.2.1).
-        let event = event.or_else(|| notify.message.header_by_text(b"o"));
-        let is_refer = event.is_some_and(|event| event.starts_with(b"refer"));
-        let (status, phrase) = match event {
-            None => (400, "no event in NOTIFY request"),
-            Some(_) if is_refer => (400, "invalid notify body"),
-            Some(_) => (489, "Bad Event"),
-        };
-        let why = headers::reason(status, ReasonCode::BadRequest);
-        let reply = Reply::new(status)
-            .reason(phrase)
-            .header("Reason", &why)
-            .header("Allow-Events", "refer");
-        return cx.endpoint.respond(notify.tx, &reply, cx.now);
-    };
-    cx.endpoint.respond(notify.tx, &Reply::new(200), cx.now);
-    if let Some(transfer) = &mut call.transfer {
-        transfer.phrase = phrase(notify.message.body());
-        match progress.status {
-            180 | 183 => transfer.report_step(Step::Ringing, cx.services),
-            0..=199 => transfer.report_step(Step::Trying, cx.services),
-            _ => {}
-        }
-    }
-    step(call, TransferInput::Notified(progress.status), cx);
-    if progress.is_last {
-        step(call, TransferInput::Unsubscribed, cx);
-    }
-    call.drive(cx);
-}
-
-pub(crate) fn handle_timeout(call: &mut LiveCall, cx: &CallContext<'_>) {
-    if let Some(transfer) = &mut call.transfer
-        && let Some(step) = transfer.state_machine.handle_timeout(cx.now)
-    {
-        take_step(call, step, cx);
-    }
-}
-
-/// Passes an input to the transfer of a call, if it has one.
-pub(crate) fn step(call: &mut LiveCall, input: TransferInput, cx: &CallContext<'_>) {
-    if let Some(transfer) = &mut call.transfer
-        && let Some(step) = transfer.state_machine.handle_input(input, cx.now)
-    {
-        take_step(call, step, cx);
-    }
-}
-
-fn take_step(call: &mut LiveCall, step: TransferStep, cx: &CallContext<'_>) {
-    let Some(transfer) = &mut call.transfer else {
-        return;
-    };
-    transfer.set_ringback(false, &call.media, cx.services);
-    match step {
-        TransferStep::Outcome(outcome) => {
-            transfer.report(outcome);
-            cx.services.report_transfer(&call.id, last_step(outcome));
-        }
-        TransferStep::Hangup => call.handle_input(Input::Transferred, cx.now),
-    }
-}
-
-/// Ends the transfer of a call that has ended or has a new peer, and reports the outcome.
-pub(crate) fn end(call: &mut LiveCall, services: &Services) {
-    let transfer = call.transfer.take();
-    let outcome = transfer.and_then(|mut transfer| transfer.call_is_over());
-    if let Some(outcome) = outcome {
-        services.report_transfer(&call.id, last_step(outcome));
-    }
+    let why = headers::reason(status, ReasonCode::BadRequest);
+    let reply = Reply::new(status)
+        .reason(phrase)
+        .header("Reason", &why)
+        .header("Allow-Events", "refer");
+    endpoint.respond(notify.tx, &reply, now);
 }
 
 /// Adds our tag's secret to a Replaces that an application has made from the attributes of another call. That call must
@@ -279,7 +284,8 @@ fn last_step(outcome: TransferOutcome) -> Step {
 }
 
 /// The REFER of a request.
-fn refer(request: &TransferRequest) -> DialogRequest {
+pub(super) fn refer(request: &TransferRequest, services: &Services) -> DialogRequest {
+    let request = with_dialog_secret(request, services);
     let own = request.headers.iter();
     let own = own.map(|(name, value)| (name.to_string(), value.to_string()));
     let to = ("Refer-To".to_owned(), request.to.to_string());

@@ -8,7 +8,7 @@ use tandem_model::ReasonCode;
 use tandem_rtp_proto::sdp::{AudioStream, Session as Description};
 use tandem_sip_proto::{ALLOW, Dialog, DialogClient, Message, Replaces, Reply};
 
-use super::refer_out;
+use super::refer_in::IncomingTransfer;
 use crate::call::authority::Claimant;
 use crate::call::inbound::intake::Intake;
 use crate::call::session_timer::SessionRefresh;
@@ -201,10 +201,10 @@ fn replace(
     // The BYE needs the dialog of the old peer, so it is sent before the call changes.
     call.send_bye(ReasonCode::Replaced, cx);
     cx.services.capture.end(call.sip_call_id());
-    refer_out::end(call, cx.services);
+    call.transfer.end(cx.services);
     let was_answered = call.state_machine.is_answered();
     call.requests = DialogClient::new(Owner::Call(call.slot).pack(), None, rand::random());
-    call.referral = None;
+    call.referral = IncomingTransfer::default();
     call.flow = invite.flow;
     call.peer_addresses.clear();
     call.media.replace_peer(

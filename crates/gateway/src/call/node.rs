@@ -1,0 +1,31 @@
+//! The piece of a call's context that its parts are given.
+
+use tandem_model::CallId;
+use tandem_sip_io::{CommandSender, Resolver};
+
+use crate::command::GatewayCommand;
+use crate::config::GatewayConfig;
+use crate::services::Services;
+
+/// The settings and handles of the node that a call runs on.
+///
+/// It has neither the SIP endpoint nor the tables of the thread. So a function that takes it sends no SIP message and
+/// reaches no other call.
+#[derive(Clone, Copy)]
+pub(super) struct LocalNode<'a> {
+    pub(super) config: &'a GatewayConfig,
+    pub(super) services: &'a Services,
+    /// The mailbox of the call's thread, for results that arrive later.
+    pub(super) command_sender: &'a CommandSender<GatewayCommand>,
+    /// Absent for a moment at the start of the node.
+    pub(super) resolver: Option<&'a Resolver>,
+}
+
+impl LocalNode<'_> {
+    /// The id of a new call of this thread.
+    pub(super) fn new_call_id(self) -> CallId {
+        // Ids are drawn until one maps to this thread, so that requests find the call without a shared table.
+        self.command_sender
+            .draw_tag(|| CallId::from_random(rand::random()))
+    }
+}
