@@ -120,6 +120,7 @@ class Link(ctypes.Structure):
         ("bytes", ctypes.c_uint64),
         ("max_bytes", ctypes.c_uint64),
         ("last_due_ns", ctypes.c_uint64),
+        ("udp_packets", ctypes.c_uint64),
     ]
 
 
@@ -166,6 +167,11 @@ class Network:
         if one.region == other.region:
             return WITHIN_REGION_MS
         return self.round_trips[tuple(sorted([one.region, other.region]))]
+
+    def udp_packets_between_regions(self):
+        """Returns how many UDP packets have left their region so far."""
+        pairs = itertools.permutations(self.hosts, 2)
+        return sum(self.link(sender, receiver).udp_packets for sender, receiver in pairs if sender.region != receiver.region)
 
     def set_loss(self, share):
         """Drops this share of the packets between regions, in each direction."""

@@ -27,6 +27,8 @@ enum {
     EARLY_NS = 300000,
     SECOND_NS = 1000000000,
     IP_HEADER_BYTES = 20,
+    IP_PROTOCOL_OFFSET = 9,
+    UDP = 17,
     // The key of the timer in epoll. The key of a tun device is the number of its host.
     TIMER = HOSTS,
 };
@@ -41,6 +43,8 @@ struct link {
     // The link drops every packet once `bytes` has reached this limit.
     uint64_t max_bytes;
     uint64_t last_due_ns;
+    // The UDP packets that the link has carried: SIP and audio. Nodes exchange everything else over TCP.
+    uint64_t udp_packets;
 };
 
 struct packet {
@@ -103,6 +107,7 @@ static void carry(int sender, const unsigned char *data, int length) {
     if (link->bytes >= link->max_bytes || queued == MAX_QUEUED) return;
     if ((uint64_t)(random() % 1000000) < link->loss_ppm) return;
     link->bytes += length;
+    if (data[IP_PROTOCOL_OFFSET] == UDP) link->udp_packets++;
 
     uint64_t delay_us = link->delay_us + random() % (link->jitter_us + 1);
     uint64_t due_ns = now_ns() + 1000 * delay_us;

@@ -60,7 +60,7 @@ def token():
     def encoded(octets):
         return base64.urlsafe_b64encode(octets).rstrip(b"=")
 
-    claims = {"iss": "devkey", "exp": int(time.time()) + 600, "sip": {"admin": True}}
+    claims = {"iss": "devkey", "exp": int(time.time()) + 600, "sip": {"admin": True, "call": True}, "video": {"agent": True}}
     signed = b".".join(encoded(json.dumps(part).encode()) for part in ({"alg": "HS256"}, claims))
     return (signed + b"." + encoded(hmac.digest(b"secret", signed, "sha256"))).decode()
 

@@ -6,12 +6,12 @@
 use std::collections::BTreeMap;
 use std::time::Instant;
 
-use tandem_model::{JobId, RoomName, WorkerId};
+use tandem_model::{JobId, Region, Residency, RoomName, WorkerId};
 use tandem_room::{Departure, RoomSnapshot};
 
 use crate::pause::PauseDetector;
 use crate::pool::Pool;
-use crate::{Job, JobFault, JobPhase, JobState, Output, Worker, WorkerStatus};
+use crate::{Job, JobFault, JobPhase, JobState, Output, Sites, Worker, WorkerStatus};
 
 /// The jobs of the rooms on one node, and all workers.
 ///
@@ -58,6 +58,18 @@ impl Dispatcher {
         self.jobs.get(id)
     }
 
+    /// The region of a worker's node; `None` if it is unknown.
+    #[must_use]
+    pub fn region_of(&self, worker: &WorkerId) -> Option<&Region> {
+        self.pool.site_of(worker).region.as_ref()
+    }
+
+    /// Sets the places of the nodes. A worker whose node was unknown may now take pending jobs.
+    pub fn set_sites(&mut self, sites: Sites, now: Instant) {
+        self.pool.set_sites(sites);
+        self.offer_pending(now);
+    }
+
     /// Adds a worker. Its kind may need new jobs, so [`Self::update_room`] must follow for all rooms.
     ///
     /// A worker that returns with the same id was only cut off from this node, and still has its jobs.
@@ -71,6 +83,7 @@ impl Dispatcher {
 
     /// Takes a worker's report of its load.
     pub fn update_worker(&mut self, id: &WorkerId, status: WorkerStatus, now: Instant) {
+        self.pool.note_response(id);
         // Always stores the status. A worker that was full before may now take pending jobs.
         if let Some(worker) = self.pool.workers.get_mut(id)
             && std::mem::replace(&mut worker.status, status).is_full
@@ -123,11 +136,19 @@ impl Dispatcher {
         answer: Availability,
         now: Instant,
     ) -> Option<&Job> {
+        self.pool.note_response(worker);
+        let site = self.pool.site_of(worker).clone();
         let job = self
             .jobs
             .get_mut(job)
             // Any worker of this round may answer: a late acceptance counts while no other worker has accepted.
             .filter(|job| job.is_waiting() && job.asked.contains(worker))?;
+        // A call that is bound to other regions may have entered the room since the offer.
+        let answer = if job.residency.allows(site.region.as_ref()) {
+            answer
+        } else {
+            Availability::Declined
+        };
         match answer {
             Availability::Accepted(identity) => {
                 // The previous agent may have returned since the last snapshot of the room.
@@ -135,6 +156,7 @@ impl Dispatcher {
                 job.identity = Some(identity);
                 job.worker = Some(worker.clone());
                 job.assignee = Some(worker.clone());
+                job.assignee_site = Some(site);
                 job.worker_lost_at = None;
                 job.claimant = None;
                 job.assignments += 1;
@@ -169,11 +191,13 @@ impl Dispatcher {
         }
     }
 
-    /// Makes the jobs of a room match its state; `None` if it has ended. `new_id` names new jobs.
+    /// Makes the jobs of a room match its state; `None` if it has ended. Its agents must be within `residency`.
+    /// `new_id` names new jobs.
     pub fn update_room(
         &mut self,
         name: &RoomName,
         room: Option<&RoomSnapshot>,
+        residency: &Residency,
         mut new_id: impl FnMut() -> JobId,
         now: Instant,
     ) {
@@ -194,14 +218,17 @@ impl Dispatcher {
         for wanted in self.pool.wanted_jobs(room) {
             if !jobs.iter().any(|job| wanted.is(job)) {
                 let mut job = Job::new(new_id(), &wanted, room, now);
+                job.residency = residency.clone();
                 self.pool.enter(&mut job, JobState::Pending, now);
                 self.pool.offer(&mut job, now);
                 jobs.push(job);
             }
         }
         for mut job in jobs {
+            job.residency = residency.clone();
             self.follow_calls(&mut job, room);
             self.follow_agent(&mut job, room, now);
+            self.follow_regions(&mut job, room, now);
             self.ids_by_room
                 .entry(name.clone())
                 .or_default()
@@ -229,6 +256,9 @@ impl Dispatcher {
                     pool.offer(job, now);
                 }
                 JobState::Offered => {
+                    if let Some(worker) = &job.worker {
+                        pool.note_silence(worker);
+                    }
                     pool.report(job, JobFault::NoAnswer);
                     pool.offer(job, now);
                 }
@@ -276,6 +306,26 @@ impl Dispatcher {
                 job.room.name.clone(),
                 job.dispatch.id.clone(),
             ));
+        }
+    }
+
+    /// Replaces an agent that was assigned before a call with other regions entered the room.
+    fn follow_regions(&mut self, job: &mut Job, room: &RoomSnapshot, now: Instant) {
+        let site = job.assignee_site.as_ref();
+        if site.is_none_or(|site| job.residency.allows(site.region.as_ref())) {
+            return;
+        }
+        // Also for a job that has ended, whose agent may still have been on its way.
+        if room
+            .participants
+            .iter()
+            .any(|one| Some(&one.identity) == job.identity.as_ref())
+        {
+            self.pool.remove_agent(job);
+        }
+        if job.is_assigned() {
+            self.pool.terminate(job);
+            self.pool.restart(job, JobFault::OutsideRegions, now);
         }
     }
 

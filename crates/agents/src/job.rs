@@ -2,8 +2,10 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use tandem_model::{JobId, ReasonCode, WorkerId};
+use tandem_model::{JobId, ReasonCode, Residency, WorkerId};
 use tandem_room::{Dispatch, ParticipantInfo, RoomInfo, RoomSnapshot};
+
+use crate::Site;
 
 /// How long a worker may take to answer an offer before the next one is asked. A later acceptance still counts.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
@@ -44,6 +46,10 @@ pub struct Job {
     pub(crate) asked: Vec<WorkerId>,
     /// The worker that has last accepted the job.
     pub(crate) assignee: Option<WorkerId>,
+    /// The place of that worker, which is kept because the agent outlives the worker's connection.
+    pub(crate) assignee_site: Option<Site>,
+    /// The regions that the agent must be in.
+    pub(crate) residency: Residency,
     /// When the connection of the worker that has the job has ended. Its agent may well be running.
     pub(crate) worker_lost_at: Option<Instant>,
     /// The last other connection that has named the job as its own. Nothing proves that, so it cannot end the job.
@@ -98,6 +104,8 @@ pub enum JobState {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum JobFault {
     NoWorker,
+    /// The free workers, or the agent, are outside the regions that a call in the room never leaves.
+    OutsideRegions,
     Declined,
     NoAnswer,
     NotJoined,
@@ -133,6 +141,8 @@ impl Job {
             assignments: 0,
             asked: Vec::new(),
             assignee: None,
+            assignee_site: None,
+            residency: Residency::ANYWHERE,
             worker_lost_at: None,
             claimant: None,
             is_agent_lost: false,
@@ -224,6 +234,7 @@ impl JobFault {
     pub fn reason(&self) -> ReasonCode {
         match self {
             Self::NoWorker => ReasonCode::NoAgentWorker,
+            Self::OutsideRegions => ReasonCode::OutsideRegions,
             Self::Declined
             | Self::NoAnswer
             | Self::NotJoined
@@ -239,6 +250,7 @@ impl JobFault {
     pub fn label(&self) -> &'static str {
         match self {
             Self::NoWorker => "no-worker",
+            Self::OutsideRegions => "outside-regions",
             Self::Declined => "declined",
             Self::NoAnswer => "no-answer",
             Self::NotJoined => "not-joined",
@@ -254,6 +266,7 @@ impl fmt::Display for JobFault {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str(match self {
             Self::NoWorker => "no worker is available: start one with this agent name",
+            Self::OutsideRegions => "the worker is outside the regions of a call in the room: start one there",
             Self::Declined => "the worker declined the job",
             Self::NoAnswer => "the worker did not answer",
             Self::NotJoined => "the worker accepted the job, but its agent did not join",

@@ -9,11 +9,13 @@ mod job;
 mod output;
 mod pause;
 mod pool;
+mod site;
 mod supervisor;
 mod worker;
 
 pub use dispatcher::{Availability, Dispatcher};
 pub use job::{Job, JobFault, JobKind, JobPhase, JobState};
 pub use output::Output;
+pub use site::{Site, Sites};
 pub use supervisor::{Action, ListedDispatch, Supervisor};
 pub use worker::{Worker, WorkerStatus};

@@ -1,13 +1,13 @@
 //! The workers, and the choice among them.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
 
 use tandem_model::WorkerId;
 use tandem_room::{Dispatch, ParticipantInfo, RoomSnapshot};
 
 use crate::job::WantedJob;
-use crate::{Job, JobFault, JobKind, JobState, Output, Worker};
+use crate::{Job, JobFault, JobKind, JobState, Output, Site, Sites, Worker};
 
 /// How long a worker is asked last after its agent did not join. A worker that accepts jobs and does nothing has the
 /// lowest load, and would otherwise delay every call.
@@ -18,6 +18,10 @@ const DEMOTION: Duration = Duration::from_secs(600);
 pub(crate) struct Pool {
     pub(crate) workers: BTreeMap<WorkerId, Worker>,
     demoted_until: BTreeMap<WorkerId, Instant>,
+    /// Workers that have let an offer time out, and have said nothing since. A near worker that hangs would otherwise be
+    /// asked first for every job.
+    unresponsive: BTreeSet<WorkerId>,
+    sites: Sites,
     pub(crate) outputs: VecDeque<Output>,
 }
 
@@ -25,12 +29,32 @@ impl Pool {
     pub(crate) fn remove(&mut self, id: &WorkerId) {
         self.workers.remove(id);
         self.demoted_until.remove(id);
+        self.unresponsive.remove(id);
     }
 
     pub(crate) fn demote(&mut self, id: &WorkerId, now: Instant) {
         if self.workers.contains_key(id) {
             self.demoted_until.insert(id.clone(), now + DEMOTION);
         }
+    }
+
+    pub(crate) fn note_silence(&mut self, id: &WorkerId) {
+        if self.workers.contains_key(id) {
+            self.unresponsive.insert(id.clone());
+        }
+    }
+
+    pub(crate) fn note_response(&mut self, id: &WorkerId) {
+        self.unresponsive.remove(id);
+    }
+
+    pub(crate) fn set_sites(&mut self, sites: Sites) {
+        self.sites = sites;
+    }
+
+    pub(crate) fn site_of(&self, id: &WorkerId) -> &Site {
+        self.sites
+            .of(self.workers.get(id).and_then(|worker| worker.node))
     }
 
     /// The kinds of jobs that the workers of a dispatch take. A named agent without workers gets a job for the room, so
@@ -85,31 +109,59 @@ impl Pool {
             && (job.worker.is_some() || self.kinds(&job.dispatch).contains(&job.kind))
     }
 
-    /// Asks the least loaded worker that has not had its turn.
-    pub(crate) fn offer(&mut self, job: &mut Job, now: Instant) {
-        let workers = self.workers.iter_mut().filter(|(id, worker)| {
+    /// The workers that could take a job and have not had their turn, in any region.
+    fn free_workers<'a>(
+        &'a self,
+        job: &'a Job,
+    ) -> impl Iterator<Item = (&'a WorkerId, &'a Worker)> {
+        self.workers.iter().filter(|(id, worker)| {
             worker.serves(&job.dispatch.agent, job.kind)
                 && !worker.status.is_full
                 && !job.asked.contains(id)
+        })
+    }
+
+    /// The nearest free worker within the job's regions, and of equally near ones the least loaded. Workers that would
+    /// probably fail come after all others, however near they are.
+    fn choose(&self, job: &Job, now: Instant) -> Option<WorkerId> {
+        let rank = |id: &WorkerId, worker: &Worker| {
+            let site = self.sites.of(worker.node);
+            let is_demoted = self.demoted_until.get(id).is_some_and(|until| now < *until);
+            let is_silent = site.is_silent || self.unresponsive.contains(id);
+            (is_demoted, is_silent, site.round_trip)
+        };
+        let allowed = self.free_workers(job).filter(|(_, worker)| {
+            job.residency
+                .allows(self.sites.of(worker.node).region.as_ref())
         });
-        let is_demoted =
-            |id: &WorkerId| self.demoted_until.get(id).is_some_and(|until| now < *until);
-        let best = workers.min_by(|(one_id, one), (other_id, other)| {
+        let best = allowed.min_by(|(one_id, one), (other_id, other)| {
             let by_load = one.expected_load().total_cmp(&other.expected_load());
-            is_demoted(one_id).cmp(&is_demoted(other_id)).then(by_load)
+            rank(one_id, one).cmp(&rank(other_id, other)).then(by_load)
         });
-        if let Some((id, worker)) = best {
+        best.map(|(id, _)| id.clone())
+    }
+
+    /// Asks the best worker that has not had its turn.
+    pub(crate) fn offer(&mut self, job: &mut Job, now: Instant) {
+        if let Some(id) = self.choose(job, now)
+            && let Some(worker) = self.workers.get_mut(&id)
+        {
             // Counted at once, so that a burst of jobs is spread before the worker's next report.
             worker.status.jobs = worker.status.jobs.saturating_add(1);
             job.asked.push(id.clone());
             job.worker = Some(id.clone());
-            let offer = Output::Offer(id.clone(), job.id.clone());
+            let offer = Output::Offer(id, job.id.clone());
             self.enter(job, JobState::Offered, now);
             self.outputs.push_back(offer);
         } else if job.state != JobState::Pending {
             self.enter(job, JobState::Pending, now);
         } else if job.fault.is_none() {
-            self.report(job, JobFault::NoWorker);
+            let fault = if self.free_workers(job).next().is_some() {
+                JobFault::OutsideRegions
+            } else {
+                JobFault::NoWorker
+            };
+            self.report(job, fault);
         }
     }
 

@@ -12,6 +12,8 @@ pub struct Worker {
     pub agent_name: Box<str>,
     pub deployment: Box<str>,
     pub kind: JobKind,
+    /// The node with the worker's connection; `None` if that node has not named itself.
+    pub node: Option<u64>,
     pub status: WorkerStatus,
 }
 

@@ -1,13 +1,15 @@
 //! Jobs of rooms, with workers that come late, decline, fail and vanish.
 
+use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use tandem_agents::{
-    Availability, Dispatcher, JobKind, JobPhase, JobState, Output, Worker, WorkerStatus,
+    Availability, Dispatcher, JobKind, JobPhase, JobState, Output, Site, Sites, Worker,
+    WorkerStatus,
 };
 use tandem_model::{
-    AgentDispatch, Attributes, DispatchId, JobId, ParticipantSid, RoomConfig, RoomName, RoomSid,
-    Timestamp, WorkerId,
+    AgentDispatch, Attributes, DispatchId, JobId, ParticipantSid, Region, Residency, RoomConfig,
+    RoomName, RoomSid, Timestamp, WorkerId,
 };
 use tandem_room::{
     ClientFeatures, Departure, Dispatch, ParticipantKind, Permissions, Profile, Reception, Room,
@@ -20,6 +22,7 @@ const AT: Timestamp = Timestamp { unix_nanos: 0 };
 struct Bench {
     dispatcher: Dispatcher,
     room: Room,
+    residency: Residency,
     last_job: u32,
     phases: Vec<JobPhase>,
     now: Instant,
@@ -48,6 +51,7 @@ impl Bench {
         let mut bench = Self {
             dispatcher: Dispatcher::default(),
             room,
+            residency: Residency::ANYWHERE,
             last_job: 0,
             phases: Vec::new(),
             now,
@@ -74,8 +78,13 @@ impl Bench {
             self.last_job += 1;
             JobId::try_new(self.last_job.to_string()).expect("short")
         };
-        self.dispatcher
-            .update_room(&room.info.name, Some(&room), new_id, self.now);
+        self.dispatcher.update_room(
+            &room.info.name,
+            Some(&room),
+            &self.residency,
+            new_id,
+            self.now,
+        );
     }
 
     fn add_worker(&mut self, name: &str, agent_name: &str, kind: JobKind) {
@@ -83,10 +92,54 @@ impl Bench {
             agent_name: agent_name.into(),
             deployment: "".into(),
             kind,
+            node: None,
             status: WorkerStatus::default(),
         };
         self.dispatcher.add_worker(id(name), worker, self.now);
         self.update();
+    }
+
+    /// Each worker is at a node of its own, with this region and round trip in milliseconds. The room is in eu.
+    fn in_regions(workers: &[(&str, &str, u64)]) -> Self {
+        let mut bench = Self::new(&[]);
+        let site = |region: &str, millis| Site {
+            region: Region::try_new(region).ok(),
+            round_trip: Duration::from_millis(millis),
+            is_silent: false,
+        };
+        let mut sites = BTreeMap::from([(0, site("eu", 0))]);
+        for (node, (name, region, millis)) in (1..).zip(workers) {
+            sites.insert(node, site(region, *millis));
+            let worker = Worker {
+                agent_name: "helper".into(),
+                deployment: "".into(),
+                kind: JobKind::Room,
+                node: Some(node),
+                status: WorkerStatus::default(),
+            };
+            bench.dispatcher.add_worker(id(name), worker, bench.now);
+        }
+        bench.dispatcher.set_sites(Sites::new(sites), bench.now);
+        bench
+    }
+
+    fn bind_to(&mut self, region: &str) {
+        self.residency = Residency::within(Region::try_new(region));
+        self.update();
+    }
+
+    fn report_load(&mut self, worker: &str, load: f32) {
+        let status = WorkerStatus {
+            is_full: load >= 1.0,
+            load,
+            jobs: 0,
+        };
+        self.dispatcher.update_worker(&id(worker), status, self.now);
+    }
+
+    fn decline(&mut self, worker: &str) {
+        self.dispatcher
+            .answer(&id(worker), "1", Availability::Declined, self.now);
     }
 
     fn dispatch(&mut self, agent_name: &str, restart_policy: i32) {
@@ -434,9 +487,97 @@ fn participant_jobs_follow_people() {
 #[test]
 fn jobs_end_with_their_room() {
     let mut bench = Bench::running(&["a"], 0);
-    bench
-        .dispatcher
-        .update_room(&bench.room.info().name, None, || unreachable!(), bench.now);
+    bench.dispatcher.update_room(
+        &bench.room.info().name,
+        None,
+        &Residency::ANYWHERE,
+        || unreachable!(),
+        bench.now,
+    );
     assert_eq!(bench.outputs(), ["end 1 at a"]);
     assert_eq!(bench.dispatcher.jobs().count(), 0);
+}
+
+#[test]
+fn nearest_region_comes_first_and_load_decides_within_it() {
+    let mut bench = Bench::in_regions(&[
+        ("a", "ap", 240),
+        ("b", "us", 90),
+        ("c", "eu", 1),
+        ("d", "eu", 2),
+        ("e", "eu", 1),
+    ]);
+    for (worker, load) in [("b", 0.3), ("c", 0.6), ("d", 0.5), ("e", 1.0)] {
+        bench.report_load(worker, load);
+    }
+    bench.dispatch("helper", 0);
+    for worker in ["d", "c", "b"] {
+        bench.decline(worker);
+    }
+    let offers = [
+        "offer 1 to d",
+        "declined",
+        "offer 1 to c",
+        "offer 1 to b",
+        "offer 1 to a",
+    ];
+    bench.expect(&offers, JobState::Offered);
+}
+
+#[test]
+fn silent_near_worker_is_asked_last_until_it_speaks() {
+    let mut bench = Bench::in_regions(&[("a", "eu", 1), ("b", "us", 90)]);
+    bench.dispatch("helper", 0);
+    bench.wait(2);
+    bench.dispatch("helper", 0);
+    bench.report_load("a", 0.1);
+    bench.dispatch("helper", 0);
+    let offers = [
+        "offer 1 to a",
+        "no-answer",
+        "offer 1 to b",
+        "offer 2 to b",
+        "offer 3 to a",
+    ];
+    bench.expect(&offers, JobState::Offered);
+}
+
+#[test]
+fn job_waits_for_a_worker_within_its_regions() {
+    let mut bench = Bench::in_regions(&[("a", "eu", 1), ("b", "us", 90)]);
+    // The region of this worker is unknown.
+    bench.add_worker("c", "helper", JobKind::Room);
+    bench.report_load("a", 1.0);
+    bench.bind_to("eu");
+    bench.dispatch("helper", 0);
+    bench.wait(60);
+    bench.expect(&["outside-regions"], JobState::Pending);
+    bench.report_load("a", 0.5);
+    bench.expect(&["offer 1 to a"], JobState::Offered);
+}
+
+#[test]
+fn far_agent_is_replaced_when_a_bound_call_enters() {
+    let mut bench = Bench::in_regions(&[("a", "eu", 1), ("b", "us", 90)]);
+    bench.dispatch("helper", 0);
+    bench.decline("a");
+    assert!(bench.accept("b"));
+    bench.join("agent", ParticipantKind::Agent);
+    bench.outputs();
+    bench.bind_to("eu");
+    let outputs = [
+        "remove agent",
+        "end 1 at b",
+        "outside-regions",
+        "offer 1 to a",
+    ];
+    bench.expect(&outputs, JobState::Offered);
+}
+
+#[test]
+fn far_acceptance_is_void_once_a_bound_call_has_entered() {
+    let mut bench = Bench::in_regions(&[("b", "us", 90)]);
+    bench.dispatch("helper", 0);
+    bench.bind_to("eu");
+    assert!(!bench.accept("b"));
 }

@@ -14,7 +14,7 @@ use crate::forward::Forwarder;
 use crate::key_limits::KeyLimits;
 use crate::secrets::Secrets;
 use crate::signer::SigningKeyGenerator;
-use crate::warnings::RuleWarnings;
+use crate::warnings::{KnownWorkers, RuleWarnings};
 
 /// The handles that several services share. A service clones those that it needs when it is built, and keeps no others.
 pub struct Handles {
@@ -32,6 +32,8 @@ pub struct Handles {
     pub secrets: Secrets,
     /// Warnings about rules.
     pub warnings: RuleWarnings,
+    /// The agent workers of all nodes; `None` if an external server has the rooms.
+    pub workers: Option<Arc<dyn KnownWorkers>>,
     /// Checks of the buckets that requests name.
     pub endpoints: Endpoints,
     /// The keys for the first webhook.

@@ -6,7 +6,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use tandem_control_plane::ControlPlane;
-use tandem_model::{Account, DispatchRule, Fallback, RECORDING_ATTRIBUTE, WaitPolicy, normalize};
+use tandem_model::{
+    Account, AgentDispatch, DispatchRule, Fallback, RECORDING_ATTRIBUTE, Region, WaitPolicy,
+    normalize,
+};
 use tandem_provisioning::{Accounts, Catalog};
 
 use crate::messages::to_wire::account::number;
@@ -19,6 +22,9 @@ const MAX_NAME_LEN: usize = 64;
 pub trait KnownWorkers: Send + Sync {
     /// Whether a worker is registered for this agent and deployment.
     fn has_worker(&self, agent_name: &str, deployment: &str) -> bool;
+
+    /// The regions with a worker that would take a job of this agent now, or of any agent.
+    fn free_regions(&self, agent: Option<&AgentDispatch>) -> BTreeSet<Region>;
 }
 
 /// Finds the agents, accounts and sounds that a rule names and the cluster does not have.

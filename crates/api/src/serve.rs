@@ -134,6 +134,7 @@ async fn start(
         Forwarder::new(coordination.plane().clone(), options.forward_timeout);
     tasks.spawn(leader_connection);
     let agents = Agents::new(
+        coordination.clone(),
         rooms.here().clone(),
         config.keys.clone(),
         notifier.livekit_events(),
@@ -267,7 +268,8 @@ fn handles(
             options.wait_timeout,
         ),
         secrets: Secrets::new(plane.vault().clone(), config.reveal_secrets),
-        warnings: RuleWarnings::new(plane.clone(), workers, config.sounds.clone()),
+        warnings: RuleWarnings::new(plane.clone(), workers.clone(), config.sounds.clone()),
+        workers,
         signing_keys: SigningKeyGenerator::default(),
         plane,
         coordination,

@@ -361,7 +361,7 @@ fn placement_explanation() {
             "load": {"calls": 3, "most_calls": 10, "cpu_permille": 120}},
         {"region": "us", "why": "entry", "node_id": "2", "outcome": "chosen",
             "load": {"calls": 0, "most_calls": 10, "cpu_permille": 5}},
-    ]});
+    ], "parts": [{"part": "room", "regions": ["us"], "why": "near"}]});
     let (request, printed) = run_ok(&["region", "explain", "--country", "FR"], answer);
     assert_eq!(
         request.path,
@@ -369,11 +369,13 @@ fn placement_explanation() {
     );
     assert_eq!(
         request.body,
-        json!({"country": "FR", "region": "", "call_id": ""})
+        json!({"country": "FR", "region": "", "call_id": "", "trunk_id": "", "rule_id": "", "agent_name": ""})
     );
     assert_eq!(
         printed,
         "node_id   2\nregion    us\nrevision  7\n\n\
+         PART  REGION  WHY\n\
+         room  us      near\n\n\
          REGION  WHY    NODE  OUTCOME   CALLS  MOST  CPU ‰\n\
          eu      entry  1     draining  3      10    120\n\
          us      entry  2     chosen    0      10    5\n"

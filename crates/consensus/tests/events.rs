@@ -13,9 +13,9 @@ use tandem_model::{
     CountryRouteSpec, Destination, DispatchRule, DispatchRuleId, DispatchRuleSpec, EventId,
     HeaderRules, Headers, InboundTrunk, InboundTrunkSpec, IncludeHeaders, MediaConfig,
     MediaEncryption, OutboundTrunk, OutboundTrunkSpec, PhoneNumber, PinTag, Region, Registration,
-    Revision, RoomConfig, RoomName, RoomOptions, RoutePolicy, RuleDirection, RuleKind, RuleOptions,
-    RuleScope, Sealed, SealedPin, SipTransport, Stamps, Timestamp, TrunkId, TrunkOptions, Webhook,
-    WebhookEvent, WebhookId, WebhookKey, WebhookSpec, WebhookUrl,
+    Residency, Revision, RoomConfig, RoomName, RoomOptions, RoutePolicy, RuleDirection, RuleKind,
+    RuleOptions, RuleScope, Sealed, SealedPin, SipTransport, Stamps, Timestamp, TrunkId,
+    TrunkOptions, Webhook, WebhookEvent, WebhookId, WebhookKey, WebhookSpec, WebhookUrl,
 };
 use tandem_provisioning::{Actor, Envelope, Event};
 
@@ -81,7 +81,7 @@ fn write_fixture() {
 }
 
 /// The fixtures and their content: the events of the first release, then later additions.
-fn fixtures() -> [(&'static str, Vec<Envelope>); 11] {
+fn fixtures() -> [(&'static str, Vec<Envelope>); 12] {
     [
         ("events_v1.bin", samples()),
         ("events_v1_clean_numbers.bin", samples()),
@@ -94,6 +94,7 @@ fn fixtures() -> [(&'static str, Vec<Envelope>); 11] {
         ("events_v1_addresses.bin", address_samples()),
         ("events_v1_accounts.bin", account_samples()),
         ("events_v1_ringing_status.bin", ringing_status_samples()),
+        ("events_v1_regions.bin", region_samples()),
     ]
 }
 
@@ -286,6 +287,7 @@ fn term_samples() -> Vec<Envelope> {
         recording: true,
         dtmf: true,
         api_key: "key".into(),
+        ..RuleOptions::default()
     }));
     let mut small = small_rule();
     small.spec.options = Some(Box::default());
@@ -346,6 +348,25 @@ fn address_samples() -> Vec<Envelope> {
     vec![envelope(vec![Event::OutboundTrunkCreated(Arc::new(
         outbound,
     ))])]
+}
+
+/// The regions of an inbound trunk and of a rule.
+fn region_samples() -> Vec<Envelope> {
+    let regions = ["eu", "uk"].map(|name| Region::try_new(name).expect("a region"));
+    let mut trunk = inbound_trunk();
+    trunk.spec.options = Some(Box::new(TrunkOptions {
+        residency: Residency::within(regions.clone()),
+        ..TrunkOptions::default()
+    }));
+    let mut rule = small_rule();
+    rule.spec.options = Some(Box::new(RuleOptions {
+        residency: Residency::within(regions),
+        ..RuleOptions::default()
+    }));
+    vec![envelope(vec![
+        Event::InboundTrunkCreated(Arc::new(trunk)),
+        Event::DispatchRuleCreated(Arc::new(rule)),
+    ])]
 }
 
 fn envelope(events: Vec<Event>) -> Envelope {

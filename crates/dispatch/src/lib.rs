@@ -3,7 +3,8 @@
 //! The live path, the dry run and *explain* share one function behind [`Matcher::evaluate`] and [`Matcher::explain`].
 //! The matcher is an index over the catalog: a match looks up hashed keys instead of scanning trunks and rules, and one
 //! event updates the index in place. [`entry`] gives a matched call its room, identity and attributes. [`placement`]
-//! chooses the gateway of an outbound call. `tandem-provisioning` validates trunks and rules before they are stored.
+//! chooses the gateway of an outbound call, [`residency`] finds the regions that a call never leaves, and [`parts`] says
+//! where its other parts would be. `tandem-provisioning` validates trunks and rules before they are stored.
 //! [`Routing`] plays calls that are not live, for [`explain`] and [`policy_tests`].
 //! Read [`Attempt`] and [`Decision`] first; `NOTES.md` lists the differences from LiveKit with their reasons.
 
@@ -20,10 +21,12 @@ mod listed_networks;
 mod map;
 mod matcher;
 mod options;
+pub mod parts;
 pub mod placement;
 pub mod policy_tests;
 mod prefixes;
 mod privacy;
+pub mod residency;
 mod routing;
 mod rule_set;
 mod rules;

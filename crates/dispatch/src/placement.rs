@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 use std::fmt;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-use tandem_model::{CountryCode, Destination, ReasonCode, Region, RoutePolicy};
+use tandem_model::{CountryCode, Destination, ReasonCode, Region, Residency, RoutePolicy};
 use tandem_provisioning::Catalog;
 
 /// The step for comparing loads, in thousandths: loads in the same step count as equal. Heartbeats are up to a second
@@ -67,6 +67,8 @@ pub struct PlacementRequest<'a> {
     pub country: Option<CountryCode>,
     /// The region that the request prefers: tried first if the country routes allow it, else ignored.
     pub region: Option<&'a Region>,
+    /// The regions that the call never leaves. A call that continues another one has fewer than its country's route.
+    pub residency: &'a Residency,
     /// The call's id, which spreads calls over equal gateways.
     pub call: &'a str,
 }
@@ -95,6 +97,8 @@ pub enum PlacementReason {
     FellBack,
     /// No route applies: every region may serve, the deciding node's region first.
     Unrestricted,
+    /// The call is inbound, and its carrier may send it to the region.
+    Inbound,
 }
 
 /// The error if no gateway takes a call.
@@ -127,6 +131,8 @@ pub enum Outcome {
     NotNeeded,
     /// The gateway serves only other countries.
     OtherCountries,
+    /// The gateway is outside the regions that the call never leaves.
+    OutsideRegions,
     /// No recent heartbeat arrived, or the gateway did not answer.
     Away,
     /// The gateway has not caught up with the log yet.
@@ -158,15 +164,62 @@ pub fn place(
     gateways: &[GatewayView],
     here: &DecidingNode,
 ) -> Placed {
+    let plan = plan(catalog, request.country, request.region, here);
+    choose(plan, request, gateways, here)
+}
+
+/// A gateway that would take an inbound call, for *explain*: a live call goes where its carrier sends it. The region of
+/// the request is the one in which the call arrives. Without it, all gateways count, those near the deciding node first.
+///
+/// # Errors
+/// [`Unplaced`] in the outcome if all these gateways would refuse the call.
+#[must_use]
+pub fn place_inbound(
+    request: &PlacementRequest<'_>,
+    gateways: &[GatewayView],
+    here: &DecidingNode,
+) -> Placed {
+    // Countries reserve a gateway only for outbound calls.
+    let for_all_countries = |gateway: &GatewayView| GatewayView {
+        countries: Vec::new(),
+        ..gateway.clone()
+    };
+    let gateways: Vec<_> = gateways.iter().map(for_all_countries).collect();
+    let mut regions: Vec<&Region> = match request.region {
+        Some(region) => vec![region],
+        None => gateways
+            .iter()
+            .filter_map(|one| one.region.as_ref())
+            .collect(),
+    };
+    regions.sort_by_key(|region| (Some(*region) != here.region.as_ref(), *region));
+    regions.dedup();
+    let step = |region: &Region| {
+        (
+            RegionFilter::Region(region.clone()),
+            PlacementReason::Inbound,
+        )
+    };
+    let plan = regions.into_iter().map(step).collect();
+    choose(plan, request, &gateways, here)
+}
+
+/// Tries the regions of a plan in their order.
+fn choose(
+    plan: Vec<(RegionFilter, PlacementReason)>,
+    request: &PlacementRequest<'_>,
+    gateways: &[GatewayView],
+    here: &DecidingNode,
+) -> Placed {
     let mut steps = Vec::new();
-    for (within, reason) in plan(catalog, request.country, request.region, here) {
+    for (within, reason) in plan {
         let there: Vec<&GatewayView> = gateways.iter().filter(|one| within.has(one)).collect();
         let chosen = best(&there, request, here);
         let outcome = |one: &&GatewayView| {
             if chosen.is_some_and(|best| best.node == one.node) {
                 return (one.node, Outcome::Chosen);
             }
-            (one.node, judge(one, request.country))
+            (one.node, request.judge(one))
         };
         let mut outcomes: Vec<_> = there.iter().map(outcome).collect();
         outcomes.sort_unstable();
@@ -223,6 +276,16 @@ pub fn may_serve(catalog: &Catalog, country: Option<CountryCode>, gateway: &Gate
     let parts = plan(catalog, country, None, &DecidingNode::ANY);
     judge(gateway, country) != Outcome::OtherCountries
         && parts.iter().any(|(within, _)| within.has(gateway))
+}
+
+impl PlacementRequest<'_> {
+    /// Whether a gateway can take this call: [`Outcome::NotNeeded`] if it can.
+    fn judge(&self, gateway: &GatewayView) -> Outcome {
+        if !self.residency.allows(gateway.region.as_ref()) {
+            return Outcome::OutsideRegions;
+        }
+        judge(gateway, self.country)
+    }
 }
 
 impl DecidingNode {
@@ -331,7 +394,7 @@ fn best<'a>(
 ) -> Option<&'a GatewayView> {
     let takes = gateways
         .iter()
-        .filter(|one| judge(one, request.country) == Outcome::NotNeeded);
+        .filter(|one| request.judge(one) == Outcome::NotNeeded);
     let rank = |one: &&&GatewayView| {
         (
             one.state.load_step(),
@@ -383,6 +446,7 @@ fn unplaced(country: Option<CountryCode>, steps: &[Step]) -> Unplaced {
         Some(Outcome::Full) => ReasonCode::GatewaysFull,
         Some(Outcome::Draining) => ReasonCode::GatewaysDraining,
         Some(Outcome::Away | Outcome::Starting) => ReasonCode::GatewaysAway,
+        Some(Outcome::OutsideRegions) => ReasonCode::OutsideRegions,
         Some(Outcome::Chosen | Outcome::NotNeeded | Outcome::OtherCountries) | None => {
             ReasonCode::NoGateway
         }
@@ -423,6 +487,7 @@ impl fmt::Display for Outcome {
             Self::Chosen => "chosen",
             Self::NotNeeded => "not needed",
             Self::OtherCountries => "for other countries only",
+            Self::OutsideRegions => "outside the call's regions",
             Self::Away => "not responding",
             Self::Starting => "starting",
             Self::Draining => "draining",
@@ -439,6 +504,7 @@ impl fmt::Display for PlacementReason {
             Self::DefaultEntry => "default entry",
             Self::FellBack => "fall-back to the default entry",
             Self::Unrestricted => "no entry restricts it",
+            Self::Inbound => "the carrier chooses",
         })
     }
 }

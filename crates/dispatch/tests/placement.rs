@@ -6,15 +6,17 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use tandem_dispatch::placement::{
     DecidingNode, GatewayState, GatewayView, Load, Outcome, Placed, PlacementReason,
-    PlacementRequest, place,
+    PlacementRequest, place, place_inbound,
 };
 use tandem_model::{
-    CountryCode, CountryRoute, CountryRouteSpec, Destination, ReasonCode, Region, Revision,
-    RoutePolicy, Stamps,
+    CountryCode, CountryRoute, CountryRouteSpec, Destination, ReasonCode, Region, Residency,
+    Revision, RoutePolicy, Stamps,
 };
 use tandem_provisioning::{Catalog, Event};
 
 use RoutePolicy::{FallBack, NeverLeave};
+
+static ANYWHERE: Residency = Residency::ANYWHERE;
 
 fn region(text: &str) -> Region {
     Region::try_new(text).expect("a region")
@@ -66,6 +68,7 @@ fn to(text: &str) -> PlacementRequest<'_> {
     PlacementRequest {
         country: (!text.is_empty()).then(|| country(text)),
         region: None,
+        residency: &ANYWHERE,
         call: "SCL_1",
     }
 }
@@ -111,6 +114,46 @@ fn first_region_with_free_gateway_wins() {
     assert_eq!(
         refused.to_string(),
         "no gateway is available for the call to DE: eu: 1 draining; uk: 1 full"
+    );
+}
+
+#[test]
+fn inherited_regions_narrow_the_route() {
+    let table = table(&[("FR", &["us", "eu"], FallBack), ("JP", &["us"], FallBack)]);
+    let gateways = [gateway(1, "eu", ready(0)), gateway(2, "us", ready(0))];
+    let residency = Residency::within([region("eu")]);
+    let place = |country| {
+        let wanted = PlacementRequest {
+            residency: &residency,
+            ..to(country)
+        };
+        place(&table, &wanted, &gateways, &here())
+    };
+    assert_eq!(chosen(&place("FR")), (1, PlacementReason::Entry));
+    assert_eq!(chosen(&place("")), (1, PlacementReason::Unrestricted));
+    let refused = place("JP").outcome.expect_err("the route leads outside");
+    assert_eq!(refused.reason, ReasonCode::OutsideRegions);
+}
+
+#[test]
+fn inbound_call_is_refused_outside_its_regions() {
+    let gateways = [gateway(1, "eu", ready(0)), gateway(2, "us", ready(0))];
+    let residency = Residency::within([region("eu")]);
+    let anywhere = PlacementRequest {
+        residency: &residency,
+        ..to("")
+    };
+    let placed = place_inbound(&anywhere, &gateways, &here());
+    assert_eq!(chosen(&placed), (1, PlacementReason::Inbound));
+    let us = region("us");
+    let in_us = PlacementRequest {
+        region: Some(&us),
+        ..anywhere
+    };
+    let refused = place_inbound(&in_us, &gateways, &here()).outcome;
+    assert_eq!(
+        refused.expect_err("outside").reason,
+        ReasonCode::OutsideRegions
     );
 }
 
@@ -223,6 +266,7 @@ fn calls_spread_over_equal_gateways() {
         let wanted = PlacementRequest {
             country: None,
             region: None,
+            residency: &ANYWHERE,
             call: &call,
         };
         let placed = place(&Catalog::default(), &wanted, &gateways, &here());

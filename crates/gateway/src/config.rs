@@ -7,7 +7,7 @@ use std::time::Duration;
 use tandem_audio::Sound;
 use tandem_call::AnswerPolicy;
 use tandem_limits::LockoutPolicy;
-use tandem_model::{AllowedAddress, OutboundTrunkSpec, TrunkOptions};
+use tandem_model::{AllowedAddress, OutboundTrunkSpec, Region, TrunkOptions};
 use tandem_registrar::Policy;
 use tandem_sip_io::Advertised;
 use tandem_sip_proto::{Flow, HostName};
@@ -239,4 +239,6 @@ pub struct SiprecConfig {
     pub records_all: bool,
     /// Whether the streams must be encrypted.
     pub has_srtp: bool,
+    /// The recorder's region; `None` if it is that of the gateway.
+    pub region: Option<Region>,
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use tandem_control_plane::ControlPlane;
 use tandem_coordination::outbound::OutboundRequest;
-use tandem_model::{Account, AccountId, BRIDGE_ATTRIBUTE};
+use tandem_model::{Account, AccountId, BRIDGE_ATTRIBUTE, Residency};
 use tandem_sip_proto::Message;
 
 use crate::sip::headers;
@@ -29,6 +29,8 @@ pub(crate) struct Facts {
     pub(crate) bridge: Option<Box<str>>,
     /// Max-Forwards for calls that continue this inbound one.
     pub(crate) hops_left: Option<u8>,
+    /// The regions that the call never leaves. Later changes of its route, trunk or rule do not apply to it.
+    pub(crate) residency: Residency,
 }
 
 impl Facts {
@@ -41,6 +43,7 @@ impl Facts {
         Self {
             caller: request.dial.from_number.as_str().into(),
             called: request.dial.number.as_str().into(),
+            residency: request.residency.clone(),
             account: phones.and_then(|phones| {
                 plane
                     .catalog()

@@ -22,6 +22,7 @@ mod owner;
 mod pending_byes;
 mod phones;
 mod record;
+mod residency;
 mod resumer;
 mod saved_call;
 mod services;

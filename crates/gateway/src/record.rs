@@ -99,6 +99,16 @@ pub(crate) fn begun(id: &CallId, direction: Direction, parties: Parties) -> Call
     }
 }
 
+/// Removes all that identifies the parties, from the record of a call that is bound to other regions. The verdict goes
+/// too, because *explain* would repeat it without the numbers.
+pub(crate) fn anonymize(record: &mut CallRecord) {
+    record.sip_call_id = "".into();
+    record.parties.from = PhoneNumber::new("");
+    record.parties.to = PhoneNumber::new("");
+    record.parties.source = (std::net::Ipv4Addr::UNSPECIFIED, 0).into();
+    record.verdict = None;
+}
+
 /// The matcher's decision, for the record.
 pub(crate) fn verdict_record(decision: &Decision) -> VerdictRecord {
     let rule = match &decision.verdict {

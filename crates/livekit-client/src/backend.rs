@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use tandem_model::RoomName;
+use tandem_model::{Region, RoomName};
 use tandem_rooms::{Backend, BackendError, Join, ParticipantInfo, RemoteParticipant};
 use tandem_rtp_io::{Media, MixId};
 use tokio::runtime::Handle;
@@ -69,6 +69,10 @@ async fn check(shared: Arc<Shared>) {
 impl Backend for LiveKit {
     fn url(&self) -> &str {
         self.shared.config.url.as_str()
+    }
+
+    fn region(&self) -> Option<&Region> {
+        self.shared.config.region.as_ref()
     }
 
     fn join(&self, join: Join) -> RemoteParticipant {

@@ -4,12 +4,15 @@ use std::str::FromStr;
 use std::time::Duration;
 
 use http::Uri;
+use tandem_model::Region;
 
 /// The server, and how long calls wait for it.
 pub struct LiveKitConfig {
     pub url: ServerUrl,
     pub api_key: String,
     pub api_secret: String,
+    /// The region of the server, with its agents and recordings; `None` if it is unknown.
+    pub region: Option<Region>,
     /// How long a call continues without its room.
     pub reconnect_timeout: Duration,
     /// How long an agent may give no sign of life, at least 1 s. `None` leaves agents to the server.

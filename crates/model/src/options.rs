@@ -1,6 +1,8 @@
 use std::time::Duration;
 
-use crate::{AllowedAddress, CallerPattern, HeaderRules, Registration, TrunkId, UsageLimits};
+use crate::{
+    AllowedAddress, CallerPattern, HeaderRules, Registration, Residency, TrunkId, UsageLimits,
+};
 
 /// Settings of a dispatch rule that LiveKit's API does not have.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
@@ -25,6 +27,8 @@ pub struct RuleOptions {
     pub dtmf: bool,
     /// The API key that the rule's calls are accounted to.
     pub api_key: Box<str>,
+    /// The regions that the rule's calls never leave. Those of the trunk apply as well.
+    pub residency: Residency,
 }
 
 /// The direction of the calls that a rule applies to.
@@ -67,6 +71,8 @@ pub struct TrunkOptions {
     pub international_prefix: Box<str>,
     /// Allowed destinations, and limits on the volume of calls.
     pub limits: UsageLimits,
+    /// The regions that the trunk's calls never leave. Inbound trunks only: outbound calls follow their country's route.
+    pub residency: Residency,
 }
 
 impl RuleOptions {

@@ -234,6 +234,8 @@ reasons! {
     CallsPerSecond = "calls-per-second", "The trunk, API key or account has reached its limit of new calls a second.", "Call more slowly, or raise calls_per_second.";
     /// The call's account was disabled or deleted.
     AccountDisabled = "account-disabled", "The call's account was disabled or deleted.", "Enable the account, and call again.";
+    /// A part of the call would be outside the regions that it must never leave.
+    OutsideRegions = "outside-regions", "A part of the call would be outside the regions that its country route, trunk or rule allows.", "Send the call to a gateway in these regions, and run its room, agent and recorder there; tandem region explain shows each part.";
 }
 
 impl fmt::Display for ReasonCode {

@@ -1,6 +1,6 @@
 use std::fmt;
 
-use crate::{CountryCode, InvalidPlace, Region, Stamps};
+use crate::{CountryCode, InvalidPlace, Region, Residency, Stamps};
 
 /// An entry of the routing table for countries: the regions that calls to a country leave from.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -28,7 +28,7 @@ pub enum RoutePolicy {
     /// Tries the regions of the default entry. After the default entry itself, nothing is tried.
     #[default]
     FallBack,
-    /// The call fails: it must not leave from another region.
+    /// The call fails: no part of it may be in another region. See [`Residency`].
     NeverLeave,
 }
 
@@ -39,6 +39,17 @@ pub enum Destination {
     Default,
     /// A single country.
     Country(CountryCode),
+}
+
+impl CountryRouteSpec {
+    /// The regions that the route binds its calls to. Only [`RoutePolicy::NeverLeave`] binds them.
+    #[must_use]
+    pub fn residency(&self) -> Residency {
+        match self.policy {
+            RoutePolicy::FallBack => Residency::ANYWHERE,
+            RoutePolicy::NeverLeave => Residency::within(self.regions.iter().cloned()),
+        }
+    }
 }
 
 impl RoutePolicy {

@@ -1,5 +1,5 @@
 use crate::{
-    DispatchRuleId, MediaConfig, MediaEncryption, PhoneNumber, RoomConfig, RoomName,
+    DispatchRuleId, MediaConfig, MediaEncryption, PhoneNumber, Residency, RoomConfig, RoomName,
     RuleAttributes, RuleDirection, RuleOptions, SealedPin, Stamps, TrunkId,
 };
 
@@ -20,6 +20,13 @@ impl DispatchRule {
     pub fn direction(&self) -> RuleDirection {
         let options = self.spec.options.as_ref();
         options.map_or(RuleDirection::Inbound, |options| options.direction)
+    }
+
+    /// The regions that the rule's calls never leave.
+    #[must_use]
+    pub fn residency(&self) -> Residency {
+        let options = self.spec.options.as_ref();
+        options.map_or(Residency::ANYWHERE, |options| options.residency.clone())
     }
 }
 

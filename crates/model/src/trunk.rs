@@ -1,8 +1,8 @@
 use std::time::Duration;
 
 use crate::{
-    AllowedAddress, CountryCode, HeaderRules, MediaConfig, MediaEncryption, PhoneNumber, Sealed,
-    Stamps, TrunkId, TrunkOptions,
+    AllowedAddress, CountryCode, HeaderRules, MediaConfig, MediaEncryption, PhoneNumber, Residency,
+    Sealed, Stamps, TrunkId, TrunkOptions,
 };
 
 /// A trunk that accepts incoming calls.
@@ -14,6 +14,15 @@ pub struct InboundTrunk {
     pub stamps: Stamps,
     /// The settings that clients write.
     pub spec: InboundTrunkSpec,
+}
+
+impl InboundTrunk {
+    /// The regions that the trunk's calls never leave.
+    #[must_use]
+    pub fn residency(&self) -> Residency {
+        let options = self.spec.options.as_ref();
+        options.map_or(Residency::ANYWHERE, |options| options.residency.clone())
+    }
 }
 
 /// The settings of an inbound trunk that clients write.

@@ -8,11 +8,12 @@ use std::time::Duration;
 use tandem_model::{
     AccountId, AccountSpec, AllowedAddress, CallerPattern, CountryCode, CountryRouteSpec,
     Destination, DispatchRuleId, DispatchRuleSpec, Headers, InboundTrunkSpec, IncludeHeaders,
-    MediaConfig, MediaEncryption, OutboundTrunkSpec, PhoneNumber, PolicyTest, Registration,
+    MediaConfig, MediaEncryption, OutboundTrunkSpec, PhoneNumber, PolicyTest, Region, Registration,
     RuleDirection, RuleKind, Sealed, SealedPin, SipTransport, TrunkId, TrunkOptions, UsageLimits,
     WebhookId, WebhookKey, WebhookSpec,
 };
 
+use crate::list_change::change_regions;
 use crate::merge::set;
 use crate::{AccountUpdate, Draft, ListChange, Rollback};
 
@@ -156,6 +157,8 @@ pub struct DispatchRuleUpdate {
     pub media_encryption: Option<MediaEncryption>,
     /// Replaces all media settings.
     pub media: Option<MediaConfig>,
+    /// The regions that the rule's calls never leave.
+    pub regions: Option<ListChange<Region>>,
 }
 
 /// A partial change of a trunk's options; `None` keeps the field.
@@ -185,6 +188,8 @@ pub struct TrunkOptionsUpdate {
     pub international_prefix: Option<Box<str>>,
     /// Replaces the allowed destinations and all limits on the volume of calls.
     pub limits: Option<UsageLimits>,
+    /// The regions that the calls of an inbound trunk never leave.
+    pub regions: Option<ListChange<Region>>,
 }
 
 impl TrunkOptionsUpdate {
@@ -209,6 +214,7 @@ impl TrunkOptionsUpdate {
             self.international_prefix.as_ref(),
         );
         set(&mut options.limits, self.limits.as_ref());
+        change_regions(&mut options.residency, self.regions.as_ref());
         options.is_idle &= numbers.is_empty();
         *stored = options.boxed();
     }

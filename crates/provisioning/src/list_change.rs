@@ -1,4 +1,4 @@
-use tandem_model::{AllowedAddress, PhoneNumber, TrunkId};
+use tandem_model::{AllowedAddress, PhoneNumber, Region, Residency, TrunkId};
 
 use crate::{Refusal, texts};
 
@@ -67,6 +67,19 @@ pub(crate) fn change_list<T: ListElement>(list: &mut Vec<T>, change: Option<&Lis
         if !has(list, value) {
             list.push(value.clone());
         }
+    }
+}
+
+/// Like [`change_list`], for the regions of a trunk or rule. Without any region left, calls may be anywhere.
+pub(crate) fn change_regions(residency: &mut Residency, change: Option<&ListChange<Region>>) {
+    let mut regions = residency.regions().to_vec();
+    change_list(&mut regions, change);
+    *residency = Residency::within(regions);
+}
+
+impl ListElement for Region {
+    fn is_empty(&self) -> bool {
+        self.as_str().is_empty()
     }
 }
 

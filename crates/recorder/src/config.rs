@@ -2,6 +2,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use tandem_http_client::Networks;
+use tandem_model::Region;
 
 use crate::Bucket;
 
@@ -17,6 +18,8 @@ pub struct RecorderConfig {
     pub index_dir: PathBuf,
     /// The store for recordings that name none; `None` keeps them in `dir`.
     pub bucket: Option<Bucket>,
+    /// The region that `bucket` is in; `None` if it is unknown.
+    pub bucket_location: Option<Region>,
     /// The networks that the buckets of requests may be in. `bucket` may be in any.
     pub networks: Networks,
     /// Whether new files are encrypted.
@@ -26,9 +29,60 @@ pub struct RecorderConfig {
     pub pause_keys: PauseKeys,
 }
 
+impl RecorderConfig {
+    /// The region of a requested bucket, or else of the node's own. Only the operator can say where a store is, so the
+    /// region of a requested bucket is unknown unless it is at the store of the node's own bucket.
+    pub(crate) fn location_of(&self, requested: Option<&Bucket>) -> Option<&Region> {
+        let own = self.bucket.as_ref()?;
+        let bucket = requested.unwrap_or(own);
+        let is_same_store = bucket.endpoint == own.endpoint && bucket.region == own.region;
+        self.bucket_location.as_ref().filter(|_| is_same_store)
+    }
+}
+
 /// Sequences of DTMF keys that control all recordings of a room. An empty one is never recognised; equal ones toggle.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct PauseKeys {
     pub pause: String,
     pub resume: String,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn bucket(name: &str, region: &str) -> Bucket {
+        Bucket {
+            name: name.to_owned(),
+            endpoint: String::new(),
+            region: region.to_owned(),
+            access_key: String::new(),
+            secret: String::new(),
+            session_token: String::new(),
+        }
+    }
+
+    #[test]
+    fn only_the_nodes_own_store_has_a_known_location() {
+        let eu = Region::try_new("eu").ok();
+        let mut config = RecorderConfig {
+            dir: PathBuf::new(),
+            index_dir: PathBuf::new(),
+            bucket: Some(bucket("calls", "eu-central-1")),
+            bucket_location: eu.clone(),
+            networks: Networks::public_and(Vec::new()),
+            encrypts: false,
+            retention: None,
+            pause_keys: PauseKeys::default(),
+        };
+        let beside_own = bucket("other", "eu-central-1");
+        assert_eq!(config.location_of(None), eu.as_ref());
+        assert_eq!(config.location_of(Some(&beside_own)), eu.as_ref());
+        assert_eq!(
+            config.location_of(Some(&bucket("calls", "us-east-1"))),
+            None
+        );
+        config.bucket = None;
+        assert_eq!(config.location_of(Some(&beside_own)), None);
+    }
 }

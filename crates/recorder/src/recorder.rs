@@ -114,6 +114,7 @@ impl Recorder {
             return Err(RecordingError::NoRoom);
         };
         tracing::debug!(recording = %id, participant = %handle.participant, is_paused, "a recording begins");
+        let bucket_location = archive.config.location_of(request.bucket.as_ref()).cloned();
         let saved = watch::Sender::new(Recording {
             id,
             room: request.room.to_string(),
@@ -138,6 +139,7 @@ impl Recorder {
             },
         );
         permit.send(Session {
+            bucket_location,
             archive,
             claim,
             rooms: self.rooms.clone(),

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures::FutureExt as _;
+use tandem_model::Region;
 use tandem_rooms::{ParticipantHandle, RecorderSink as _, Rooms};
 use tokio::sync::watch;
 
@@ -11,6 +12,7 @@ use crate::archive::{Archive, Claim};
 use crate::audio_file::AudioFile;
 use crate::error::blocking;
 use crate::participant::Participant;
+use crate::recording::Store;
 use crate::{Recording, RecordingEvent, SampleRate, Status};
 
 /// How often audio is written. With [`MEDIA_DELAY`], this is the most that a killed process loses.
@@ -30,6 +32,8 @@ pub(crate) struct Session {
     pub(crate) handle: ParticipantHandle,
     pub(crate) participant: Arc<Participant>,
     pub(crate) sample_rate: SampleRate,
+    /// The region of the recording's bucket; `None` if it is unknown.
+    pub(crate) bucket_location: Option<Region>,
     pub(crate) started_at: Instant,
     /// The state as it was last saved.
     pub(crate) saved: watch::Sender<Recording>,
@@ -39,6 +43,7 @@ impl Session {
     /// Returns the ended recording, which may still need its upload.
     pub(crate) async fn run(self) -> Recording {
         let mut recording = self.saved.borrow().clone();
+        self.keep_within_regions(&mut recording);
         match self.archive.create_file(&mut recording).await {
             Ok(file) => self.record(Arc::new(file), &mut recording).await,
             Err(error) => {
@@ -60,6 +65,25 @@ impl Session {
         drop(self.claim);
         self.saved.send_replace(recording.clone());
         recording
+    }
+
+    /// Keeps the file on this node if its bucket is not known to be within the room's regions. Called after every write,
+    /// because a call that is bound to regions may enter the room later.
+    fn keep_within_regions(&self, recording: &mut Recording) {
+        if recording.store == Store::Directory {
+            return;
+        }
+        let Some(residency) = self.rooms.residency(&self.handle.room) else {
+            return;
+        };
+        if residency.allows(self.bucket_location.as_ref()) {
+            return;
+        }
+        tracing::debug!(recording = %recording.id, "a recording stays on its node: its bucket is outside the room's regions");
+        recording.store = Store::Directory;
+        recording.labels.notices.push(format!(
+            "the room never leaves {residency}, so the file stays on its node: use the store of recordings.s3, with a location there"
+        ));
     }
 
     /// Writing and syncing run side by side: a disk that takes seconds to sync must not keep audio in this process.
@@ -126,6 +150,7 @@ impl Session {
     ) {
         while writes.changed().await.is_ok() {
             let written = writes.borrow_and_update().clone();
+            self.keep_within_regions(recording);
             let file = Arc::clone(file);
             let error = written
                 .and(blocking(move || file.sync_data()).await.map_err(Arc::new))

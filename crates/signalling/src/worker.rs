@@ -91,6 +91,7 @@ impl Workers {
                 Registration {
                     id,
                     key: join.key,
+                    node: join.node,
                     request,
                 },
                 sender,
@@ -258,7 +259,13 @@ impl WorkerSocket {
         };
         self.send(Frame::Binary(to_wire::encoded(Message::Register(response))))
             .await?;
-        Ok(Registration { id, key, request })
+        let node = Some(self.workers.plane.node_id());
+        Ok(Registration {
+            id,
+            key,
+            node,
+            request,
+        })
     }
 
     /// Answers a ping. Other messages go to all nodes, and are returned for this one.
@@ -308,6 +315,7 @@ impl WorkerSocket {
                 let join = WorkerJoin {
                     id: registration.id.to_string(),
                     key: registration.key.clone(),
+                    node: registration.node,
                     request: registration.request.encode_to_vec().into(),
                     cluster: self
                         .workers

@@ -27,6 +27,8 @@ pub(crate) struct CallTrace {
     pub(crate) is_call: bool,
     /// Whether the call has begun and not yet ended.
     pub(crate) is_live: bool,
+    /// Whether nothing may be recorded for this `Call-ID`.
+    pub(crate) is_withheld: bool,
     /// The number of messages and media events that were dropped because of a limit.
     pub(crate) left_out: u32,
     /// Octets in the arena, in whole blocks.
@@ -62,12 +64,22 @@ impl CallTrace {
         self.generation = self.generation.wrapping_add(1);
         self.is_call = false;
         self.is_live = false;
+        self.is_withheld = false;
         self.left_out = 0;
         self.next_serial = 0;
         self.messages.shrink_to(KEPT_ROOM);
         self.facts.clear();
         self.facts.shrink_to(KEPT_ROOM);
         self.flows.clear();
+    }
+
+    /// Drops all messages and media events, and keeps later ones out. As after any other change, the store then
+    /// updates `arena_octets`.
+    pub(crate) fn withhold(&mut self, arena: &mut Arena) {
+        self.drop_messages(arena);
+        self.facts.clear();
+        self.flows.clear();
+        self.is_withheld = true;
     }
 
     /// Clears the trace and frees its memory.
@@ -80,11 +92,15 @@ impl CallTrace {
     }
 
     fn give_back(&mut self, arena: &mut Arena) {
+        self.drop_messages(arena);
+        self.arena_octets = 0;
+    }
+
+    fn drop_messages(&mut self, arena: &mut Arena) {
         for stored in self.messages.drain(..) {
             arena.give_back(stored.run);
         }
         self.octets = 0;
-        self.arena_octets = 0;
     }
 
     /// Octets of memory outside the arena.

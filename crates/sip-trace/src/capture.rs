@@ -89,6 +89,12 @@ impl Capture {
         self.store().end_call(sip_call_id);
     }
 
+    /// Drops the records of a `Call-ID` that this node must not keep, and records no later message of it, such as the ACK
+    /// of a refusal. Does nothing for a live call.
+    pub fn withhold(&self, sip_call_id: &[u8]) {
+        self.store().withhold(sip_call_id);
+    }
+
     /// The records of a `Call-ID`, with masked secrets.
     #[must_use]
     pub fn read(&self, sip_call_id: &[u8]) -> Option<Captured> {

@@ -135,7 +135,8 @@ impl Store {
 
     pub(crate) fn get(&self, call_id: &[u8]) -> Option<(&CallTrace, &Arena)> {
         let index = self.by_call_id.get(call_id)?;
-        Some((self.traces.get(*index as usize)?, &self.arena))
+        let trace = self.traces.get(*index as usize)?;
+        (!trace.is_withheld).then_some((trace, &self.arena))
     }
 
     /// Records a message. Drops old records if necessary. Our response begins no trace, so it is only kept with its request.
@@ -181,6 +182,9 @@ impl Store {
         needed_octets: usize,
         change: impl FnOnce(&mut CallTrace, &mut Arena),
     ) {
+        if self.traces[index as usize].is_withheld {
+            return;
+        }
         let most_octets = self.bounds.call_octets.min(self.bounds.octets / 16);
         self.forget_until(index, |store| store.arena.has_room(needed_octets));
         let trace = &mut self.traces[index as usize];
@@ -210,6 +214,10 @@ impl Store {
 
     /// Marks a trace as a live call of the gateway.
     pub(crate) fn begin_call(&mut self, call_id: &[u8]) {
+        // A peer may try a refused `Call-ID` again, and be admitted after a change of the catalog.
+        if let Some(index) = self.by_call_id.get(call_id) {
+            self.traces[*index as usize].is_withheld = false;
+        }
         self.write(call_id, 0, |trace, _| trace.is_live = true);
         let Some(index) = self.by_call_id.get(call_id) else {
             return;
@@ -223,6 +231,15 @@ impl Store {
                 generation: trace.generation,
             });
         }
+    }
+
+    /// Empties a trace for good, unless it is that of a live call: any peer can send an INVITE with that `Call-ID`.
+    pub(crate) fn withhold(&mut self, call_id: &[u8]) {
+        self.write(call_id, 0, |trace, arena| {
+            if !trace.is_live {
+                trace.withhold(arena);
+            }
+        });
     }
 
     /// Marks a call as ended, so that its trace may be dropped.

@@ -262,3 +262,21 @@ fn registrations_of_phones_are_not_kept() {
         assert_eq!(capture.read(b"a").map(|trace| trace.entries.len()), kept);
     }
 }
+
+#[test]
+fn withheld_trace_stays_empty() {
+    let capture = Capture::new(Bounds::default());
+    for call_id in ["refused", "live"] {
+        receive(&capture, call_id, "first");
+    }
+    capture.begin(b"live");
+    for call_id in ["refused", "live"] {
+        capture.withhold(call_id.as_bytes());
+        receive(&capture, call_id, "second");
+    }
+    assert!(capture.read(b"refused").is_none());
+    assert_eq!(messages(&capture.read(b"live").expect("kept")).len(), 2);
+    // The messages are gone, and not only hidden.
+    capture.begin(b"refused");
+    assert!(messages(&capture.read(b"refused").expect("begun")).is_empty());
+}

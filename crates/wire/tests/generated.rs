@@ -52,7 +52,11 @@ fn generated_code_is_current() {
     for name in ["livekit.serde.rs", "tandem.admin.v1.serde.rs"] {
         let path = dir.path().join(name);
         let code = fs::read_to_string(&path).expect("generated");
-        fs::write(&path, as_livekit_writes_json(&code, &descriptors)).expect("written");
+        let mut code = as_livekit_writes_json(&code, &descriptors);
+        if name == "livekit.serde.rs" {
+            code = without_empty_regions(&code);
+        }
+        fs::write(&path, code).expect("written");
     }
     let names = [
         "google.rpc.rs",
@@ -142,6 +146,16 @@ fn as_livekit_writes_json(code: &str, descriptors: &FileDescriptorSet) -> String
         patched.push_str(&open_numbers(known_words(&block)));
     }
     patched
+}
+
+/// Leaves out Tandem's own list `regions` while it is empty, so that LiveKit's clients get the fields that they know. The
+/// other own fields are `optional`, which a list cannot be.
+fn without_empty_regions(code: &str) -> String {
+    let written = "{\n            struct_ser.serialize_field(\"regions\"";
+    code.replace(
+        &format!("if true {written}"),
+        &format!("if !self.regions.is_empty() {written}"),
+    )
 }
 
 /// All messages by full name, with their singular message fields that are not in a `oneof`.

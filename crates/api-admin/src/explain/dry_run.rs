@@ -6,9 +6,9 @@ use tandem_api_base::context::Context;
 use tandem_api_base::{ApiError, Outcome};
 use tandem_dispatch::{
     Attempt, HiddenParty, PseudonymKey, Routed, Routing, asks_for_privacy, entry,
-    header_attributes, header_rules,
+    header_attributes, header_rules, residency,
 };
-use tandem_model::{Account, CallId, IdSuffix, Revision};
+use tandem_model::{Account, CallId, IdSuffix, ReasonCode, Residency, Revision};
 use tandem_wire::admin as wire;
 
 use super::{ExplainService, from_wire, to_wire};
@@ -59,6 +59,8 @@ impl ExplainService {
         answer.sip_account_id = call.account.map(ToString::to_string).unwrap_or_default();
         let key = self.plane.vault().pseudonym_key();
         add_participant(&mut answer, &routed, &call, account, request, key);
+        let residency = residency::of_decision(&routed.decision, account, routing.catalog());
+        add_residency(&mut answer, residency);
         Ok(answer)
     }
 }
@@ -78,6 +80,24 @@ fn account<'a>(routing: &'a Routing, name: &str) -> Result<Option<&'a Account>, 
 fn fields(request: &wire::ExplainRequest) -> impl Iterator<Item = (&[u8], &[u8])> {
     let headers = request.headers.iter();
     headers.map(|(name, value)| (name.as_bytes(), value.as_bytes()))
+}
+
+/// Adds the regions of the call. A dry run has no gateway, so it only refuses a call that every gateway would refuse.
+fn add_residency(answer: &mut wire::ExplainResponse, residency: Option<Residency>) {
+    let Some(residency) = residency else {
+        let reason = ReasonCode::OutsideRegions;
+        reason.code().clone_into(&mut answer.verdict);
+        reason.code().clone_into(&mut answer.reason);
+        answer.status = 503;
+        "The regions of the trunk and of the rule have none in common."
+            .clone_into(&mut answer.cause);
+        "Add a region of the trunk to the rule's regions.".clone_into(&mut answer.remedy);
+        return;
+    };
+    if residency.is_restricted() {
+        answer.cause += &format!(" Gateways outside {residency} refuse the call with 503.");
+    }
+    answer.residency = residency.names();
 }
 
 fn add_participant(

@@ -164,6 +164,8 @@ fn add_rule_options(spec: &mut DispatchRuleSpec, options: wire::RuleTerms) -> Re
         recording: options.recording,
         dtmf: options.dtmf,
         api_key: options.api_key.into(),
+        // The regions are a field of the rule's own message.
+        ..*spec.options.take().unwrap_or_default()
     };
     spec.options = options.boxed();
     Ok(())

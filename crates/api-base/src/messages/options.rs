@@ -4,8 +4,10 @@
 
 use std::time::Duration;
 
-use tandem_model::{AllowedDestinations, Quota, Registration, TrunkId, TrunkOptions, UsageLimits};
-use tandem_provisioning::{Command, TrunkOptionsUpdate};
+use tandem_model::{
+    AllowedDestinations, Quota, Region, Registration, Residency, TrunkId, TrunkOptions, UsageLimits,
+};
+use tandem_provisioning::{Command, ListChange, TrunkOptionsUpdate};
 use tandem_wire::livekit as wire;
 
 use super::duration::{duration, wire_duration};
@@ -71,8 +73,37 @@ own_fields!(
 );
 outbound_fields!(wire::SipOutboundTrunkInfo, wire::SipOutboundTrunkUpdate);
 
+/// Reads the field `regions` of a whole inbound trunk or rule.
+pub(crate) fn residency(names: &[String]) -> Result<Residency, ApiError> {
+    let regions = names.iter().map(|name| region(name));
+    Ok(Residency::within(regions.collect::<Result<Vec<_>, _>>()?))
+}
+
+/// Reads the field `regions` of a replace; `None` if it is empty. LiveKit's clients do not know the field, and must not
+/// lift a restriction by writing an object back.
+///
+/// # Errors
+/// [`ApiError`] for a malformed name.
+pub fn named_regions(names: &[String]) -> Result<Option<ListChange<Region>>, ApiError> {
+    let residency = residency(names)?;
+    Ok(residency.is_restricted().then(|| ListChange {
+        set: residency.regions().to_vec(),
+        add: Vec::new(),
+        remove: Vec::new(),
+        clear: false,
+    }))
+}
+
+pub(crate) fn region(name: &str) -> Result<Region, ApiError> {
+    Region::try_new(name)
+        .map_err(|error| ApiError::invalid(format!("regions: {error}")).with("field", "regions"))
+}
+
 /// The options of a new trunk.
-pub(crate) fn own_options(named: TrunkOptionsUpdate) -> Option<Box<TrunkOptions>> {
+pub(crate) fn own_options(
+    named: TrunkOptionsUpdate,
+    residency: Residency,
+) -> Option<Box<TrunkOptions>> {
     let options = TrunkOptions {
         health_interval: named.health_interval.flatten(),
         registration: named.registration.flatten(),
@@ -80,6 +111,7 @@ pub(crate) fn own_options(named: TrunkOptionsUpdate) -> Option<Box<TrunkOptions>
         advertised_host: named.advertised_host.unwrap_or_default(),
         international_prefix: named.international_prefix.unwrap_or_default(),
         limits: named.limits.unwrap_or_default(),
+        residency,
         ..TrunkOptions::default()
     };
     options.boxed()

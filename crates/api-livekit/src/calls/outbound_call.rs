@@ -12,6 +12,7 @@ use tandem_api_base::messages::limits::check_call_attributes;
 use tandem_api_base::{Answer, ApiError, Code, Outcome};
 use tandem_coordination::outbound::{Dial, OutboundLimits, OutboundParticipant, OutboundRequest};
 use tandem_dispatch::placement::Unplaced;
+use tandem_dispatch::residency;
 use tandem_model::{
     ACCOUNTS_TRUNK, Account, Attributes, CallId, CountryCode, DispatchRuleId, IncludeHeaders,
     MediaConfig, MediaEncryption, OutboundTrunkSpec, PhoneNumber, ReasonCode, Region, Revision,
@@ -186,6 +187,7 @@ impl CallService {
             rule: None,
             owner: self.call_owner(&context.caller, request.headers.keys())?,
             region: preferred_region(&request),
+            residency: residency::of_outbound(&self.plane.catalog(), trunk.destination_country),
             limits: limits(context, &request)?,
             dial: Dial {
                 trunk_id,

@@ -6,14 +6,19 @@ use tandem_api_base::auth::Grant;
 use tandem_api_base::commands::{Commands, recorded_or_stored};
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::egress_secrets::with_stored_secrets;
-use tandem_api_base::messages::options::{OutboundFields as _, OwnFields as _, replacing};
+use tandem_api_base::messages::options::{
+    OutboundFields as _, OwnFields as _, named_regions, replacing,
+};
 use tandem_api_base::messages::to_wire::{ShownSecrets, Writer, legacy_inbound, legacy_outbound};
 use tandem_api_base::secrets::Secrets;
 use tandem_api_base::warnings::RuleWarnings;
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
 use tandem_control_plane::{ControlPlane, Receipt, Vault};
 use tandem_model::{DispatchRule, DispatchRuleId, PhoneNumber, RuleDirection, TrunkId};
-use tandem_provisioning::{Command, Event, InboundTrunkUpdate, OutboundTrunkUpdate, texts};
+use tandem_provisioning::{
+    Command, DispatchRuleUpdate, Event, InboundTrunkUpdate, OutboundTrunkUpdate,
+    TrunkOptionsUpdate, texts,
+};
 use tandem_wire::livekit as wire;
 
 use list::{is_after_cursor, matches_ids, numbers_overlap};
@@ -136,7 +141,10 @@ impl SipService {
                 // A replace keeps Tandem's own options, which LiveKit's clients do not know. Those that the request
                 // names are set by an update in the same transaction.
                 let named = InboundTrunkUpdate {
-                    options: trunk.own_fields()?,
+                    options: TrunkOptionsUpdate {
+                        regions: named_regions(&trunk.regions)?,
+                        ..trunk.own_fields()?
+                    },
                     ..InboundTrunkUpdate::default()
                 };
                 let spec = Box::new(self.secrets.reader().inbound_trunk(trunk)?);
@@ -349,10 +357,16 @@ impl SipService {
                 if let Some(stored) = self.plane.catalog().dispatch_rule(&id) {
                     keep_egress_secrets(&mut rule, stored, self.plane.vault());
                 }
-                Command::ReplaceDispatchRule(
-                    id.clone(),
-                    Box::new(self.secrets.reader().dispatch_rule(rule)?),
-                )
+                // As for trunks: a replace keeps the options that the request does not name.
+                let named = DispatchRuleUpdate {
+                    regions: named_regions(&rule.regions)?,
+                    ..DispatchRuleUpdate::default()
+                };
+                let spec = Box::new(self.secrets.reader().dispatch_rule(rule)?);
+                let replace = Command::ReplaceDispatchRule(id.clone(), spec);
+                replacing(replace, named, |named| {
+                    Command::UpdateDispatchRule(id.clone(), Box::new(named))
+                })
             }
             Action::Update(update) => Command::UpdateDispatchRule(
                 id.clone(),

@@ -196,3 +196,87 @@ async fn explain_placement() {
     assert_eq!(status["members"][0]["load"]["state"], "full", "{status}");
     servers.stop().await;
 }
+
+async fn sip(servers: &Servers, method: &str, body: &Value) -> Value {
+    let path = format!("livekit.SIP/{method}");
+    let reply = servers.post(&path, body.to_string()).await;
+    assert_eq!(reply.status, 200, "{method}: {}", reply.text());
+    reply.json()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn regions_outlast_a_replace_without_them() {
+    let servers = Servers::start().await;
+    let trunk = json!({"numbers": ["+4930111"]});
+    let rule = json!({"rule": {"dispatch_rule_direct": {"room_name": "desk"}}});
+    for (kind, key, id_key, plain) in [
+        ("SIPInboundTrunk", "trunk", "sip_trunk_id", trunk),
+        (
+            "SIPDispatchRule",
+            "dispatch_rule",
+            "sip_dispatch_rule_id",
+            rule,
+        ),
+    ] {
+        let with = |regions: Value| {
+            let mut object = plain.clone();
+            object["regions"] = regions;
+            object
+        };
+        let create = json!({key: with(json!(["uk", "eu"]))});
+        let created = sip(&servers, &format!("Create{kind}"), &create).await;
+        assert_eq!(created["regions"], json!(["eu", "uk"]));
+        for (action, change, expected) in [
+            ("replace", plain.clone(), json!(["eu", "uk"])),
+            ("replace", with(json!(["us"])), json!(["us"])),
+            (
+                "update",
+                json!({"regions": {"add": ["ap"]}}),
+                json!(["ap", "us"]),
+            ),
+            ("update", json!({"regions": {"clear": true}}), Value::Null),
+        ] {
+            let request = json!({id_key: created[id_key], action: change});
+            let changed = sip(&servers, &format!("Update{kind}"), &request).await;
+            assert_eq!(changed["regions"], expected, "{request}");
+        }
+        let malformed = json!({key: with(json!(["e u"]))}).to_string();
+        let reply = servers
+            .post(&format!("livekit.SIP/Create{kind}"), malformed)
+            .await;
+        assert_eq!(reply.json()["meta"]["field"], "regions");
+    }
+    servers.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn explanation_of_inbound_regions() {
+    let servers = Servers::start().await;
+    servers.coordination.nodes().introduce(NodeFacts {
+        region: Region::try_new("eu").ok(),
+        countries: Vec::new(),
+        is_gateway: true,
+        most_calls: 10,
+    });
+    servers.coordination.nodes().set_ready();
+    let trunk = json!({"trunk": {"numbers": ["+4930111"], "regions": ["eu", "uk"]}});
+    let trunk = sip(&servers, "CreateSIPInboundTrunk", &trunk).await;
+    let call = json!({"trunk_id": trunk["sip_trunk_id"]});
+    let answer = admin(&servers, "ExplainPlacement", &call).await;
+    assert_eq!(answer["residency"], json!(["eu", "uk"]));
+    assert_eq!(answer["parts"][1]["part"], "room");
+    assert_eq!(answer["parts"][1]["regions"], json!(["eu"]));
+
+    // Through a draft, as `tandem apply` and the console write rules.
+    let rule = json!({"name": "r", "trunk_ids": [trunk["sip_trunk_id"]], "regions": ["us"],
+        "rule": {"dispatch_rule_direct": {"room_name": "desk"}}});
+    let draft = json!({"draft": {"objects": [{"dispatch_rule": rule}]}});
+    admin(&servers, "Apply", &draft).await;
+    let call = json!({"to": "+4930111", "from": "+4930222", "source": "203.0.113.7"});
+    let dry_run = admin(&servers, "Explain", &call).await;
+    assert_eq!(dry_run["reason"], "outside-regions");
+    let call = json!({"rule_id": dry_run["rule_id"]});
+    let answer = admin(&servers, "ExplainPlacement", &call).await;
+    assert_eq!(answer["reason"], "outside-regions");
+    servers.stop().await;
+}

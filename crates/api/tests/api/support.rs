@@ -136,6 +136,7 @@ impl Servers {
                     dir: dir.path().join("recordings"),
                     index_dir: dir.path().join("recording-index"),
                     bucket: None,
+                    bucket_location: None,
                     networks,
                     encrypts: false,
                     retention: None,

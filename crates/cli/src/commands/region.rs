@@ -1,11 +1,11 @@
-//! Country routes, and the gateway that a call would leave from.
+//! Country routes, and the regions that a call would be in.
 
 use std::io::Write;
 
 use clap::{Args, Subcommand};
 use tandem_wire::admin::{
-    CountryRoute, DeleteCountryRouteRequest, ExplainPlacementRequest, ListCountryRoutesRequest,
-    PlacementStep, SetCountryRouteRequest,
+    CallPart, CountryRoute, DeleteCountryRouteRequest, ExplainPlacementRequest,
+    ListCountryRoutesRequest, PlacementStep, SetCountryRouteRequest,
 };
 
 use crate::Fault;
@@ -40,23 +40,38 @@ const CONSIDERED: &[Column<PlacementStep>] = &[
     }),
 ];
 
+const PARTS: &[Column<CallPart>] = &[
+    ("PART", |part| Cell::text(&part.part)),
+    ("REGION", |part| Cell::text(&part.regions)),
+    ("WHY", |part| Cell::text(&part.why)),
+];
+
 /// Commands for regions and country routes.
 #[derive(Debug, Subcommand)]
 pub enum RegionCommand {
     /// Manage the regions that calls to each country leave from
     #[command(subcommand)]
     Route(RouteCommand),
-    /// Show which gateway an outbound call would leave from, without placing it
+    /// Show the gateway of a call and the region of each of its parts, without placing it
     Explain(PlacementArgs),
 }
 
-/// A hypothetical outbound call.
+/// A hypothetical call.
 #[derive(Clone, Debug, Args)]
 pub struct PlacementArgs {
     /// Destination country as ISO 3166-1 alpha-2; omit it for a trunk without a country
     #[arg(long, value_name = "COUNTRY", default_value = "")]
     pub country: String,
-    /// Region that the request prefers
+    /// Id of the call's trunk, inbound or outbound
+    #[arg(long, value_name = "ID", default_value = "")]
+    pub trunk: String,
+    /// Id of the rule that takes an inbound call
+    #[arg(long, value_name = "ID", default_value = "")]
+    pub rule: String,
+    /// Agent of the call; by default the first one of the rule, or any
+    #[arg(long, value_name = "NAME", default_value = "")]
+    pub agent: String,
+    /// Region that the request prefers, or in which an inbound call arrives
     #[arg(long, value_name = "REGION", default_value = "")]
     pub region: String,
     /// Id of the call, which decides between equal gateways
@@ -87,7 +102,7 @@ pub struct RouteSetArgs {
     /// Regions that calls leave from, best first, separated by commas
     #[arg(long, value_name = "REGIONS", value_delimiter = ',', required = true)]
     pub regions: Vec<String>,
-    /// Fail a call that no gateway of these regions takes, instead of trying the default route
+    /// Keep every part of a call in these regions, and fail the call if that is not possible
     #[arg(long)]
     pub never_leave: bool,
     /// Comment, connection and output options.
@@ -153,17 +168,25 @@ fn delete(args: &RouteDeleteArgs, out: &mut dyn Write) -> Result<(), Fault> {
     })
 }
 
-/// Shows the chosen gateway or the reason for none, then a table of the gateways that were considered.
+/// Shows the chosen gateway or the reason for none, then tables of the call's parts and of the gateways that were
+/// considered.
 fn explain(args: &PlacementArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let request = ExplainPlacementRequest {
         country: args.country.clone(),
         region: args.region.clone(),
         call_id: args.call.clone(),
+        trunk_id: args.trunk.clone(),
+        rule_id: args.rule.clone(),
+        agent_name: args.agent.clone(),
     };
     let placement =
         Client::new(&args.common.connection)?.call(&methods::EXPLAIN_PLACEMENT, &request)?;
     show(&args.common.output, placement.json(), out, |_| {
-        let outcome = record(&placement.json_without(&["considered"]));
-        format!("{outcome}\n{}", rows(CONSIDERED, &placement.considered))
+        let outcome = record(&placement.json_without(&["considered", "parts"]));
+        let considered = rows(CONSIDERED, &placement.considered);
+        if placement.parts.is_empty() {
+            return format!("{outcome}\n{considered}");
+        }
+        format!("{outcome}\n{}\n{considered}", rows(PARTS, &placement.parts))
     })
 }

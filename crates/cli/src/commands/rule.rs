@@ -43,6 +43,7 @@ const COLUMNS: &[Column<SipDispatchRuleInfo>] = &[
 const WIDE: &[Column<SipDispatchRuleInfo>] = &[
     ("CREATED", |rule| Cell::time(&rule.created_at)),
     ("AGENTS", |rule| Cell::text(&agent_names(rule))),
+    ("REGIONS", |rule| Cell::text(&rule.regions)),
     ("ATTRIBUTES", |rule| Cell::text(&rule.attributes)),
     ("METADATA", |rule| Cell::text(&rule.metadata)),
 ];
@@ -82,6 +83,10 @@ pub struct RuleOptions {
     #[arg(long = "attribute", value_name = "NAME=VALUE", value_parser = pair)]
     #[serde(serialize_with = "map")]
     attributes: Vec<(String, String)>,
+    /// Keep every part of a call in these regions, separated by commas; "" allows all
+    #[arg(long, value_name = "REGIONS")]
+    #[serde(serialize_with = "list")]
+    regions: Vec<String>,
     /// Metadata of the caller, for your application
     #[arg(long, value_name = "TEXT")]
     metadata: Option<String>,

@@ -9,9 +9,10 @@ use tandem_model::{
     CountryRouteSpec, Destination, DispatchRule, DispatchRuleId, DispatchRuleSpec, EventId,
     HeaderRules, Headers, InboundTrunk, InboundTrunkSpec, IncludeHeaders, MediaConfig,
     MediaEncryption, OutboundTrunk, OutboundTrunkSpec, PhoneNumber, PinTag, Quota, Region,
-    Registration, Revision, RoomConfig, RoomName, RoomOptions, RoutePolicy, RuleDirection,
-    RuleKind, RuleOptions, RuleScope, Sealed, SealedPin, SipTransport, Stamps, Timestamp, TrunkId,
-    TrunkOptions, Webhook, WebhookEvent, WebhookId, WebhookKey, WebhookSpec, WebhookUrl,
+    Registration, Residency, Revision, RoomConfig, RoomName, RoomOptions, RoutePolicy,
+    RuleDirection, RuleKind, RuleOptions, RuleScope, Sealed, SealedPin, SipTransport, Stamps,
+    Timestamp, TrunkId, TrunkOptions, Webhook, WebhookEvent, WebhookId, WebhookKey, WebhookSpec,
+    WebhookUrl,
 };
 use tandem_provisioning::{Actor, Envelope, Event, Origin};
 
@@ -240,6 +241,7 @@ fn rule_options(options: wire::RuleTerms) -> Parsed<Box<RuleOptions>> {
         recording: options.recording,
         dtmf: options.dtmf,
         api_key: options.api_key.into(),
+        residency: residency(&options.regions)?,
     }))
 }
 
@@ -262,7 +264,12 @@ fn trunk_options(options: wire::TrunkTerms) -> Parsed<Box<TrunkOptions>> {
         international_prefix: options.international_prefix.into(),
         limits: super::usage_limits::decode(&options.limits.unwrap_or_default())
             .map_err(|_| invalid("limits.allowed_destinations"))?,
+        residency: residency(&options.regions)?,
     }))
+}
+
+fn residency(regions: &[String]) -> Parsed<Residency> {
+    Residency::from_names(regions).map_err(|_| invalid("regions"))
 }
 
 fn ringing_timeout_status(number: u32) -> Parsed<Option<u16>> {

@@ -220,6 +220,7 @@ fn rule_options(options: &RuleOptions) -> wire::RuleTerms {
         recording: options.recording,
         dtmf: options.dtmf,
         api_key: options.api_key.to_string(),
+        regions: options.residency.names(),
     }
 }
 
@@ -241,6 +242,7 @@ fn trunk_options(options: &TrunkOptions) -> wire::TrunkTerms {
             .unwrap_or_default(),
         advertised_host: options.advertised_host.to_string(),
         international_prefix: options.international_prefix.to_string(),
+        regions: options.residency.names(),
         limits: options.limits.if_set().map(super::usage_limits::encode),
     }
 }

@@ -170,6 +170,9 @@ pub struct RuleTerms {
     pub dtmf: bool,
     #[prost(string, tag = "10")]
     pub api_key: ::prost::alloc::string::String,
+    /// The regions that the rule's calls never leave, sorted. Empty for all.
+    #[prost(string, repeated, tag = "11")]
+    pub regions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Settings of a trunk that LiveKit's API does not have. Absent if none is set.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -206,6 +209,9 @@ pub struct TrunkTerms {
     /// Absent if none is set.
     #[prost(message, optional, tag = "72")]
     pub limits: ::core::option::Option<UsageLimits>,
+    /// The regions that the calls of an inbound trunk never leave, sorted. Empty for all.
+    #[prost(string, repeated, tag = "74")]
+    pub regions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Allowed destinations, and limits on the volume of calls. 0 means no limit.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, HashSet};
 
 use tandem_consensus::NodeId;
 use tandem_dispatch::placement::GatewayState;
-use tandem_model::{AccountId, BranchRole, CallId};
+use tandem_model::{BranchRole, CallId, Residency};
 
 use super::{OutboundRequest, Phones};
 use crate::nodes::Nodes;
@@ -23,7 +23,7 @@ pub(super) fn branches(
         return vec![(request, None)];
     };
     let mut branches = Vec::new();
-    for (holder, bindings) in binding_groups(nodes, registry, &phones.account, &phones.bindings) {
+    for (holder, bindings) in binding_groups(nodes, registry, &phones, &request.residency) {
         let mut branch = request.clone();
         branch.dial.phones = Some(Phones {
             account: phones.account.clone(),
@@ -47,16 +47,19 @@ pub(super) fn branches(
 fn binding_groups(
     nodes: &Nodes,
     registry: &PhoneRegistry,
-    account: &AccountId,
-    only: &[u64],
+    phones: &Phones,
+    residency: &Residency,
 ) -> Vec<(Option<NodeId>, Vec<u64>)> {
-    let gateways = nodes.gateways();
+    let mut gateways = nodes.gateways();
+    // A gateway outside the call's regions counts as lost: another one calls its phones directly.
+    gateways.retain(|one| residency.allows(one.region.as_ref()));
     let is_alive = |node: &NodeId| {
         gateways
             .iter()
             .any(|one| one.node == *node && one.state != GatewayState::Away)
     };
-    let mut bindings = registry.bindings(account);
+    let mut bindings = registry.bindings(&phones.account);
+    let only = &phones.bindings;
     bindings.retain(|binding| only.is_empty() || only.contains(&binding.key()));
     // Of the flows of one phone, the first is kept: prefer one whose gateway still runs.
     bindings.sort_by_key(|binding| !is_alive(&binding.node));

@@ -3,7 +3,7 @@ use std::time::Duration;
 use tandem_consensus::decode_trunk;
 use tandem_model::{
     AccountId, AllowedDestinations, BranchRole, CallId, Dialtone, DispatchRuleId, ParticipantSid,
-    PhoneNumber, Quota, ReasonCode, Revision, RoomName, TrunkId, UsageLimits,
+    PhoneNumber, Quota, ReasonCode, Residency, Revision, RoomName, TrunkId, UsageLimits,
 };
 use tandem_wire::internal as wire;
 
@@ -69,6 +69,7 @@ pub(super) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
         },
         // The sending node has chosen the gateway already.
         region: None,
+        residency: Residency::from_names(&request.residency).map_err(|_| "residency")?,
         limits: OutboundLimits {
             ringing_timeout: request.ringing_timeout_ms.map(Duration::from_millis),
             max_call_duration: request.max_call_duration_ms.map(Duration::from_millis),

@@ -134,6 +134,7 @@ impl Outbound {
         let wanted = PlacementRequest {
             country: request.country(),
             region: request.region.as_ref(),
+            residency: &request.residency,
             call: request.call.as_str(),
         };
         loop {

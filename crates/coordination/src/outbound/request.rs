@@ -5,8 +5,8 @@ use std::time::Duration;
 use tandem_dispatch::account_attributes;
 use tandem_model::{
     Account, AccountId, Attributes, BranchRole, CallId, CountryCode, Dialtone, DispatchRuleId,
-    MediaConfig, OutboundTrunkSpec, ParticipantSid, PhoneNumber, ReasonCode, Region, Revision,
-    RoomName, TrunkId,
+    MediaConfig, OutboundTrunkSpec, ParticipantSid, PhoneNumber, ReasonCode, Region, Residency,
+    Revision, RoomName, TrunkId,
 };
 
 use crate::usage::{CallOwner, Denied};
@@ -25,6 +25,8 @@ pub struct OutboundRequest {
     pub participant: OutboundParticipant,
     /// The preferred region of the gateway. Only the node that chooses the gateway reads it.
     pub region: Option<Region>,
+    /// The regions that the call never leaves: those of its country's route, and of the call that it continues.
+    pub residency: Residency,
     /// Timeouts for ringing and for the whole call.
     pub limits: OutboundLimits,
     /// The requester's limits, which apply in addition to the trunk's.

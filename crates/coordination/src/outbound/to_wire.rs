@@ -58,6 +58,7 @@ pub(super) fn request(from: NodeId, request: &OutboundRequest) -> wire::PlaceReq
         to_user: text(&dial.own.to_user),
         from_header: text(&dial.own.from),
         revision: request.revision.0,
+        residency: request.residency.names(),
         account_id: phones
             .map(|phones| phones.account.to_string())
             .unwrap_or_default(),

@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering;
 
 use support::{Node, call, cluster, hear, route, stop};
 use tandem_coordination::outbound::{CallFailed, CallPlaced, OutboundRequest, PlaceError};
-use tandem_model::{ReasonCode, RoutePolicy};
+use tandem_model::{ReasonCode, Residency, RoutePolicy};
 use tandem_test_kit::wait_until_async;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::calls_client::CallsClient;
@@ -28,7 +28,10 @@ fn waiting(request: OutboundRequest) -> OutboundRequest {
 async fn call_uses_region_of_its_country() {
     let nodes = cluster(&["eu", "us", "ap"]).await;
     route(&nodes, "US", &["us"], RoutePolicy::NeverLeave).await;
-    let request = call("SCL_1", "US");
+    let request = OutboundRequest {
+        residency: Residency::from_names(&["us".to_owned()]).expect("a region"),
+        ..call("SCL_1", "US")
+    };
     let placed = nodes[0]
         .coordination
         .outbound()

@@ -352,6 +352,7 @@ pub(crate) fn call(id: &str, country: &str) -> OutboundRequest {
             may_replace: false,
         },
         region: None,
+        residency: tandem_model::Residency::ANYWHERE,
         limits: OutboundLimits {
             ringing_timeout: Some(Duration::from_millis(1_500)),
             max_call_duration: Some(Duration::from_secs(60)),

@@ -62,6 +62,7 @@ use crate::edge::Edge;
 use crate::facts::Facts;
 use crate::owner::Owner;
 use crate::pending_byes::PendingByes;
+use crate::residency::Location;
 use crate::services::Services;
 use crate::shared::Shared;
 use crate::siprec::RecordingSessions;
@@ -222,6 +223,10 @@ impl<'a> CallContext<'a> {
 
     fn is_full(&self) -> bool {
         self.shared.calls() >= self.config.max_calls
+    }
+
+    fn location(&self) -> Location<'_> {
+        Location::new(self.services, self.cluster)
     }
 
     /// The id of a new call of this thread.

@@ -37,7 +37,7 @@ impl LiveCall {
 
     /// The regions that may have any part of this call.
     pub(super) fn residency(&self) -> Residency {
-        Residency::ANYWHERE
+        self.facts.residency.clone()
     }
 
     /// The trunk's mapping between header fields and attributes.

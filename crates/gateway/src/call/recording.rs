@@ -1,17 +1,23 @@
 //! Decides whether the SIPREC recorder gets a call.
 
-use tandem_model::RECORDING_ATTRIBUTE;
+use tandem_model::{RECORDING_ATTRIBUTE, ReasonCode};
 
 use super::{CallContext, LiveCall, Side};
 use crate::siprec::RecordedCall;
 
 /// Begins the recording session of a call that is to be recorded.
 pub(super) fn begin(call: &LiveCall, cx: &mut CallContext<'_>) {
-    if let Some(config) = &cx.config.siprec
-        && (config.records_all || is_requested(call, cx))
-    {
-        cx.siprec.begin(&call.id, config, cx.resolver);
+    let Some(config) = &cx.config.siprec else {
+        return;
+    };
+    if !config.records_all && !is_requested(call, cx) {
+        return;
     }
+    // A recorder without a region of its own is in that of this gateway, which the call allows.
+    if config.region.is_some() && !call.facts.residency.allows(config.region.as_ref()) {
+        return cx.services.notice(&call.id, ReasonCode::OutsideRegions);
+    }
+    cx.siprec.begin(&call.id, config, cx.resolver);
 }
 
 pub(super) fn recorded_call(call: &LiveCall) -> RecordedCall<'_> {

@@ -10,8 +10,8 @@ use tandem_call_log::{CallRecord, CallState, Direction, Parties, Times, VerdictR
 use tandem_coordination::outbound::OutboundRequest;
 use tandem_dispatch::{Entry, PinInput};
 use tandem_model::{
-    AccountId, BRIDGE_ATTRIBUTE, CallId, DispatchRuleId, PhoneNumber, PinTag, ReasonCode, Revision,
-    RoomName, Timestamp, TrunkId,
+    AccountId, BRIDGE_ATTRIBUTE, CallId, DispatchRuleId, PhoneNumber, PinTag, ReasonCode,
+    Residency, Revision, RoomName, Timestamp, TrunkId,
 };
 use tandem_rtp_proto::sdp::{Encryption, Policy, SavedSession};
 use tandem_rtp_proto::srtp::Seed;
@@ -56,6 +56,7 @@ pub(crate) fn call(id: &CallId, facts: Bytes) -> Option<SavedCall> {
             from_headers: pairs(call.header_attributes),
             remote_headers: RemoteHeaders::from_octets(call.remote_headers),
             instance: None,
+            residency: Residency::from_names(&call.residency).ok()?,
             // The gateway finds the account in its catalog.
             account: None,
             bridge: entry

@@ -46,6 +46,7 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
         tls_name: call.tls_name,
         peer_addresses: texts(&call.peer_addresses),
         has_login: call.has_login,
+        residency: call.facts.residency.names(),
         from_account,
         to_account,
     };

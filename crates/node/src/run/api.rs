@@ -39,9 +39,11 @@ pub(super) fn api_config(
         max_body: config.http.max_body_bytes,
         timeout: config.http.request_timeout,
         reveal_secrets: config.api.reveal_secrets,
-        recordings: config
-            .recordings
-            .to_api(&config.storage, config.webhooks.networks()),
+        recordings: config.recordings.to_api(
+            &config.node,
+            &config.storage,
+            config.webhooks.networks(),
+        ),
         capture: capture.clone(),
         webhooks: config
             .webhooks

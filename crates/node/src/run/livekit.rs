@@ -5,7 +5,7 @@ use std::sync::Arc;
 use anyhow::{Context as _, Result};
 use tandem_control_plane::ControlPlane;
 use tandem_livekit_client::{LiveKit, LiveKitConfig, RuleSettings};
-use tandem_model::DispatchRuleId;
+use tandem_model::{DispatchRuleId, Region};
 use tandem_node::config::Config;
 use tandem_rooms::Backend;
 use tandem_rtp_io::Media;
@@ -24,6 +24,7 @@ pub(super) fn start(
         url: server.url.parse().map_err(anyhow::Error::msg)?,
         api_key: server.api_key.clone(),
         api_secret: server.api_secret.reveal().to_owned(),
+        region: server.region.as_deref().map(Region::try_new).transpose()?,
         reconnect_timeout: server.reconnect_timeout,
         agent_timeout: server.supervise_agents.then_some(server.agent_timeout),
         rule_settings: Box::new(move |id| rule_settings(&plane, id)),

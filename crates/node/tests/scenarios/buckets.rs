@@ -142,6 +142,33 @@ fn bucket_in_inner_network_is_refused_early() {
 }
 
 #[test]
+fn recording_stays_on_its_node_once_a_bound_call_enters() {
+    let dir = tempdir().expect("a folder");
+    let store = Store::start();
+    let node = start_node(dir.path(), ALLOW_LOOPBACK);
+    let mut rule = direct("meeting", "");
+    rule["dispatch_rule"]["regions"] = json!(["local"]);
+    node.sip_api("CreateSIPDispatchRule", &rule);
+    node.post(
+        "/twirp/livekit.RoomService/CreateRoom",
+        &json!({"name": "meeting"}),
+    );
+    let (status, started) = node.post(START, &composite(&store.endpoint()));
+    assert_eq!(status, 200, "{started}");
+    let phone = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 400.0);
+    phone.invite(1, "");
+    recording(&node, |one| {
+        one["details"].to_string().contains("never leaves local")
+    });
+    node.post(
+        "/twirp/livekit.Egress/StopEgress",
+        &json!({"egress_id": started["egress_id"]}),
+    );
+    recording(&node, |one| one["status"] == "EGRESS_COMPLETE");
+    assert!(store.listener.accept().is_err());
+}
+
+#[test]
 fn stored_buckets_lose_access_with_their_network() {
     let dir = tempdir().expect("a folder");
     let store = Store::start();

@@ -37,6 +37,7 @@ mod recordings;
 mod refused_networks;
 mod registrar;
 mod rejections;
+mod residency;
 mod restarts;
 mod ringback;
 mod ringing;

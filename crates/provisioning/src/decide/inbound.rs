@@ -99,6 +99,7 @@ fn check_update(update: &InboundTrunkUpdate) -> Result<(), Refusal> {
         update.allowed_addresses.as_ref(),
     )?;
     check_list("update.allowed_numbers", update.allowed_numbers.as_ref())?;
+    check_list("update.regions", update.options.regions.as_ref())?;
     check_media("update.media", update.media.as_ref())
 }
 

@@ -10,7 +10,7 @@ use tandem_model::{
 };
 
 use super::first_free;
-use crate::list_change::{change_list, check_list};
+use crate::list_change::{change_list, change_regions, check_list};
 use crate::merge::{lift_encryption, merge_attributes, set, sync_encryption};
 use crate::numbers::{replace_prefix, shared_prefix};
 use crate::object::stamps;
@@ -61,6 +61,7 @@ pub(super) fn update(
     now: Timestamp,
 ) -> Result<Vec<Event>, Refusal> {
     check_list("update.trunk_ids", update.trunk_ids.as_ref())?;
+    check_list("update.regions", update.regions.as_ref())?;
     check_media("update.media", update.media.as_ref())?;
     let stored = stored_inbound(catalog, id)?;
     let spec = updated(&stored.spec, update);
@@ -167,5 +168,10 @@ fn updated(stored: &DispatchRuleSpec, update: &DispatchRuleUpdate) -> DispatchRu
         spec.media.clone_from(&update.media);
     }
     sync_encryption(&mut spec.media, &mut spec.media_encryption);
+    if update.regions.is_some() {
+        let mut options = spec.options.take().unwrap_or_default();
+        change_regions(&mut options.residency, update.regions.as_ref());
+        spec.options = options.boxed();
+    }
     spec
 }

@@ -14,8 +14,8 @@ mod routing;
 mod webhook;
 
 use tandem_model::{
-    Auth, DispatchRuleSpec, Headers, InboundTrunkSpec, MediaConfig, OutboundTrunkSpec, RuleKind,
-    TrunkOptions,
+    Auth, DispatchRuleSpec, Headers, InboundTrunkSpec, MediaConfig, OutboundTrunkSpec,
+    RuleDirection, RuleKind, TrunkOptions,
 };
 
 use crate::{Refusal, texts};
@@ -51,6 +51,9 @@ pub(crate) fn check_inbound(spec: &InboundTrunkSpec) -> Result<(), Refusal> {
     }
     check_numbers("trunk.numbers", &spec.numbers)?;
     check_numbers("trunk.allowed_numbers", &spec.allowed_numbers)?;
+    if let Some(options) = &spec.options {
+        route::check_count("trunk.regions", options.residency.regions())?;
+    }
     check_tandem_fields(spec.options.as_deref())?;
     check_credentials(&spec.auth)?;
     check_media("trunk.media", spec.media.as_ref())?;
@@ -118,7 +121,23 @@ pub(crate) fn check_rule(spec: &DispatchRuleSpec) -> Result<(), Refusal> {
     check_kind(&spec.kind)?;
     check_numbers("dispatch_rule.inbound_numbers", &spec.scope.inbound_numbers)?;
     check_numbers("dispatch_rule.numbers", &spec.scope.numbers)?;
+    check_rule_regions(spec)?;
     check_media("dispatch_rule.media", spec.media.as_ref())
+}
+
+fn check_rule_regions(spec: &DispatchRuleSpec) -> Result<(), Refusal> {
+    let field = "dispatch_rule.regions";
+    let Some(options) = &spec.options else {
+        return Ok(());
+    };
+    if options.direction == RuleDirection::Outbound && options.residency.is_restricted() {
+        let text = format!(
+            "regions has {}, but the rule is for outbound calls: remove them, and give the country a route with never_leave",
+            options.residency
+        );
+        return Err(Refusal::invalid(field, text));
+    }
+    route::check_count(field, options.residency.regions())
 }
 
 fn check_kind(kind: &RuleKind) -> Result<(), Refusal> {

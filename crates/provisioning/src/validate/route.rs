@@ -1,8 +1,8 @@
-use tandem_model::{CountryRouteSpec, Destination, RoutePolicy};
+use tandem_model::{CountryRouteSpec, Destination, Region, RoutePolicy};
 
 use crate::Refusal;
 
-/// The maximum number of regions of an entry: a call may try all of them.
+/// The maximum number of regions of an entry, a trunk or a rule: a call may try all of them, and its copies list them.
 const MAX_REGIONS: usize = 16;
 
 /// Checks an entry of the routing table for countries.
@@ -14,12 +14,7 @@ pub(crate) fn check(destination: Destination, spec: &CountryRouteSpec) -> Result
             "regions is empty: list the regions for calls to {destination}, or delete the entry"
         ));
     }
-    if regions.len() > MAX_REGIONS {
-        return refused(format!(
-            "regions has {} names, and the maximum is {MAX_REGIONS}: remove some",
-            regions.len()
-        ));
-    }
+    check_count("regions", regions)?;
     let twice = (1..regions.len()).find(|at| regions[..*at].contains(&regions[*at]));
     if let Some(at) = twice {
         return refused(format!(
@@ -32,4 +27,16 @@ pub(crate) fn check(destination: Destination, spec: &CountryRouteSpec) -> Result
         return Err(Refusal::invalid("policy", text));
     }
     Ok(())
+}
+
+/// Checks the length of a list of regions.
+pub(crate) fn check_count(field: &'static str, regions: &[Region]) -> Result<(), Refusal> {
+    if regions.len() <= MAX_REGIONS {
+        return Ok(());
+    }
+    let text = format!(
+        "regions has {} names, and the maximum is {MAX_REGIONS}: remove some",
+        regions.len()
+    );
+    Err(Refusal::invalid(field, text))
 }

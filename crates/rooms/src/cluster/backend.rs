@@ -1,6 +1,6 @@
 use std::time::Duration;
 
-use tandem_model::RoomName;
+use tandem_model::{Region, RoomName};
 
 use crate::{Join, ParticipantInfo, RemoteParticipant};
 
@@ -9,6 +9,9 @@ use crate::{Join, ParticipantInfo, RemoteParticipant};
 pub trait Backend: Send + Sync + 'static {
     /// The address that clients use for the rooms.
     fn url(&self) -> &str;
+
+    /// The region of the server, if the operator has named it. Calls that are bound to other regions cannot use it.
+    fn region(&self) -> Option<&Region>;
 
     /// Joins a caller without blocking. `RoomEvent::Entered` or `RoomEvent::NotEntered` follows.
     fn join(&self, join: Join) -> RemoteParticipant;

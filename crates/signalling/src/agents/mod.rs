@@ -7,10 +7,11 @@
 //!
 //! Every node knows every worker, and offers it the jobs of its own rooms.
 
+mod sites;
 pub(crate) mod to_wire;
 mod webhooks;
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -20,7 +21,8 @@ use tandem_api_base::auth::Keys;
 use tandem_api_base::events::queue::EventQueue;
 use tandem_api_base::shutdown::until;
 use tandem_api_base::warnings::KnownWorkers;
-use tandem_model::{JobId, RoomName, WorkerId};
+use tandem_coordination::Coordination;
+use tandem_model::{AgentDispatch, JobId, Region, RoomName, WorkerId};
 use tandem_rooms::Rooms;
 use tandem_telemetry::instruments;
 use tandem_wire::livekit::{JobStatus, JobType};
@@ -31,6 +33,8 @@ use wire::worker_message::Message as WorkerMessage;
 
 /// How often the timeouts of jobs are checked.
 const TICK: Duration = Duration::from_millis(250);
+/// How often the regions of the nodes, and the round trips to them, are read again.
+const SITES_INTERVAL: Duration = Duration::from_secs(1);
 /// The maximum number of workers in a cluster.
 const MAX_WORKERS: usize = 4_096;
 /// A worker's error text is cut to this many characters.
@@ -39,6 +43,7 @@ const MAX_ERROR_LEN: usize = 1_024;
 /// The workers of all nodes, and the jobs of this node's rooms. A clone is another handle to them.
 #[derive(Clone)]
 pub struct Agents {
+    coordination: Coordination,
     rooms: Rooms,
     keys: Keys,
     /// `None` without receivers of webhooks.
@@ -58,6 +63,8 @@ pub(crate) struct Registration {
     pub(crate) id: WorkerId,
     /// The API key of its token, which signs the tokens of its agents.
     pub(crate) key: String,
+    /// The node with its WebSocket; `None` if that node is of an earlier release.
+    pub(crate) node: Option<u64>,
     pub(crate) request: wire::RegisterWorkerRequest,
 }
 
@@ -70,8 +77,14 @@ pub(crate) struct RegisteredWorker {
 impl Agents {
     /// `events` is `None` if webhooks in LiveKit's form have no receiver.
     #[must_use]
-    pub fn new(rooms: Rooms, keys: Keys, events: Option<EventQueue>) -> Self {
+    pub fn new(
+        coordination: Coordination,
+        rooms: Rooms,
+        keys: Keys,
+        events: Option<EventQueue>,
+    ) -> Self {
         Self {
+            coordination,
             rooms,
             keys,
             events,
@@ -82,24 +95,35 @@ impl Agents {
     /// Follows the rooms of this node until `stopped` is set.
     pub async fn run(self, stopped: watch::Receiver<bool>) {
         let mut ticks = tokio::time::interval(TICK);
+        let mut surveys = tokio::time::interval(SITES_INTERVAL);
         loop {
             tokio::select! {
                 names = self.rooms.changed().take() => for name in names {
                     self.update_room(&name);
                 },
                 _ = ticks.tick() => self.change(State::tick),
+                _ = surveys.tick() => self.update_sites(),
                 () = until(stopped.clone()) => return,
             }
         }
     }
 
+    fn update_sites(&self) {
+        let sites = sites::survey(&self.coordination);
+        self.change(|state, now| state.dispatcher.set_sites(sites, now));
+    }
+
     fn update_room(&self, name: &RoomName) {
         self.change(|state, now| {
             let room = self.rooms.snapshot(name);
+            // Read after the snapshot, so that it covers every call in it. A room without one has ended meanwhile.
+            let residency = self.rooms.residency(name);
+            let room = room.filter(|_| residency.is_some());
+            let residency = residency.unwrap_or_default();
             let new_id = || JobId::from_random(rand::random());
             state
                 .dispatcher
-                .update_room(name, room.as_ref(), new_id, now);
+                .update_room(name, room.as_ref(), &residency, new_id, now);
             // A caller may have joined since the fault was reported.
             for fault in state
                 .dispatcher
@@ -136,7 +160,10 @@ impl Agents {
                 JobType::JtParticipant => JobKind::Participant,
             },
             status: WorkerStatus::default(),
+            node: registration.node,
         };
+        // The worker's node may have joined the cluster since the last survey.
+        self.update_sites();
         self.change(|state, now| {
             let has_place = state.senders.len() < MAX_WORKERS && !state.senders.contains_key(id);
             has_place.then(|| {
@@ -321,6 +348,21 @@ impl KnownWorkers for Agents {
             dispatcher.workers().any(|(_, worker)| {
                 &*worker.agent_name == agent_name && &*worker.deployment == deployment
             })
+        })
+    }
+
+    fn free_regions(&self, agent: Option<&AgentDispatch>) -> BTreeSet<Region> {
+        let serves = |worker: &Worker| {
+            agent.is_none_or(|agent| {
+                worker.agent_name == agent.agent_name && worker.deployment == agent.deployment
+            })
+        };
+        self.read(|dispatcher| {
+            let free = dispatcher
+                .workers()
+                .filter(|(_, worker)| serves(worker) && !worker.status.is_full);
+            free.filter_map(|(id, _)| dispatcher.region_of(id).cloned())
+                .collect()
         })
     }
 }

@@ -2968,6 +2968,9 @@ pub struct SipInboundTrunkInfo {
     /// Tandem's own: replaces all limits. An update without it keeps them.
     #[prost(message, optional, tag = "72")]
     pub limits: ::core::option::Option<SipUsageLimits>,
+    /// Tandem's own: the regions that the trunk's calls never leave. Empty for all; empty in a replace keeps what is stored.
+    #[prost(string, repeated, tag = "74")]
+    pub regions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SipInboundTrunkUpdate {
@@ -3003,6 +3006,9 @@ pub struct SipInboundTrunkUpdate {
     /// Tandem's own in an update. SIP_STATUS_UNKNOWN restores the default.
     #[prost(enumeration = "SipStatusCode", optional, tag = "73")]
     pub ringing_timeout_status: ::core::option::Option<i32>,
+    /// Tandem's own. Without any region left, calls may be anywhere.
+    #[prost(message, optional, tag = "74")]
+    pub regions: ::core::option::Option<ListUpdate>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SipOutboundTrunkInfo {
@@ -3326,6 +3332,9 @@ pub struct SipDispatchRuleInfo {
     pub updated_at: ::core::option::Option<crate::well_known::Timestamp>,
     #[prost(message, optional, tag = "16")]
     pub media: ::core::option::Option<SipMediaConfig>,
+    /// Tandem's own: the regions that the rule's calls never leave. Empty for all; empty in a replace keeps what is stored.
+    #[prost(string, repeated, tag = "74")]
+    pub regions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SipDispatchRuleUpdate {
@@ -3346,6 +3355,9 @@ pub struct SipDispatchRuleUpdate {
     pub media_encryption: ::core::option::Option<i32>,
     #[prost(message, optional, tag = "7")]
     pub media: ::core::option::Option<SipMediaConfig>,
+    /// Tandem's own. Without any region left, calls may be anywhere.
+    #[prost(message, optional, tag = "74")]
+    pub regions: ::core::option::Option<ListUpdate>,
 }
 /// With dispatch_rule set, the flat fields of old clients mean nothing.
 #[derive(Clone, PartialEq, ::prost::Message)]

@@ -15493,6 +15493,9 @@ impl serde::Serialize for SipDispatchRuleInfo {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("livekit.SIPDispatchRuleInfo", len)?;
         if true {
             struct_ser.serialize_field("sip_dispatch_rule_id", &self.sip_dispatch_rule_id)?;
@@ -15534,6 +15537,9 @@ impl serde::Serialize for SipDispatchRuleInfo {
         struct_ser.serialize_field("created_at", &self.created_at)?;
         struct_ser.serialize_field("updated_at", &self.updated_at)?;
         struct_ser.serialize_field("media", &self.media)?;
+        if !self.regions.is_empty() {
+            struct_ser.serialize_field("regions", &self.regions)?;
+        }
         struct_ser.end()
     }
 }
@@ -15570,6 +15576,7 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleInfo {
             "updated_at",
             "updatedAt",
             "media",
+            "regions",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -15590,6 +15597,7 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleInfo {
             CreatedAt,
             UpdatedAt,
             Media,
+            Regions,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -15628,6 +15636,7 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleInfo {
                             "createdAt" | "created_at" => Ok(GeneratedField::CreatedAt),
                             "updatedAt" | "updated_at" => Ok(GeneratedField::UpdatedAt),
                             "media" => Ok(GeneratedField::Media),
+                            "regions" => Ok(GeneratedField::Regions),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -15663,6 +15672,7 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleInfo {
                 let mut created_at__ = None;
                 let mut updated_at__ = None;
                 let mut media__ = None;
+                let mut regions__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::SipDispatchRuleId => {
@@ -15763,6 +15773,12 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleInfo {
                             }
                             media__ = map_.next_value()?;
                         }
+                        GeneratedField::Regions => {
+                            if regions__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("regions"));
+                            }
+                            regions__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -15785,6 +15801,7 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleInfo {
                     created_at: created_at__,
                     updated_at: updated_at__,
                     media: media__,
+                    regions: regions__.unwrap_or_default(),
                 })
             }
         }
@@ -15799,6 +15816,9 @@ impl serde::Serialize for SipDispatchRuleUpdate {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -15838,6 +15858,7 @@ impl serde::Serialize for SipDispatchRuleUpdate {
             struct_ser.serialize_field("media_encryption", &v)?;
         }
         struct_ser.serialize_field("media", &self.media)?;
+        struct_ser.serialize_field("regions", &self.regions)?;
         struct_ser.end()
     }
 }
@@ -15857,6 +15878,7 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleUpdate {
             "media_encryption",
             "mediaEncryption",
             "media",
+            "regions",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -15868,6 +15890,7 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleUpdate {
             Attributes,
             MediaEncryption,
             Media,
+            Regions,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -15897,6 +15920,7 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleUpdate {
                             "attributes" => Ok(GeneratedField::Attributes),
                             "mediaEncryption" | "media_encryption" => Ok(GeneratedField::MediaEncryption),
                             "media" => Ok(GeneratedField::Media),
+                            "regions" => Ok(GeneratedField::Regions),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -15923,6 +15947,7 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleUpdate {
                 let mut attributes__ = None;
                 let mut media_encryption__ = None;
                 let mut media__ = None;
+                let mut regions__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::TrunkIds => {
@@ -15969,6 +15994,12 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleUpdate {
                             }
                             media__ = map_.next_value()?;
                         }
+                        GeneratedField::Regions => {
+                            if regions__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("regions"));
+                            }
+                            regions__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -15982,6 +16013,7 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleUpdate {
                     attributes: attributes__.unwrap_or_default(),
                     media_encryption: media_encryption__,
                     media: media__,
+                    regions: regions__,
                 })
             }
         }
@@ -16145,6 +16177,9 @@ impl serde::Serialize for SipInboundTrunkInfo {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("livekit.SIPInboundTrunkInfo", len)?;
         if true {
             struct_ser.serialize_field("sip_trunk_id", &self.sip_trunk_id)?;
@@ -16217,6 +16252,9 @@ impl serde::Serialize for SipInboundTrunkInfo {
         if let Some(v) = self.limits.as_ref() {
             struct_ser.serialize_field("limits", v)?;
         }
+        if !self.regions.is_empty() {
+            struct_ser.serialize_field("regions", &self.regions)?;
+        }
         struct_ser.end()
     }
 }
@@ -16271,6 +16309,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
             "international_prefix",
             "internationalPrefix",
             "limits",
+            "regions",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -16300,6 +16339,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
             AdvertisedHost,
             InternationalPrefix,
             Limits,
+            Regions,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -16347,6 +16387,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                             "advertisedHost" | "advertised_host" => Ok(GeneratedField::AdvertisedHost),
                             "internationalPrefix" | "international_prefix" => Ok(GeneratedField::InternationalPrefix),
                             "limits" => Ok(GeneratedField::Limits),
+                            "regions" => Ok(GeneratedField::Regions),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -16391,6 +16432,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                 let mut advertised_host__ = None;
                 let mut international_prefix__ = None;
                 let mut limits__ = None;
+                let mut regions__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::SipTrunkId => {
@@ -16549,6 +16591,12 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                             }
                             limits__ = map_.next_value()?;
                         }
+                        GeneratedField::Regions => {
+                            if regions__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("regions"));
+                            }
+                            regions__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -16580,6 +16628,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                     advertised_host: advertised_host__,
                     international_prefix: international_prefix__,
                     limits: limits__,
+                    regions: regions__.unwrap_or_default(),
                 })
             }
         }
@@ -16594,6 +16643,9 @@ impl serde::Serialize for SipInboundTrunkUpdate {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -16681,6 +16733,7 @@ impl serde::Serialize for SipInboundTrunkUpdate {
                 .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", *v)))?;
             struct_ser.serialize_field("ringing_timeout_status", &v)?;
         }
+        struct_ser.serialize_field("regions", &self.regions)?;
         struct_ser.end()
     }
 }
@@ -16716,6 +16769,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
             "limits",
             "ringing_timeout_status",
             "ringingTimeoutStatus",
+            "regions",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -16735,6 +16789,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
             InternationalPrefix,
             Limits,
             RingingTimeoutStatus,
+            Regions,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -16772,6 +16827,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                             "internationalPrefix" | "international_prefix" => Ok(GeneratedField::InternationalPrefix),
                             "limits" => Ok(GeneratedField::Limits),
                             "ringingTimeoutStatus" | "ringing_timeout_status" => Ok(GeneratedField::RingingTimeoutStatus),
+                            "regions" => Ok(GeneratedField::Regions),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -16806,6 +16862,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                 let mut international_prefix__ = None;
                 let mut limits__ = None;
                 let mut ringing_timeout_status__ = None;
+                let mut regions__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Numbers => {
@@ -16898,6 +16955,12 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                             }
                             ringing_timeout_status__ = map_.next_value::<::std::option::Option<crate::json::Word>>()?.and_then(|x| x.number(|name| SipStatusCode::from_str_name(name).map(|x| x as i32)));
                         }
+                        GeneratedField::Regions => {
+                            if regions__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("regions"));
+                            }
+                            regions__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -16919,6 +16982,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                     international_prefix: international_prefix__,
                     limits: limits__,
                     ringing_timeout_status: ringing_timeout_status__,
+                    regions: regions__,
                 })
             }
         }

@@ -380,7 +380,8 @@ pub struct CountryRoute {
     /// In order of preference.
     #[prost(string, repeated, tag = "2")]
     pub regions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// "fall_back" then tries the regions of the default route, "never_leave" does not. Empty means "fall_back".
+    /// "fall_back" then tries the regions of the default route, "never_leave" keeps every part of a call in its own regions.
+    /// Empty means "fall_back".
     #[prost(string, tag = "3")]
     pub policy: ::prost::alloc::string::String,
     #[prost(message, optional, tag = "4")]
@@ -639,6 +640,9 @@ pub struct ExplainResponse {
     /// The SIP account of the phone that calls or is called.
     #[prost(string, tag = "17")]
     pub sip_account_id: ::prost::alloc::string::String,
+    /// The regions that the trunk and the rule bind the call to. Empty for all. Only for a dry run.
+    #[prost(string, repeated, tag = "18")]
+    pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Candidate {
@@ -1568,9 +1572,18 @@ pub struct ExplainPlacementRequest {
     /// The id of the call, which decides between equal gateways. Empty for a random id.
     #[prost(string, tag = "2")]
     pub call_id: ::prost::alloc::string::String,
-    /// The region that the request prefers. Empty for none.
+    /// The region that the request prefers, or in which an inbound call arrives. Empty for none.
     #[prost(string, tag = "3")]
     pub region: ::prost::alloc::string::String,
+    /// The id of a trunk. An outbound trunk gives the country, unless that is set. An inbound trunk makes the call inbound.
+    #[prost(string, tag = "4")]
+    pub trunk_id: ::prost::alloc::string::String,
+    /// The id of a dispatch rule, which makes the call inbound.
+    #[prost(string, tag = "5")]
+    pub rule_id: ::prost::alloc::string::String,
+    /// The name of the call's agent. Empty for the first agent of the rule, or else for any worker.
+    #[prost(string, tag = "6")]
+    pub agent_name: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ExplainPlacementResponse {
@@ -1592,6 +1605,24 @@ pub struct ExplainPlacementResponse {
     /// The revision of the country routes.
     #[prost(uint64, tag = "7")]
     pub revision: u64,
+    /// The regions that the call never leaves. Empty for all.
+    #[prost(string, repeated, tag = "8")]
+    pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Where each part of the call would be. Empty if the call would be refused.
+    #[prost(message, repeated, tag = "9")]
+    pub parts: ::prost::alloc::vec::Vec<CallPart>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CallPart {
+    /// "signalling", "room", "agent", "recording", "standby", "second copy" or "records".
+    #[prost(string, tag = "1")]
+    pub part: ::prost::alloc::string::String,
+    /// The region, or several if the choice falls only when the call begins. Empty if the part would be missing.
+    #[prost(string, repeated, tag = "2")]
+    pub regions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The reason in words.
+    #[prost(string, tag = "3")]
+    pub why: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct PlacementStep {
@@ -1599,7 +1630,7 @@ pub struct PlacementStep {
     #[prost(string, tag = "1")]
     pub region: ::prost::alloc::string::String,
     /// Why the region was considered: "preferred by the request", "entry", "default entry", "fall-back to the default
-    /// entry" or "no entry restricts it".
+    /// entry", "no entry restricts it" or "the carrier chooses".
     #[prost(string, tag = "2")]
     pub why: ::prost::alloc::string::String,
     /// Absent if no gateway is known.
@@ -2489,7 +2520,7 @@ pub mod admin_client {
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "DeleteCountryRoute"));
             self.inner.unary(req, path, codec).await
         }
-        /// Dry run: returns the gateway that an outbound call would leave from now.
+        /// Dry run: returns the gateway that a call would have now, and where its other parts would be.
         pub async fn explain_placement(
             &mut self,
             request: impl tonic::IntoRequest<super::ExplainPlacementRequest>,

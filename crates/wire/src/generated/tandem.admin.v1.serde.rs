@@ -1187,6 +1187,135 @@ impl<'de> serde::Deserialize<'de> for Call {
         deserializer.deserialize_struct("tandem.admin.v1.Call", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for CallPart {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CallPart", len)?;
+        if true {
+            struct_ser.serialize_field("part", &self.part)?;
+        }
+        if true {
+            struct_ser.serialize_field("regions", &self.regions)?;
+        }
+        if true {
+            struct_ser.serialize_field("why", &self.why)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for CallPart {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "part",
+            "regions",
+            "why",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Part,
+            Regions,
+            Why,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "part" => Ok(GeneratedField::Part),
+                            "regions" => Ok(GeneratedField::Regions),
+                            "why" => Ok(GeneratedField::Why),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = CallPart;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.CallPart")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<CallPart, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut part__ = None;
+                let mut regions__ = None;
+                let mut why__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Part => {
+                            if part__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("part"));
+                            }
+                            part__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Regions => {
+                            if regions__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("regions"));
+                            }
+                            regions__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Why => {
+                            if why__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("why"));
+                            }
+                            why__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(CallPart {
+                    part: part__.unwrap_or_default(),
+                    regions: regions__.unwrap_or_default(),
+                    why: why__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.CallPart", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for CallRouting {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -5622,6 +5751,15 @@ impl serde::Serialize for ExplainPlacementRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ExplainPlacementRequest", len)?;
         if true {
             struct_ser.serialize_field("country", &self.country)?;
@@ -5631,6 +5769,15 @@ impl serde::Serialize for ExplainPlacementRequest {
         }
         if true {
             struct_ser.serialize_field("region", &self.region)?;
+        }
+        if true {
+            struct_ser.serialize_field("trunk_id", &self.trunk_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("rule_id", &self.rule_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("agent_name", &self.agent_name)?;
         }
         struct_ser.end()
     }
@@ -5646,6 +5793,12 @@ impl<'de> serde::Deserialize<'de> for ExplainPlacementRequest {
             "call_id",
             "callId",
             "region",
+            "trunk_id",
+            "trunkId",
+            "rule_id",
+            "ruleId",
+            "agent_name",
+            "agentName",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -5653,6 +5806,9 @@ impl<'de> serde::Deserialize<'de> for ExplainPlacementRequest {
             Country,
             CallId,
             Region,
+            TrunkId,
+            RuleId,
+            AgentName,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -5678,6 +5834,9 @@ impl<'de> serde::Deserialize<'de> for ExplainPlacementRequest {
                             "country" => Ok(GeneratedField::Country),
                             "callId" | "call_id" => Ok(GeneratedField::CallId),
                             "region" => Ok(GeneratedField::Region),
+                            "trunkId" | "trunk_id" => Ok(GeneratedField::TrunkId),
+                            "ruleId" | "rule_id" => Ok(GeneratedField::RuleId),
+                            "agentName" | "agent_name" => Ok(GeneratedField::AgentName),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -5700,6 +5859,9 @@ impl<'de> serde::Deserialize<'de> for ExplainPlacementRequest {
                 let mut country__ = None;
                 let mut call_id__ = None;
                 let mut region__ = None;
+                let mut trunk_id__ = None;
+                let mut rule_id__ = None;
+                let mut agent_name__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Country => {
@@ -5720,6 +5882,24 @@ impl<'de> serde::Deserialize<'de> for ExplainPlacementRequest {
                             }
                             region__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::TrunkId => {
+                            if trunk_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("trunkId"));
+                            }
+                            trunk_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::RuleId => {
+                            if rule_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ruleId"));
+                            }
+                            rule_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::AgentName => {
+                            if agent_name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("agentName"));
+                            }
+                            agent_name__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -5729,6 +5909,9 @@ impl<'de> serde::Deserialize<'de> for ExplainPlacementRequest {
                     country: country__.unwrap_or_default(),
                     call_id: call_id__.unwrap_or_default(),
                     region: region__.unwrap_or_default(),
+                    trunk_id: trunk_id__.unwrap_or_default(),
+                    rule_id: rule_id__.unwrap_or_default(),
+                    agent_name: agent_name__.unwrap_or_default(),
                 })
             }
         }
@@ -5743,6 +5926,12 @@ impl serde::Serialize for ExplainPlacementResponse {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -5790,6 +5979,12 @@ impl serde::Serialize for ExplainPlacementResponse {
             #[allow(clippy::needless_borrows_for_generic_args)]
             struct_ser.serialize_field("revision", ToString::to_string(&self.revision).as_str())?;
         }
+        if true {
+            struct_ser.serialize_field("residency", &self.residency)?;
+        }
+        if true {
+            struct_ser.serialize_field("parts", &self.parts)?;
+        }
         struct_ser.end()
     }
 }
@@ -5808,6 +6003,8 @@ impl<'de> serde::Deserialize<'de> for ExplainPlacementResponse {
             "remedy",
             "considered",
             "revision",
+            "residency",
+            "parts",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -5819,6 +6016,8 @@ impl<'de> serde::Deserialize<'de> for ExplainPlacementResponse {
             Remedy,
             Considered,
             Revision,
+            Residency,
+            Parts,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -5848,6 +6047,8 @@ impl<'de> serde::Deserialize<'de> for ExplainPlacementResponse {
                             "remedy" => Ok(GeneratedField::Remedy),
                             "considered" => Ok(GeneratedField::Considered),
                             "revision" => Ok(GeneratedField::Revision),
+                            "residency" => Ok(GeneratedField::Residency),
+                            "parts" => Ok(GeneratedField::Parts),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -5874,6 +6075,8 @@ impl<'de> serde::Deserialize<'de> for ExplainPlacementResponse {
                 let mut remedy__ = None;
                 let mut considered__ = None;
                 let mut revision__ = None;
+                let mut residency__ = None;
+                let mut parts__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::NodeId => {
@@ -5922,6 +6125,18 @@ impl<'de> serde::Deserialize<'de> for ExplainPlacementResponse {
                                 Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
                             ;
                         }
+                        GeneratedField::Residency => {
+                            if residency__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("residency"));
+                            }
+                            residency__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Parts => {
+                            if parts__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("parts"));
+                            }
+                            parts__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -5935,6 +6150,8 @@ impl<'de> serde::Deserialize<'de> for ExplainPlacementResponse {
                     remedy: remedy__.unwrap_or_default(),
                     considered: considered__.unwrap_or_default(),
                     revision: revision__.unwrap_or_default(),
+                    residency: residency__.unwrap_or_default(),
+                    parts: parts__.unwrap_or_default(),
                 })
             }
         }
@@ -6253,6 +6470,9 @@ impl serde::Serialize for ExplainResponse {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ExplainResponse", len)?;
         if true {
             struct_ser.serialize_field("verdict", &self.verdict)?;
@@ -6305,6 +6525,9 @@ impl serde::Serialize for ExplainResponse {
         if true {
             struct_ser.serialize_field("sip_account_id", &self.sip_account_id)?;
         }
+        if true {
+            struct_ser.serialize_field("residency", &self.residency)?;
+        }
         struct_ser.end()
     }
 }
@@ -6339,6 +6562,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
             "now",
             "sip_account_id",
             "sipAccountId",
+            "residency",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -6360,6 +6584,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
             Notices,
             Now,
             SipAccountId,
+            Residency,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -6399,6 +6624,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                             "notices" => Ok(GeneratedField::Notices),
                             "now" => Ok(GeneratedField::Now),
                             "sipAccountId" | "sip_account_id" => Ok(GeneratedField::SipAccountId),
+                            "residency" => Ok(GeneratedField::Residency),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -6435,6 +6661,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                 let mut notices__ = None;
                 let mut now__ = None;
                 let mut sip_account_id__ = None;
+                let mut residency__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Verdict => {
@@ -6547,6 +6774,12 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                             }
                             sip_account_id__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Residency => {
+                            if residency__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("residency"));
+                            }
+                            residency__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -6570,6 +6803,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                     notices: notices__.unwrap_or_default(),
                     now: now__,
                     sip_account_id: sip_account_id__.unwrap_or_default(),
+                    residency: residency__.unwrap_or_default(),
                 })
             }
         }

@@ -108,6 +108,9 @@ pub struct PlaceRequest {
     /// The transfers that have led to this call.
     #[prost(uint32, tag = "34")]
     pub transfers: u32,
+    /// The regions that the call never leaves. Empty for all.
+    #[prost(string, repeated, tag = "52")]
+    pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// The API key that a call counts for, with its limits.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1021,6 +1024,9 @@ pub struct WorkerJoin {
     /// The name of the cluster.
     #[prost(string, tag = "4")]
     pub cluster: ::prost::alloc::string::String,
+    /// The node with the worker's WebSocket. Absent from earlier releases.
+    #[prost(uint64, optional, tag = "50")]
+    pub node: ::core::option::Option<u64>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SignalJoin {
@@ -3350,6 +3356,9 @@ pub struct SavedCall {
     /// The header fields of the peer's INVITE or 200 that applications may read, one `name:value` in each line.
     #[prost(bytes = "bytes", tag = "17")]
     pub remote_headers: ::prost::bytes::Bytes,
+    /// The regions that the call never leaves. Empty for all.
+    #[prost(string, repeated, tag = "50")]
+    pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SavedRecord {

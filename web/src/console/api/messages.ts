@@ -105,6 +105,8 @@ export interface Placement {
   text: string;
   remedy: string;
   considered: {region: string; why: string; node_id?: Uint64; outcome: string}[];
+  residency: string[];
+  parts: {part: string; regions: string[]; why: string}[];
 }
 
 export interface WhatIf {

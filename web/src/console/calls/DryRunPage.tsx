@@ -67,7 +67,19 @@ function Inbound() {
       pin: pin || undefined,
       headers: parseHeaders(headers),
     };
-    return <ExplanationView explanation={await admin("Explain", call)} />;
+    const explanation = await admin("Explain", call);
+    const {trunk_id, rule_id} = explanation;
+    // Regions are known only for the latest revision, and only for stored rules.
+    const hasParts = !revision && explanation.status === 200 && explanation.considered.some(({id}) => id === rule_id);
+    const found = hasParts && (await admin("ExplainPlacement", {trunk_id, rule_id}));
+    return (
+      <>
+        <ExplanationView explanation={explanation} />
+        {found && found.parts.length > 0 && (
+          <Table label="Parts of the call" columns={PART_COLUMNS} rows={found.parts} empty="" />
+        )}
+      </>
+    );
   };
   return (
     <DryRun run={run} isComplete={Boolean(to && source)}>
@@ -99,25 +111,40 @@ const PLACEMENT_COLUMNS: Column<Placement["considered"][number]>[] = [
   {title: "Outcome", cell: (step) => step.outcome},
 ];
 
+const PART_COLUMNS: Column<Placement["parts"][number]>[] = [
+  {title: "Part", cell: (part) => capitalized(part.part)},
+  {title: "Region", cell: (part) => part.regions.join(" or ") || "None"},
+  {title: "Why", cell: (part) => capitalized(part.why)},
+];
+
+function PlacementView({found}: {found: Placement}) {
+  const text = found.node_id
+    ? found.residency.length > 0 && `The call never leaves ${found.residency.join(", ")}.`
+    : capitalized(`${found.text}. ${found.remedy}`);
+  return (
+    <>
+      <Alert
+        tone={found.node_id ? "success" : "danger"}
+        title={found.node_id ? `Leaves from node ${found.node_id} in ${found.region}` : "No gateway is available"}
+      >
+        {text && <Prose text={text} />}
+      </Alert>
+      {found.parts.length > 0 && <Table label="Parts of the call" columns={PART_COLUMNS} rows={found.parts} empty="" />}
+      <Table label="Gateways" columns={PLACEMENT_COLUMNS} rows={found.considered} empty="No gateway is known." />
+    </>
+  );
+}
+
 function Outbound() {
-  const {country, region} = route.value.parameters;
+  const {country, region, trunk} = route.value.parameters;
   const run = async () => {
-    const found = await admin("ExplainPlacement", {country: country?.toUpperCase(), region});
-    return (
-      <>
-        <Alert
-          tone={found.node_id ? "success" : "danger"}
-          title={found.node_id ? `Leaves from node ${found.node_id} in ${found.region}` : "No gateway is available"}
-        >
-          <Prose text={capitalized(`${found.text} ${found.remedy}`)} />
-        </Alert>
-        <Table label="Gateways" columns={PLACEMENT_COLUMNS} rows={found.considered} empty="No gateway is known." />
-      </>
-    );
+    const found = await admin("ExplainPlacement", {country: country?.toUpperCase(), region, trunk_id: trunk});
+    return <PlacementView found={found} />;
   };
   return (
-    <DryRun run={run} isComplete={Boolean(country)}>
+    <DryRun run={run} isComplete={Boolean(country || trunk)}>
       <Field label="Destination country" placeholder="DE" maxLength={2} {...bindParameter("country")} />
+      <Field label="Outbound trunk" hint="Its id, in place of the country." {...bindParameter("trunk")} />
       <Field label="Preferred region" placeholder="None" {...bindParameter("region")} />
     </DryRun>
   );

@@ -57,6 +57,14 @@ const SECURITY: Setting[] = [
   },
 ];
 
+const REGIONS: Setting = {
+  name: "regions",
+  label: "Regions",
+  type: "list",
+  unset: "Any region",
+  hint: "One in each line. No part of a call leaves them, and other gateways refuse it.",
+};
+
 const DESTINATIONS: Setting = {
   name: "allowed_destinations",
   label: "Allowed destinations",
@@ -138,6 +146,7 @@ export const INBOUND_TRUNK: Kind = {
     {name: "allowed_numbers", label: "Allowed callers", type: "list", unset: "Any caller"},
     ...SECURITY,
     {name: "krisp_enabled", label: "Remove background noise", type: "flag"},
+    REGIONS,
     ...LIMITS,
   ],
 };
@@ -189,6 +198,7 @@ export const KINDS: Kind[] = [
       {name: "numbers", label: "Called numbers", type: "list", unset: "Any number", listed: true},
       {name: "inbound_numbers", label: "Allowed callers", type: "list", unset: "Any caller"},
       {name: "hide_phone_number", label: "Hide the caller's number", type: "flag"},
+      REGIONS,
       ...RINGING,
     ],
   },
@@ -212,6 +222,7 @@ export const KINDS: Kind[] = [
         name: "policy",
         label: "Without a gateway",
         options: {fall_back: "Use the default route", never_leave: "Fail the call"},
+        hint: "Failing also keeps the room, agent, recording and records of a call in these regions.",
         listed: true,
       },
     ],

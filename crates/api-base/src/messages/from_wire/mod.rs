@@ -9,8 +9,8 @@ use tandem_control_plane::Vault;
 use tandem_model::{
     AgentDispatch, AllowedAddress, Auth, CallLimits, CodecChoice, CountryCode, DispatchRuleSpec,
     HeaderRules, InboundTrunkSpec, IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunkSpec,
-    PhoneNumber, Pin, RoomConfig, RoomName, RoomOptions, RuleKind, RuleScope, Sealed, SealedPin,
-    SipTransport, TrunkId,
+    PhoneNumber, Pin, Residency, RoomConfig, RoomName, RoomOptions, RuleKind, RuleOptions,
+    RuleScope, Sealed, SealedPin, SipTransport, TrunkId,
 };
 use tandem_provisioning::{
     DispatchRuleUpdate, InboundTrunkUpdate, ListChange, OutboundTrunkUpdate, texts,
@@ -19,7 +19,7 @@ use tandem_rooms::{Permissions, Publishing, TrackSource};
 use tandem_wire::livekit as wire;
 
 use super::duration::duration;
-use super::options::{OutboundFields as _, OwnFields as _, own_options};
+use super::options::{OutboundFields as _, OwnFields as _, own_options, region, residency};
 use crate::ApiError;
 
 /// Converts parts of requests, and seals their secrets.
@@ -33,7 +33,7 @@ impl Reader<'_> {
         &self,
         info: wire::SipInboundTrunkInfo,
     ) -> Result<InboundTrunkSpec, ApiError> {
-        let options = own_options(info.own_fields()?);
+        let options = own_options(info.own_fields()?, residency(&info.regions)?);
         Ok(InboundTrunkSpec {
             name: info.name.into(),
             metadata: info.metadata.into(),
@@ -68,7 +68,11 @@ impl Reader<'_> {
         &self,
         update: wire::SipInboundTrunkUpdate,
     ) -> Result<InboundTrunkUpdate, ApiError> {
-        let options = update.own_fields()?;
+        let mut options = update.own_fields()?;
+        options.regions = update
+            .regions
+            .map(|change| list(&change, region))
+            .transpose()?;
         Ok(InboundTrunkUpdate {
             numbers: update
                 .numbers
@@ -103,7 +107,7 @@ impl Reader<'_> {
         &self,
         info: wire::SipOutboundTrunkInfo,
     ) -> Result<OutboundTrunkSpec, ApiError> {
-        let options = own_options(info.outbound_fields()?);
+        let options = own_options(info.outbound_fields()?, Residency::ANYWHERE);
         Ok(OutboundTrunkSpec {
             name: info.name.into(),
             metadata: info.metadata.into(),
@@ -166,6 +170,10 @@ impl Reader<'_> {
             info.rule
                 .ok_or_else(|| ApiError::invalid(texts::MISSING_RULE))?,
         )?;
+        let options = RuleOptions {
+            residency: residency(&info.regions)?,
+            ..RuleOptions::default()
+        };
         Ok(DispatchRuleSpec {
             name: info.name.into(),
             metadata: info.metadata.into(),
@@ -191,7 +199,7 @@ impl Reader<'_> {
             krisp_enabled: info.krisp_enabled,
             media_encryption: encryption(info.media_encryption),
             media: info.media.map(media).transpose()?,
-            options: None,
+            options: options.boxed(),
         })
     }
 
@@ -209,6 +217,10 @@ impl Reader<'_> {
             name: update.name.map(Into::into),
             metadata: update.metadata.map(Into::into),
             attributes: map(update.attributes),
+            regions: update
+                .regions
+                .map(|change| list(&change, region))
+                .transpose()?,
             media_encryption: update.media_encryption.map(encryption),
             media: update.media.map(media).transpose()?,
         })

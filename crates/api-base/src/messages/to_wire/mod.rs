@@ -81,6 +81,7 @@ impl Writer<'_> {
             advertised_host: shown_text(options, |options| &options.advertised_host),
             international_prefix: shown_text(options, |options| &options.international_prefix),
             limits: options.and_then(|options| shown_limits(&options.limits)),
+            regions: trunk.residency().names(),
         }
     }
 
@@ -153,6 +154,7 @@ impl Writer<'_> {
             numbers: numbers(&spec.scope.numbers),
             created_at: Some(timestamp(rule.stamps.created_at)),
             updated_at: Some(timestamp(rule.stamps.updated_at)),
+            regions: rule.residency().names(),
             media: spec.media.as_ref().map(media),
         }
     }

@@ -59,6 +59,7 @@ const INBOUND_WIDE: &[Column<Received<SipInboundTrunkInfo>>] = &[
         Cell::text(field!(trunk.media_encryption).name())
     }),
     ("HEADERS", |trunk| Cell::text(&trunk.headers)),
+    ("REGIONS", |trunk| Cell::text(&trunk.regions)),
     ("METADATA", |trunk| Cell::text(&trunk.metadata)),
 ];
 
@@ -178,6 +179,10 @@ pub struct InboundOptions {
     #[arg(long, value_name = "NUMBERS")]
     #[serde(serialize_with = "list")]
     allowed_numbers: Vec<String>,
+    /// Keep every part of a call in these regions, separated by commas; "" allows all
+    #[arg(long, value_name = "REGIONS")]
+    #[serde(serialize_with = "list")]
+    regions: Vec<String>,
 }
 
 /// Fields of an outbound trunk.

@@ -12,7 +12,7 @@ use tandem_coordination::phones::DialogState;
 use tandem_dispatch::{
     Attempt, Decision, HiddenParty, PinInput, Verdict, header_rules, merged_media,
 };
-use tandem_model::{Auth, CallId, DispatchRule, InboundTrunk, ReasonCode, TrunkId};
+use tandem_model::{Auth, CallId, DispatchRule, InboundTrunk, ReasonCode, Residency, TrunkId};
 use tandem_sip_proto::{Dialog, Flow, Message, Reliable, Reply, ServerTx};
 use tandem_telemetry::{instruments, spans};
 use tracing::Span;
@@ -73,7 +73,10 @@ pub(crate) fn handle_invite(invite: IncomingRequest<'_>, cx: &mut CallContext<'_
     match &decision.trunk {
         // The matcher checks no passwords. It names the trunk, and is asked again once that trunk's password is proved.
         Some(trunk) if decision.verdict == Verdict::Challenge => {
-            if intake.authenticate(Some(&decision), &trunk.spec.auth, Some(&trunk.id), cx) {
+            // The regions come first, so that a gateway outside them keeps no trace of a challenged INVITE.
+            if intake.check_regions(&decision, cx).is_some()
+                && intake.authenticate(Some(&decision), &trunk.spec.auth, Some(&trunk.id), cx)
+            {
                 let decision = intake.decide(Some(&trunk.id), cx.services);
                 intake.admit(&decision, cx);
             }
@@ -175,7 +178,7 @@ impl Intake<'_> {
     }
 
     /// Carries out the matcher's verdict.
-    fn admit(self, decision: &Decision, cx: &mut CallContext<'_>) {
+    fn admit(mut self, decision: &Decision, cx: &mut CallContext<'_>) {
         let (rule, asks_pin) = match &decision.verdict {
             Verdict::Enter(rule) => (rule, false),
             Verdict::AskPin(rule) => (rule, true),
@@ -195,6 +198,10 @@ impl Intake<'_> {
                 return self.refuse(Some(decision), &refused, cx);
             }
         };
+        let Some(residency) = self.check_regions(decision, cx) else {
+            return;
+        };
+        self.facts.residency = residency;
         // Before `prepare`, so that a source beyond its share takes neither quota nor a port.
         if !self.check_share(decision, cx) {
             return;
@@ -340,6 +347,36 @@ impl Intake<'_> {
         });
     }
 
+    /// The regions of the call, if it can stay within them here. Otherwise refuses the call.
+    fn check_regions(&self, decision: &Decision, cx: &mut CallContext<'_>) -> Option<Residency> {
+        match cx.location().admit_inbound(decision, &self.facts) {
+            Ok(residency) => Some(residency),
+            Err(breach) => {
+                let trunk = decision.trunk.as_ref().map(|trunk| trunk.id.as_str());
+                tracing::debug!(call = %self.id, trunk, %breach, "an INVITE cannot stay within its regions");
+                // After 503 the peer tries another gateway. With Retry-After it would also keep all other calls from this
+                // one (RFC 3261 §21.5.4).
+                self.refuse(
+                    Some(decision),
+                    &Refused::new(503, ReasonCode::OutsideRegions),
+                    cx,
+                );
+                None
+            }
+        }
+    }
+
+    /// Whether this gateway may keep the numbers and messages of a refused INVITE.
+    fn may_keep_records(&self, decision: Option<&Decision>, cx: &CallContext<'_>) -> bool {
+        if let Some(decision) = decision {
+            return cx.location().may_keep_records(decision, &self.facts);
+        }
+        // A gateway that is full or draining refuses before it knows the trunk.
+        let matcher = cx.services.plane.matcher();
+        let decision = matcher.evaluate(&self.attempt(None)).cloned();
+        cx.location().may_keep_records(&decision, &self.facts)
+    }
+
     /// Makes room for a call within the share of its source. Otherwise refuses the call, and returns `false`.
     fn check_share(&self, decision: &Decision, cx: &mut CallContext<'_>) -> bool {
         let call = ShareRequest {
@@ -386,7 +423,11 @@ impl Intake<'_> {
         self.spans.ended(status, reason, None);
         instruments::call_refused(reason.code(), status);
         let sip_call_id = self.invite.call_id().unwrap_or_default();
-        let entry = record::record(&self.id, sip_call_id, &self.facts, self.flow, decision);
+        let mut entry = record::record(&self.id, sip_call_id, &self.facts, self.flow, decision);
+        if !self.may_keep_records(decision, cx) {
+            record::anonymize(&mut entry);
+            cx.services.capture.withhold(sip_call_id);
+        }
         let notice = record::repair(&self.id, self.invite);
         let now = tandem_telemetry::now();
         let complete = |entry: &mut CallRecord| {

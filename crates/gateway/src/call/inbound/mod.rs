@@ -132,6 +132,23 @@ impl LiveCall {
                 ..record::verdict_record(&decision)
             });
         });
+        if matches!(decision.verdict, Verdict::Enter(_) | Verdict::AskPin(_)) {
+            // The rule of this PIN may have other regions than the rule that has asked for it.
+            match cx.location().admit_inbound(&decision, &self.facts) {
+                Ok(residency) => self.facts.residency = residency,
+                Err(breach) => {
+                    tracing::debug!(call = %self.id, %breach, "the rule of a PIN has other regions");
+                    let capture = &cx.services.capture;
+                    capture.end(self.sip_call_id());
+                    capture.withhold(self.sip_call_id());
+                    cx.services
+                        .plane
+                        .calls()
+                        .update(&self.id, record::anonymize);
+                    return PinCheck::Failed(ReasonCode::OutsideRegions);
+                }
+            }
+        }
         match (decision.verdict, &mut self.side) {
             (Verdict::Enter(rule) | Verdict::AskPin(rule), Side::Inbound(inbound)) => {
                 inbound.rule = rule;

@@ -32,7 +32,7 @@ use crate::{record, toll};
 /// Begins a call, or reports to the requester why it cannot.
 pub(crate) fn begin(order: CallOrder, cx: &mut CallContext<'_>) {
     let CallOrder {
-        request,
+        mut request,
         mut targets,
         contacts,
         resolver,
@@ -53,6 +53,13 @@ pub(crate) fn begin(order: CallOrder, cx: &mut CallContext<'_>) {
             "the gateway has reached its limit of calls",
         );
     }
+    request.residency = match cx.location().admit_outbound(&request) {
+        Ok(residency) => residency,
+        Err(breach) => {
+            tracing::debug!(call = %request.call, %breach, "an outbound call cannot stay within its regions");
+            return requester.report_refused(ReasonCode::OutsideRegions, breach.to_string());
+        }
+    };
     let Some(first) = targets.first().copied() else {
         return requester.report_refused(ReasonCode::TrunkUnresolved, "the trunk has no address");
     };
@@ -248,9 +255,10 @@ pub(crate) fn send_dtmf(call: &LiveCall, cx: &CallContext<'_>) -> Option<Input> 
     None
 }
 
-/// A call that this gateway places by itself, into the room of another call. With `hiding_key`, the room does not see
-/// its number.
+/// A call that this gateway places by itself, into the room of the call `origin`, whose regions it inherits. With
+/// `hiding_key`, the room does not see its number.
 pub(crate) fn request_into_room(
+    origin: &LiveCall,
     call: CallId,
     dial: Dial,
     room: RoomName,
@@ -264,6 +272,7 @@ pub(crate) fn request_into_room(
         participant: participant(room, &dial.number, hiding_key),
         dial,
         region: None,
+        residency: origin.residency(),
         limits: OutboundLimits::default(),
         wait_until_answered: true,
         ends_with_asker: false,

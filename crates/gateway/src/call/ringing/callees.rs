@@ -167,8 +167,14 @@ impl Callees<'_> {
             phones: None,
         };
         let id = self.cx.new_call_id();
-        let mut request =
-            request_into_room(id, dial, self.room.clone(), None, self.catalog.revision());
+        let mut request = request_into_room(
+            self.call,
+            id,
+            dial,
+            self.room.clone(),
+            None,
+            self.catalog.revision(),
+        );
         request.limits.ringing_timeout = self.timeout;
         request.limits.max_forwards = self.call.facts.hops_left;
         request.ends_with_asker = true;

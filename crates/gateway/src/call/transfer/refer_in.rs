@@ -180,6 +180,7 @@ pub(super) fn referred_request(
     let dial = dial(&refer_request, trunk, here, &cx.config.redirects)
         .ok_or(Refused::new(400, ReasonCode::BadRequest))?;
     let mut request = request_into_room(
+        call,
         cx.new_call_id(),
         dial,
         room,
@@ -193,6 +194,10 @@ pub(super) fn referred_request(
         .map(|bridge| (BRIDGE_ATTRIBUTE.into(), bridge));
     request.participant.attributes.extend(bridge);
     let request = OutboundRequest { owner, ..request };
+    // Refused here and not when the call begins, so that the referrer learns the reason.
+    if cx.location().admit_outbound(&request).is_err() {
+        return Err(Refused::new(603, ReasonCode::OutsideRegions));
+    }
     let replaces_own_call = authority::replaced_call(&refer_request, cx.services).is_some();
     toll::admit_outbound(cx.services, &request, replaces_own_call)
         .map_err(|denied| Refused::new(toll::status_of(&denied), denied.reason))?;

@@ -116,6 +116,7 @@ fn request(
     };
     let room = cx.services.plane.calls().get(&call.id)?.room?;
     let mut request = request_into_room(
+        call,
         cx.new_call_id(),
         dial,
         room,

@@ -8,11 +8,13 @@ use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};
 use tandem_api::{CallLayout, RecordingsConfig};
 use tandem_http_client::Networks;
+use tandem_model::Region;
 use tandem_recorder::{Bucket, Format, PauseKeys, RecorderConfig, SampleRate};
 
+use super::node::Node;
 use super::storage::Storage;
 use crate::config::duration::{Between, DAY};
-use crate::config::syntax::parse_text;
+use crate::config::syntax::{parse_text, region_name};
 use crate::config::values::Secret;
 
 /// Maximum length of `pause_keys` and `resume_keys`.
@@ -79,13 +81,16 @@ impl Default for Recordings {
 impl Recordings {
     /// Returns the section in the form that the API takes. Buckets of API clients may be in `networks`.
     #[must_use]
-    pub fn to_api(&self, storage: &Storage, networks: Networks) -> RecordingsConfig {
+    pub fn to_api(&self, node: &Node, storage: &Storage, networks: Networks) -> RecordingsConfig {
+        let location = self.s3.as_ref().and_then(|s3| s3.location.as_ref());
+        let location = Region::try_new(location.unwrap_or(&node.region));
         let dir = self.dir.clone();
         RecordingsConfig {
             recorder: RecorderConfig {
                 dir: dir.unwrap_or_else(|| storage.dir.join("recordings")),
                 index_dir: storage.dir.join("recording-index"),
                 bucket: self.s3.as_ref().map(S3::to_bucket),
+                bucket_location: Some(location.expect("checked when it was read")),
                 networks,
                 encrypts: self.encrypt,
                 retention: Some(self.retention).filter(|time| !time.is_zero()),
@@ -112,6 +117,10 @@ pub struct S3 {
     pub endpoint: String,
     /// Region of the bucket; empty for `us-east-1`.
     pub region: String,
+    /// The `node.region` that the store is in; by default this node's. Recordings of calls that are bound to other regions
+    /// stay on the node.
+    #[serde(deserialize_with = "region_name")]
+    pub location: Option<String>,
     /// Id of the access key; empty for the role of the EC2 instance.
     pub access_key: String,
     /// The secret of `access_key`.

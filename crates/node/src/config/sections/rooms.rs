@@ -7,7 +7,7 @@ use serde::{Deserialize, Deserializer, Serialize};
 use tandem_livekit_client::ServerUrl;
 
 use crate::config::duration::{Between, DAY, MINUTE, SECOND};
-use crate::config::syntax::parse_text;
+use crate::config::syntax::{parse_text, region_name};
 use crate::config::values::Secret;
 
 /// Defaults for rooms that a client created. Rooms that a call created close with their last participant.
@@ -61,6 +61,9 @@ pub struct LiveKit {
     pub api_key: String,
     /// The secret of `api_key`.
     pub api_secret: Secret,
+    /// Region of the server, its agents and its recordings. Without it, calls that are bound to regions are refused.
+    #[serde(deserialize_with = "region_name")]
+    pub region: Option<String>,
     /// How long a call continues without its room.
     #[serde(with = "Between::<SECOND, { 10 * MINUTE }>")]
     pub reconnect_timeout: Duration,
@@ -77,6 +80,7 @@ impl Default for LiveKit {
             url: String::new(),
             api_key: String::new(),
             api_secret: Secret::new(""),
+            region: None,
             reconnect_timeout: Duration::from_secs(30),
             supervise_agents: true,
             agent_timeout: Duration::from_secs(2),

@@ -3,9 +3,10 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize};
 use tandem_gateway::SiprecConfig;
+use tandem_model::Region;
 use tandem_sip_proto::locate::Destination;
 
-use crate::config::syntax::parse_text;
+use crate::config::syntax::{parse_text, region_name};
 
 /// An external recorder that receives calls by SIPREC (RFC 7866).
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize, JsonSchema)]
@@ -19,6 +20,9 @@ pub struct Siprec {
     pub all_calls: bool,
     /// Requires SRTP for the streams.
     pub srtp: bool,
+    /// Region of the recorder; by default `node.region`. Calls that are bound to other regions are not sent to it.
+    #[serde(deserialize_with = "region_name")]
+    pub region: Option<String>,
 }
 
 impl From<&Siprec> for SiprecConfig {
@@ -27,6 +31,10 @@ impl From<&Siprec> for SiprecConfig {
             uri: siprec.uri.clone(),
             records_all: siprec.all_calls,
             has_srtp: siprec.srtp,
+            region: siprec
+                .region
+                .as_deref()
+                .map(|name| Region::try_new(name).expect("checked when it was read")),
         }
     }
 }

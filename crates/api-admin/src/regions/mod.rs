@@ -1,5 +1,8 @@
 //! Country routes, which name the regions that calls to a country leave from, and the resulting placement.
 
+mod explained_call;
+mod surveyor;
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -11,12 +14,14 @@ use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
 use tandem_control_plane::ControlPlane;
 use tandem_coordination::nodes::Nodes;
 use tandem_coordination::outbound::Outbound;
-use tandem_dispatch::placement::{GatewayState, Placed, PlacementRequest, Step};
-use tandem_model::{
-    CallId, CountryCode, CountryRoute, CountryRouteSpec, Destination, Region, RoutePolicy,
-};
+use tandem_dispatch::parts::Part;
+use tandem_dispatch::placement::{GatewayState, Placed, Step};
+use tandem_model::{CountryRoute, CountryRouteSpec, Destination, Region, Residency, RoutePolicy};
 use tandem_provisioning::{Command, Event, texts};
 use tandem_wire::admin as wire;
+
+use self::explained_call::ExplainedCall;
+use self::surveyor::Surveyor;
 
 /// The methods for country routes and the placement of calls.
 #[derive(Clone)]
@@ -25,6 +30,7 @@ pub(crate) struct RegionService {
     nodes: Arc<Nodes>,
     outbound: Arc<Outbound>,
     commands: Commands,
+    surveyor: Surveyor,
 }
 
 impl RegionService {
@@ -34,6 +40,7 @@ impl RegionService {
             nodes: handles.coordination.nodes().clone(),
             outbound: handles.coordination.outbound().clone(),
             commands: handles.commands.clone(),
+            surveyor: Surveyor::new(handles),
         }
     }
 
@@ -95,45 +102,32 @@ impl RegionService {
 }
 
 impl RegionService {
-    /// Dry run: returns the gateway that placement would choose for an outbound call.
+    /// Dry run: returns the gateway that a call would have, and where its other parts would be.
     pub(crate) async fn explain_placement(
         &self,
         context: &Context,
         request: wire::ExplainPlacementRequest,
     ) -> Outcome<wire::ExplainPlacementResponse> {
         context.caller.check(Grant::SipRead)?;
-        let wrong = |field: &str, error: &dyn std::fmt::Display| {
-            ApiError::invalid(format!("{field}: {error}")).with("field", field)
-        };
-        let country = match request.country.as_str() {
-            "" => None,
-            text => Some(CountryCode::try_new(text).map_err(|error| wrong("country", &error))?),
-        };
-        let call = match request.call_id.as_str() {
-            "" => CallId::from_random(rand::random()),
-            text => CallId::try_new(text).map_err(|error| wrong("call_id", &error))?,
-        };
-        let region = match request.region.as_str() {
-            "" => None,
-            text => Some(Region::try_new(text).map_err(|error| wrong("region", &error))?),
-        };
-        let wanted = PlacementRequest {
-            country,
-            region: region.as_ref(),
-            call: call.as_str(),
-        };
-        let revision = self.plane.revision();
-        let Placed { outcome, steps } = self.outbound.explain_placement(&wanted);
+        let catalog = self.plane.catalog();
+        let call = ExplainedCall::read(&request, &catalog)?;
+        let Placed { outcome, steps } = call.place(&self.nodes, &self.outbound);
         let considered = steps.iter().flat_map(|step| self.considered(step));
         let mut message = wire::ExplainPlacementResponse {
             considered: considered.collect(),
-            revision: revision.0,
+            revision: catalog.revision().0,
+            residency: call.residency().map(Residency::names).unwrap_or_default(),
             ..wire::ExplainPlacementResponse::default()
         };
-        match outcome {
-            Ok(placement) => {
-                message.node_id = Some(placement.node);
-                message.region = name(placement.region.as_ref());
+        let survey = self.surveyor.survey(call.agent());
+        let residency = call.residency().cloned().unwrap_or_default();
+        let explained =
+            outcome.and_then(|gateway| Ok((survey.parts(&gateway, &residency)?, gateway)));
+        match explained {
+            Ok((parts, gateway)) => {
+                message.node_id = Some(gateway.node);
+                message.region = name(gateway.region.as_ref());
+                message.parts = parts.iter().map(part).collect();
             }
             Err(unplaced) => {
                 message.reason = unplaced.reason.code().to_owned();
@@ -141,7 +135,7 @@ impl RegionService {
                 message.text = unplaced.text;
             }
         }
-        Ok(Answer::at(revision, message))
+        Ok(Answer::at(catalog.revision(), message))
     }
 
     fn considered(&self, step: &Step) -> Vec<wire::PlacementStep> {
@@ -206,6 +200,14 @@ pub(crate) fn country_route(route: &CountryRoute) -> wire::CountryRoute {
         policy: route.spec.policy.as_str().to_owned(),
         created_at: Some(timestamp(route.stamps.created_at)),
         updated_at: Some(timestamp(route.stamps.updated_at)),
+    }
+}
+
+fn part(part: &Part) -> wire::CallPart {
+    wire::CallPart {
+        part: part.name.to_owned(),
+        regions: part.regions.iter().map(ToString::to_string).collect(),
+        why: part.why.to_owned(),
     }
 }
 

@@ -1,0 +1,65 @@
+//! Gathers this node's knowledge of the servers that a call could use.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use tandem_api_base::Handles;
+use tandem_api_base::warnings::KnownWorkers;
+use tandem_coordination::Coordination;
+use tandem_dispatch::parts::{RoomServers, Survey};
+use tandem_dispatch::placement::GatewayState;
+use tandem_model::{AgentDispatch, Region};
+
+/// Looks at the gateways, rooms and workers of the cluster.
+#[derive(Clone)]
+pub(super) struct Surveyor {
+    coordination: Coordination,
+    workers: Option<Arc<dyn KnownWorkers>>,
+    /// Set if an external server has the rooms.
+    external_rooms: Option<RoomServers>,
+}
+
+impl Surveyor {
+    pub(super) fn new(handles: &Handles) -> Self {
+        let server = handles.rooms.backend();
+        Self {
+            coordination: handles.coordination.clone(),
+            workers: handles.workers.clone(),
+            external_rooms: server.map(|server| RoomServers::External(server.region().cloned())),
+        }
+    }
+
+    /// The cluster as it is now, with the workers of this agent, or of any.
+    pub(super) fn survey(&self, agent: Option<&AgentDispatch>) -> Survey {
+        let workers = self.workers.as_ref();
+        let nodes = || RoomServers::Nodes(self.regions_with_rooms());
+        Survey {
+            gateways: self.coordination.nodes().gateways(),
+            rooms: self.external_rooms.clone().unwrap_or_else(nodes),
+            workers: workers
+                .map(|workers| workers.free_regions(agent))
+                .unwrap_or_default(),
+            // A node without a gateway copies no calls itself, and so cannot know that the gateways do not.
+            has_failover: self.coordination.copies().is_enabled()
+                || !self.coordination.nodes().pulse().facts.is_gateway,
+        }
+    }
+
+    /// The regions with a node that would open a room now.
+    fn regions_with_rooms(&self) -> BTreeSet<Region> {
+        let nodes = self.coordination.nodes();
+        let members = self.coordination.plane().status().members;
+        // A node without a cluster has all roles, and its entry among the members has no region.
+        if members.len() <= 1 {
+            return BTreeSet::from_iter(nodes.here().region);
+        }
+        let with_rooms = members
+            .iter()
+            .filter(|(_, status)| status.member.roles.rooms);
+        with_rooms
+            .filter_map(|(node, _)| nodes.pulse_of(*node))
+            .filter(|(pulse, since)| matches!(pulse.state(*since), GatewayState::Ready(_)))
+            .filter_map(|(pulse, _)| pulse.facts.region)
+            .collect()
+    }
+}

@@ -1,0 +1,84 @@
+//! Decides whether this gateway can keep a call within its regions.
+//!
+//! Rooms, workers and copies check for themselves, with the residency that the call gives them.
+
+use tandem_coordination::outbound::OutboundRequest;
+use tandem_dispatch::parts::external_rooms_text;
+use tandem_dispatch::{Decision, residency};
+use tandem_model::Residency;
+use tandem_rooms::Cluster;
+
+use crate::facts::Facts;
+use crate::services::Services;
+
+/// Why a gateway cannot keep a call within its regions.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+pub(crate) enum Breach {
+    #[error("the call is bound to regions by two settings, and these have no region in common")]
+    NoCommonRegion,
+    #[error("the call never leaves {0}, and its gateway is in another region")]
+    Gateway(Residency),
+    #[error("{}", external_rooms_text(.0))]
+    ExternalRooms(Residency),
+}
+
+/// This gateway, and the external server of its rooms if there is one.
+pub(crate) struct Location<'a> {
+    services: &'a Services,
+    rooms: &'a Cluster,
+}
+
+impl<'a> Location<'a> {
+    pub(crate) fn new(services: &'a Services, rooms: &'a Cluster) -> Self {
+        Self { services, rooms }
+    }
+
+    /// The regions of an inbound call, if it can stay within them here.
+    pub(crate) fn admit_inbound(
+        &self,
+        decision: &Decision,
+        facts: &Facts,
+    ) -> Result<Residency, Breach> {
+        self.admit(self.of_inbound(decision, facts))
+    }
+
+    /// The regions of an outbound call, if it can stay within them here. The route of its country is read here too: a call
+    /// that continues another one only brings that call's regions.
+    pub(crate) fn admit_outbound(&self, request: &OutboundRequest) -> Result<Residency, Breach> {
+        let of_route = residency::of_outbound(&self.services.plane.catalog(), request.country());
+        self.admit(request.residency.intersection(&of_route))
+    }
+
+    /// Whether this gateway may keep the numbers and messages of an inbound call, even of a refused one.
+    pub(crate) fn may_keep_records(&self, decision: &Decision, facts: &Facts) -> bool {
+        self.of_inbound(decision, facts)
+            .is_some_and(|residency| self.is_within(&residency))
+    }
+
+    fn of_inbound(&self, decision: &Decision, facts: &Facts) -> Option<Residency> {
+        residency::of_decision(
+            decision,
+            facts.account.as_deref(),
+            &self.services.plane.catalog(),
+        )
+    }
+
+    fn admit(&self, residency: Option<Residency>) -> Result<Residency, Breach> {
+        let residency = residency.ok_or(Breach::NoCommonRegion)?;
+        if !self.is_within(&residency) {
+            return Err(Breach::Gateway(residency));
+        }
+        match self.rooms.backend() {
+            Some(server) if !residency.allows(server.region()) => {
+                Err(Breach::ExternalRooms(residency))
+            }
+            Some(_) | None => Ok(residency),
+        }
+    }
+
+    fn is_within(&self, residency: &Residency) -> bool {
+        let nodes = self.services.coordination.nodes();
+        // Asked first, because `here` takes a lock, and most calls have no regions.
+        !residency.is_restricted() || residency.allows(nodes.here().region.as_ref())
+    }
+}
