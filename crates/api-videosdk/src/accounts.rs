@@ -127,7 +127,7 @@ impl Accounts {
     pub(super) async fn presence(&self, request: &RestRequest<'_>) -> Outcome<Presence> {
         request.context.caller.check(Grant::SipRead)?;
         let account = self.accounts.named_account(request.id)?;
-        Ok(Presence::new(self.accounts.presence(&account)).into())
+        Ok(Presence::new(self.accounts.presence(&account).await?).into())
     }
 
     pub(super) async fn set_messages(

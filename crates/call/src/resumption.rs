@@ -7,6 +7,9 @@ const TIMEOUT: Duration = Duration::from_secs(8);
 /// The same while the former owner may still carry the call. Longer than timer B (RFC 3261 §17.1.1.2), because a
 /// retransmission must not move the peer after this process has given the call back.
 const CONTESTED_TIMEOUT: Duration = Duration::from_secs(33);
+/// How long a phone may take to connect again. Browsers and softphones try within seconds, and a person whose call is
+/// silent for longer has hung up.
+const RECONNECTION_TIMEOUT: Duration = Duration::from_secs(30);
 /// The pause before a failed re-INVITE is repeated.
 const RETRY_PAUSE: Duration = Duration::from_millis(500);
 
@@ -44,6 +47,18 @@ impl Resumption {
             is_contested,
             has_dialog: true,
         }
+    }
+
+    /// Waits longer, for a peer that may only be reached over a connection that it opens itself. Call it before the first
+    /// step.
+    pub fn await_reconnection(&mut self) {
+        self.last_attempt_at += RECONNECTION_TIMEOUT.saturating_sub(TIMEOUT);
+        self.gives_up_at = self.last_attempt_at;
+    }
+
+    /// The peer has registered over a new flow, and no re-INVITE is pending any more.
+    pub fn found_flow(&mut self, now: Instant) {
+        self.retry_at(now);
     }
 
     /// Handles a final response without a usable answer. `glare_wait` applies after 491 (RFC 3261 §14.1).
@@ -94,6 +109,20 @@ impl Resumption {
 mod tests {
     use super::ResumptionStep::{GiveUp, Invite};
     use super::*;
+
+    #[test]
+    fn phone_may_reconnect_after_the_usual_timeout() {
+        let start = Instant::now();
+        let mut resumption = Resumption::new(false, start);
+        resumption.await_reconnection();
+        assert_eq!(resumption.poll_step(start), Some(Invite));
+        let later = start + 2 * TIMEOUT;
+        assert_eq!(resumption.poll_step(later), None);
+        resumption.found_flow(later);
+        assert_eq!(resumption.poll_step(later), Some(Invite));
+        let end = resumption.poll_step(start + RECONNECTION_TIMEOUT);
+        assert_eq!(end, Some(GiveUp { has_dialog: true }));
+    }
 
     #[test]
     fn only_passing_refusals_are_repeated() {

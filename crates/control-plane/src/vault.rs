@@ -28,6 +28,9 @@ const SIGNING_KEY: &[u8] = b"tandem signing key";
 /// The associated data of copies of calls.
 const CALLS: &[u8] = b"tandem calls";
 
+/// The associated data of stored registrations.
+const PHONES: &[u8] = b"tandem phones";
+
 /// The associated data of a PIN.
 const PIN: &[u8] = b"tandem pin";
 
@@ -324,6 +327,20 @@ impl Vault {
     /// [`Unopened`] if it was sealed with another key or has changed.
     pub fn open_calls(&self, sealed: &Sealed) -> Result<Vec<u8>, Unopened> {
         self.open_octets(CALLS, sealed)
+    }
+
+    /// Seals the registrations and message counts of accounts, an encoded message.
+    #[must_use]
+    pub fn seal_phones(&self, message: &[u8]) -> Sealed {
+        self.seal_with(rand::random(), PHONES, message)
+    }
+
+    /// Opens the output of [`Self::seal_phones`].
+    ///
+    /// # Errors
+    /// [`Unopened`] if it was sealed with another key or has changed.
+    pub fn open_phones(&self, sealed: &Sealed) -> Result<Vec<u8>, Unopened> {
+        self.open_octets(PHONES, sealed)
     }
 
     fn seal_for(&self, purpose: &[u8], secret: &str) -> Sealed {

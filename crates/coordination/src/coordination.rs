@@ -9,7 +9,8 @@ use tandem_control_plane::ControlPlane;
 use crate::failover::{CallCopies, Replication};
 use crate::nodes::Nodes;
 use crate::outbound::{LocalGateway, Outbound, PlacementMetrics, Ringer};
-use crate::phones::PhoneRegistry;
+use crate::phones::{PhoneRegistry, PhoneWriter};
+use crate::sip_relay::SipRelay;
 use crate::usage::{Usage, UsageOwner};
 
 /// The handles of one node. Clones share them.
@@ -23,6 +24,7 @@ struct Handles {
     nodes: Arc<Nodes>,
     usage: Arc<Usage>,
     phones: Arc<PhoneRegistry>,
+    sip_relay: Arc<SipRelay>,
     gateway: Arc<LocalGateway>,
     outbound: Arc<Outbound>,
     ringer: Arc<Ringer>,
@@ -30,15 +32,17 @@ struct Handles {
     trunk_states: TrunkStates,
 }
 
-/// Owns the tasks that count usage and ring phones.
+/// Owns the tasks that count usage, store and ring phones, and relay SIP.
 #[must_use = "dropping it loses the last counts of usage: call shutdown"]
 pub struct CoordinationOwner {
     usage: UsageOwner,
+    phone_writer: PhoneWriter,
+    sip_relay: Arc<SipRelay>,
     ringer: Arc<Ringer>,
 }
 
 impl Coordination {
-    /// Reads the saved usage from `dir`, which must exist, and starts the tasks.
+    /// Reads the saved usage and phones from `dir`, which must exist, and starts the tasks.
     pub async fn start(
         plane: ControlPlane,
         dir: &Path,
@@ -46,7 +50,8 @@ impl Coordination {
     ) -> (Self, CoordinationOwner) {
         let nodes = Arc::new(Nodes::new(plane.clone()));
         let usage = Arc::new(Usage::open(Arc::clone(&nodes), dir.join("usage")).await);
-        let phones = Arc::new(PhoneRegistry::new(plane.clone()));
+        let phones = Arc::new(PhoneRegistry::new(Arc::clone(&nodes)));
+        let sip_relay = Arc::new(SipRelay::new(Arc::clone(&nodes)));
         let gateway = Arc::new(LocalGateway::new(Arc::clone(&nodes)));
         let outbound = Arc::new(Outbound::new(
             Arc::clone(&nodes),
@@ -65,6 +70,8 @@ impl Coordination {
         };
         let owner = CoordinationOwner {
             usage: UsageOwner::start(&usage, cut_off),
+            phone_writer: PhoneWriter::start(&phones, dir.join("phones.journal")).await,
+            sip_relay: Arc::clone(&sip_relay),
             ringer: Arc::clone(&ringer),
         };
         let handles = Handles {
@@ -72,6 +79,7 @@ impl Coordination {
             nodes,
             usage,
             phones,
+            sip_relay,
             gateway,
             outbound,
             ringer,
@@ -103,6 +111,12 @@ impl Coordination {
     #[must_use]
     pub fn phones(&self) -> &Arc<PhoneRegistry> {
         &self.0.phones
+    }
+
+    /// Carries SIP to and from the connections of other nodes.
+    #[must_use]
+    pub fn sip_relay(&self) -> &Arc<SipRelay> {
+        &self.0.sip_relay
     }
 
     /// The calls of this node's gateway.
@@ -143,9 +157,11 @@ impl Coordination {
 }
 
 impl CoordinationOwner {
-    /// Saves the usage and ends the tasks. Call it before the control plane is shut down.
+    /// Saves the usage and the phones, and ends the tasks. Call it before the control plane is shut down.
     pub async fn shutdown(self) {
         self.usage.shutdown().await;
+        self.phone_writer.shutdown().await;
+        self.sip_relay.shutdown().await;
         self.ringer.shutdown().await;
     }
 }

@@ -5,6 +5,7 @@
 //! | [`nodes`] | Heartbeats and liveness of the members |
 //! | [`usage`] | Counts of calls and minutes, for quotas |
 //! | [`phones`] | Bindings, calls and waiting messages of accounts |
+//! | [`sip_relay`] | SIP messages between a call and its phone's connection at another node |
 //! | [`outbound`] | Outbound calls on their way to a gateway |
 //! | [`failover`] | Copies of live calls, from which another process continues them |
 //!
@@ -15,6 +16,7 @@ pub mod failover;
 pub mod nodes;
 pub mod outbound;
 pub mod phones;
+pub mod sip_relay;
 pub mod usage;
 
 use std::sync::{Mutex, MutexGuard, PoisonError};

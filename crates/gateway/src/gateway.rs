@@ -9,7 +9,7 @@ use tandem_model::ReasonCode;
 use tandem_rooms::Cluster;
 use tandem_sip_io::{CommandSender, Resolver, TransactionUser};
 use tandem_sip_proto::{
-    ClientTx, Endpoint, Event, Failure, Flow, Message, Method, Reply, ServerTx,
+    ClientTx, Endpoint, Event, Failure, Flow, Message, Method, Reply, ServerTx, Transmit,
 };
 
 use crate::auth::guessing::DelayedRequests;
@@ -32,6 +32,8 @@ use crate::login::Origin;
 use crate::owner::Owner;
 use crate::pending_byes::PendingByes;
 use crate::phones::Phones;
+use crate::phones::lookups::{Lookups, NextStep};
+use crate::relay;
 use crate::services::Services;
 use crate::shared::Shared;
 use crate::sip::headers;
@@ -57,6 +59,7 @@ pub struct Gateway {
     stale_credentials: StaleCredentials,
     delayed: DelayedRequests,
     phones: Phones,
+    lookups: Lookups,
     byes: PendingByes,
     failover: Failover,
     fallback_calls: FallbackCalls,
@@ -96,30 +99,34 @@ impl Gateway {
         let trunk_monitor = TrunkMonitor::new(services.coordination.trunk_states().clone());
         let shared = Arc::new(Shared::new(trunk_monitor));
         let shared_auth = Arc::new(SharedAuth::new(key, config.edge.lockout));
-        move |sender| Self {
-            config: Arc::clone(&config),
-            services: services.clone(),
-            cluster: cluster.clone(),
-            command_sender: sender.clone(),
-            shared: Arc::clone(&shared),
-            resolver: None,
-            is_draining: false,
-            calls: CallTable::default(),
-            edge: Edge::new(config.edge.clone(), services.plane.clone(), sender.clone()),
-            auth: Authenticator::new(
-                Arc::clone(&config),
-                services.clone(),
-                Arc::clone(&shared_auth),
-            ),
-            stale_credentials: StaleCredentials::default(),
-            delayed: DelayedRequests::default(),
-            phones: Phones::new(Arc::clone(&config), services.clone(), sender.clone()),
-            byes: PendingByes::default(),
-            failover: Failover::default(),
-            fallback_calls: FallbackCalls::default(),
-            ringing: Ringing::default(),
-            revocations: Revocations::new(Instant::now()),
-            siprec: RecordingSessions::new(Arc::clone(&config), services.clone(), sender),
+        move |sender: CommandSender<GatewayCommand>| {
+            relay::attach(sender.clone(), &services);
+            Self {
+                config: Arc::clone(&config),
+                services: services.clone(),
+                cluster: cluster.clone(),
+                command_sender: sender.clone(),
+                shared: Arc::clone(&shared),
+                resolver: None,
+                is_draining: false,
+                calls: CallTable::default(),
+                edge: Edge::new(config.edge.clone(), services.plane.clone(), sender.clone()),
+                auth: Authenticator::new(
+                    Arc::clone(&config),
+                    services.clone(),
+                    Arc::clone(&shared_auth),
+                ),
+                stale_credentials: StaleCredentials::default(),
+                delayed: DelayedRequests::default(),
+                phones: Phones::new(Arc::clone(&config), services.clone(), sender.clone()),
+                lookups: Lookups::new(Arc::clone(services.coordination.phones())),
+                byes: PendingByes::default(),
+                failover: Failover::default(),
+                fallback_calls: FallbackCalls::default(),
+                ringing: Ringing::default(),
+                revocations: Revocations::new(Instant::now()),
+                siprec: RecordingSessions::new(Arc::clone(&config), services.clone(), sender),
+            }
         }
     }
 
@@ -139,6 +146,7 @@ impl Gateway {
             calls: &mut self.calls,
             edge: &mut self.edge,
             stale_credentials: &mut self.stale_credentials,
+            lookups: &mut self.lookups,
             byes: &mut self.byes,
             failover: &mut self.failover,
             fallback_calls: &mut self.fallback_calls,
@@ -227,14 +235,22 @@ impl Gateway {
             | Method::Refer => {
                 route::request(request, &mut self.context(endpoint, now));
             }
-            Method::Register => {
-                self.phones
-                    .handle_register(request, &self.auth, &mut self.edge, endpoint, now)
-            }
-            Method::Subscribe => {
-                self.phones
-                    .handle_subscribe(request, &self.auth, &mut self.edge, endpoint, now)
-            }
+            Method::Register => self.phones.handle_register(
+                request,
+                &self.auth,
+                &mut self.edge,
+                &mut self.lookups,
+                endpoint,
+                now,
+            ),
+            Method::Subscribe => self.phones.handle_subscribe(
+                request,
+                &self.auth,
+                &mut self.edge,
+                &mut self.lookups,
+                endpoint,
+                now,
+            ),
             Method::Ack | Method::Cancel | Method::Unserved(_) | Method::Unknown(_) => {
                 endpoint.respond(request.tx, &Reply::new(405).header("Allow", ALLOW), now);
             }
@@ -316,7 +332,7 @@ impl Gateway {
                 self.context(endpoint, now)
                     .with_call(slot, |call, cx| call.handle_failure(tx, failure, cx));
             }
-            Some(Owner::Bye(_)) => self.byes.handle_failure(packed, tx, failure),
+            Some(Owner::Bye(_)) => self.byes.handle_failure(packed, tx, failure, endpoint, now),
             Some(Owner::TrunkTask(_)) => self
                 .shared
                 .trunk_monitor()
@@ -352,9 +368,10 @@ impl TransactionUser for Gateway {
             Event::Request { tx, message, flow } => {
                 self.screen_request(tx, message, flow, endpoint, now)
             }
-            // The INVITE either waits for its password check or belongs to a call, so both places are tried.
+            // The INVITE waits for its password check or for a look-up, or it belongs to a call, so all places are tried.
             Event::Cancelled { tx, message } => {
                 self.delayed.cancel(tx, endpoint, now);
+                self.lookups.cancel(tx, endpoint, now);
                 self.context(endpoint, now)
                     .with_invited_call(tx, |call, cx| call.handle_cancel(&message, cx));
             }
@@ -369,6 +386,7 @@ impl TransactionUser for Gateway {
             Event::AckTimedOut { tx } => route::ack_timeout(tx, &mut self.context(endpoint, now)),
             Event::ServerFailed { tx } => {
                 self.delayed.cancel(tx, endpoint, now);
+                self.lookups.cancel(tx, endpoint, now);
                 self.context(endpoint, now)
                     .with_invited_call(tx, |call, cx| call.feed(Input::TransportFailed, cx));
             }
@@ -470,6 +488,14 @@ impl TransactionUser for Gateway {
         phones.with_locations(|locations| locations.handle_keep_alive(flow));
     }
 
+    fn divert(&mut self, message: &Message, flow: Flow) -> bool {
+        relay::divert(message, flow, &self.services, |id| self.calls.knows(id))
+    }
+
+    fn relay(&mut self, transmit: Transmit) {
+        relay::send(transmit, &self.services);
+    }
+
     fn handle_connection_lost(&mut self, connection: u64) {
         let phones = self.services.coordination.phones();
         phones.with_locations(|locations| locations.handle_connection_lost(connection));
@@ -492,7 +518,20 @@ impl TransactionUser for Gateway {
             };
             self.serve_request(request, endpoint, now);
         }
+        for waiting in self.lookups.take_ready(now) {
+            let request = waiting.request();
+            match waiting.next() {
+                NextStep::Register(account) => {
+                    self.phones.finish_register(request, account, endpoint, now)
+                }
+                NextStep::Subscribe(account) => self
+                    .phones
+                    .finish_subscribe(request, account, endpoint, now),
+                NextStep::Invite => self.serve_request(request, endpoint, now),
+            }
+        }
         self.phones.handle_timeout(endpoint, now);
+        self.byes.handle_timeout(endpoint, now);
         let cx = &mut self.context(endpoint, now);
         revocation::end_revoked(cx);
         save::save_due(cx);
@@ -514,6 +553,8 @@ impl TransactionUser for Gateway {
         [
             self.calls.poll_timeout(),
             self.phones.poll_timeout(),
+            self.lookups.poll_timeout(),
+            self.byes.poll_timeout(),
             // A thread without calls has nothing to revoke, and need not wake up for the check.
             (!self.calls.is_empty()).then(|| self.revocations.due_at()),
             self.failover.poll_timeout(),

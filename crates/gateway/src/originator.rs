@@ -303,13 +303,28 @@ pub(crate) async fn fork_targets(
         return targets;
     };
     let mut bindings = registry.bindings(&phones.account);
+    // A gateway has its own bindings without asking, but it may stand in for one that has failed.
+    if !phones
+        .bindings
+        .iter()
+        .all(|key| bindings.iter().any(|binding| binding.key() == *key))
+    {
+        registry
+            .look_up(std::slice::from_ref(&phones.account))
+            .await;
+        bindings = registry.bindings(&phones.account);
+    }
     bindings.retain(|binding| phones.bindings.contains(&binding.key()));
     for binding in bindings {
         // The flow of a registration passes the phone's NAT, but only the node that holds it can use it.
-        let flow = if binding.node == own_node {
+        // After a restart, that node may have another address.
+        let registered = binding.flow.to_flow();
+        let is_held = binding.node == own_node
+            && (registered.connection != 0 || resolver.locals().listens_at(&registered));
+        let flow = if is_held {
             Some(Flow {
                 peer: binding.target(),
-                ..binding.flow.to_flow()
+                ..registered
             })
         } else {
             direct_flow(&binding, resolver).await

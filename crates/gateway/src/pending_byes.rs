@@ -1,7 +1,7 @@
 //! BYEs that wait for their responses. Their calls are over already, or go on with another peer.
 
 use std::collections::HashMap;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use ahash::RandomState;
 use tandem_sip_proto::digest::Login;
@@ -11,17 +11,34 @@ use tracing::Span;
 
 use crate::login::Origin;
 use crate::owner::Owner;
+use crate::phone_route::PhoneRoute;
 
 /// Maximum number of pending BYEs. Further ones are sent, too, but challenges to them are not answered.
 const MAX_PENDING: usize = 16_384;
+
+/// How long a BYE waits for its phone to register again: timer F (RFC 3261 §17.1.2.2).
+const FOLLOW_TIMEOUT: Duration = Duration::from_secs(32);
+/// How often such a BYE looks for a new binding.
+const FOLLOW_INTERVAL: Duration = Duration::from_millis(250);
 
 /// The parts of a call that its BYE keeps.
 pub(crate) struct PendingBye {
     dialog: Dialog,
     requests: DialogClient,
     origin: Option<Origin>,
+    /// Present if the peer is the phone of an account.
+    follower: Option<Box<Follower>>,
     /// Ends with the response.
     _span: Span,
+}
+
+/// Repeats a BYE over the new flow of a phone that was between two connections when its call ended.
+struct Follower {
+    route: PhoneRoute,
+    bye: DialogRequest,
+    until: Instant,
+    /// Whether the last BYE has failed, so that no response is to come.
+    has_failed: bool,
 }
 
 impl PendingBye {
@@ -35,7 +52,50 @@ impl PendingBye {
             dialog,
             requests,
             origin,
+            follower: None,
             _span: span,
+        }
+    }
+
+    /// Has this BYE sent again if the phone registers over another flow before it has responded.
+    pub(crate) fn follow(&mut self, route: PhoneRoute, bye: DialogRequest, now: Instant) {
+        self.follower = Some(Box::new(Follower {
+            route,
+            bye,
+            until: now + FOLLOW_TIMEOUT,
+            has_failed: false,
+        }));
+    }
+
+    fn awaits_response(&self) -> bool {
+        self.follower
+            .as_ref()
+            .is_none_or(|follower| !follower.has_failed)
+    }
+
+    /// Looks for a new flow of the phone. Returns `false` when the BYE is given up.
+    fn keep_following(&mut self, endpoint: &mut Endpoint, now: Instant) -> bool {
+        let Some(follower) = &mut self.follower else {
+            return true;
+        };
+        if now >= follower.until {
+            return false;
+        }
+        // The look-up keeps the bindings current, now that the call has ended.
+        if !follower.route.is_looking_up()
+            && follower.route.follow(&mut self.dialog, follower.has_failed)
+        {
+            self.repeat(endpoint, now);
+        }
+        true
+    }
+
+    fn repeat(&mut self, endpoint: &mut Endpoint, now: Instant) {
+        if let Some(follower) = &mut self.follower {
+            let sent = self
+                .requests
+                .ask(&mut self.dialog, follower.bye.clone(), endpoint, now);
+            follower.has_failed = sent.is_err();
         }
     }
 }
@@ -45,6 +105,8 @@ impl PendingBye {
 pub(crate) struct PendingByes {
     by_owner: HashMap<u64, PendingBye, RandomState>,
     count: u32,
+    /// When the BYEs that follow their phones are examined next; `None` without any.
+    follows_at: Option<Instant>,
     /// Notified when no BYE is pending any more.
     waiters: Vec<oneshot::Sender<()>>,
 }
@@ -62,7 +124,7 @@ impl PendingByes {
     }
 
     fn notify_waiters(&mut self) {
-        if self.by_owner.is_empty() {
+        if !self.waiters.is_empty() && !self.by_owner.values().any(PendingBye::awaits_response) {
             for waiter in self.waiters.drain(..) {
                 // The shutdown may have given up waiting.
                 let _ = waiter.send(());
@@ -89,8 +151,30 @@ impl PendingByes {
             .requests
             .ask(&mut pending.dialog, bye, endpoint, now);
         if sent.is_ok() && self.by_owner.len() < MAX_PENDING {
+            if pending.follower.is_some() {
+                self.follows_at.get_or_insert(now + FOLLOW_INTERVAL);
+            }
             self.by_owner.insert(owner, pending);
         }
+    }
+
+    pub(crate) fn poll_timeout(&self) -> Option<Instant> {
+        self.follows_at
+    }
+
+    /// Sends BYEs again whose phones have registered over a new flow.
+    pub(crate) fn handle_timeout(&mut self, endpoint: &mut Endpoint, now: Instant) {
+        if self.follows_at.is_none_or(|at| at > now) {
+            return;
+        }
+        self.by_owner
+            .retain(|_, pending| pending.keep_following(endpoint, now));
+        let has_followers = self
+            .by_owner
+            .values()
+            .any(|pending| pending.follower.is_some());
+        self.follows_at = has_followers.then(|| now + FOLLOW_INTERVAL);
+        self.notify_waiters();
     }
 
     /// A BYE got a response. A challenge is answered, within the bounds of [`tandem_sip_proto::digest::DigestClient`]; any
@@ -123,10 +207,27 @@ impl PendingByes {
     }
 
     /// A BYE got no response, although its transaction has repeated it.
-    pub(crate) fn handle_failure(&mut self, owner: u64, tx: ClientTx, failure: Failure) {
-        let pending = self.by_owner.get_mut(&owner);
-        if pending.is_some_and(|one| one.requests.handle_failure(tx, failure).is_some()) {
-            self.remove(owner);
+    pub(crate) fn handle_failure(
+        &mut self,
+        owner: u64,
+        tx: ClientTx,
+        failure: Failure,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        let Some(pending) = self.by_owner.get_mut(&owner) else {
+            return;
+        };
+        if pending.requests.handle_failure(tx, failure).is_none() {
+            return;
         }
+        let Some(follower) = &mut pending.follower else {
+            return self.remove(owner);
+        };
+        follower.has_failed = true;
+        if follower.route.fall_back(&mut pending.dialog) {
+            pending.repeat(endpoint, now);
+        }
+        self.notify_waiters();
     }
 }

@@ -38,9 +38,9 @@ impl Resumer {
         }
     }
 
-    /// `None` if this node cannot open the call's transport. Only a client can open a WebSocket (RFC 7118 §5).
+    /// `None` if this node has no listener for the call's transport.
     fn flow_to_peer(&self, saved: &SavedCall) -> Option<Flow> {
-        let dialog = Some(&saved.dialog).filter(|dialog| !dialog.transport.is_websocket())?;
+        let dialog = &saved.dialog;
         // A TLS peer that had connected to the failed node must prove the name of its URI (RFC 5922 §7.3).
         let name = saved.tls_name.clone().or_else(|| dialog.next_host());
         self.locals

@@ -88,6 +88,8 @@ fn services(
     let usage = InterceptedService::new(coordination.usage().server(), require_cluster.clone());
     let nodes = InterceptedService::new(coordination.nodes().server(), require_cluster.clone());
     let phones = InterceptedService::new(coordination.phones().server(), require_cluster.clone());
+    let sip_relay =
+        InterceptedService::new(coordination.sip_relay().server(), require_cluster.clone());
     let calls = InterceptedService::new(coordination.gateway().server(), require_cluster.clone());
     let standby =
         InterceptedService::new(coordination.replication().server(), require_cluster.clone());
@@ -97,6 +99,7 @@ fn services(
         .add_service(api.forward.clone())
         .add_service(webhooks)
         .add_service(phones)
+        .add_service(sip_relay)
         .add_service(usage)
         .add_service(standby)
         .add_service(nodes)

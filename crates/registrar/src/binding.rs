@@ -144,6 +144,11 @@ impl Binding {
         self.flow.transport == Transport::Udp && self.path().is_empty()
     }
 
+    /// Whether only the gateway that the phone sends its datagrams to can reach it.
+    pub(crate) fn is_behind_nat(&self) -> bool {
+        self.uses_source && self.is_direct_udp()
+    }
+
     /// Whether the binding ends with its connection (RFC 5626 §7, RFC 7118 §5).
     pub(crate) fn needs_connection(&self) -> bool {
         let transport = self.flow.transport;

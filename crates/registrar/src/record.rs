@@ -85,6 +85,8 @@ impl Record {
         let updated_at = next_version(latest.unwrap_or_default(), now);
         for old in self.bindings.iter_mut().filter(|old| is_named(old)) {
             old.is_removed = true;
+            // A node that is away may have an earlier version, which lasts longer than the last one.
+            old.expires_at = after(now, request.max_expiry);
         }
         for new in bindings.into_iter().filter(|new| new.is_live(now)) {
             self.merge_binding(Binding { updated_at, ..new });
@@ -203,6 +205,24 @@ impl Record {
             .iter()
             .filter(|binding| binding.node == node && !binding.is_removed)
             .count()
+    }
+
+    /// Whether a phone of the account is registered at this node.
+    pub(crate) fn is_registered_at(&self, node: u64) -> bool {
+        self.bindings_at(node) > 0
+    }
+
+    /// Whether this process has a call with a phone of the account.
+    pub(crate) fn has_call_at(&self, process: u64) -> bool {
+        let mut dialogs = self.activity.iter().flat_map(|activity| &activity.dialogs);
+        dialogs.any(|dialog| dialog.process == process)
+    }
+
+    /// Removes the bindings that needed a connection of an earlier process of this node. Returns whether there were any.
+    pub(crate) fn remove_disconnected(&mut self, node: u64) -> bool {
+        self.remove_bindings(|one| {
+            one.node == node && one.flow.connection == 0 && one.needs_connection()
+        })
     }
 
     pub(crate) fn is_empty(&self) -> bool {

@@ -46,6 +46,7 @@ pub struct Register<'a> {
     pub(crate) call_id_hash: u64,
     pub(crate) cseq: u32,
     pub(crate) max_contacts: usize,
+    pub(crate) max_expiry: Duration,
 }
 
 #[derive(Debug)]
@@ -72,6 +73,7 @@ impl<'a> Register<'a> {
             call_id_hash: hash::of(message.call_id().unwrap_or_default().iter().copied()),
             cseq: message.cseq().map_or(0, |cseq| cseq.sequence),
             max_contacts: policy.max_contacts,
+            max_expiry: policy.max_expiry,
         };
         let expires = message.header(HeaderName::Expires).and_then(delta_seconds);
         for (index, value) in message.list(HeaderName::Contact).enumerate() {
@@ -167,6 +169,12 @@ impl<'a> Register<'a> {
     #[must_use]
     pub fn adds_bindings(&self) -> bool {
         self.added().next().is_some()
+    }
+
+    /// Whether the request does no more than extend bindings that satisfy `is_known`.
+    pub(crate) fn only_extends(&self, is_known: impl Fn(&ContactTexts) -> bool) -> bool {
+        let extends = |contact: &Contact| !contact.expiry.is_zero() && is_known(&contact.texts);
+        !self.removes_all && self.contacts.iter().all(extends)
     }
 
     /// A binding for each contact. Those to remove have already expired.

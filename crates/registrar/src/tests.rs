@@ -1,3 +1,5 @@
+mod call_phone;
+mod exchange;
 mod location;
 mod notifier;
 mod register;
@@ -109,7 +111,7 @@ impl Node {
         other
             .service
             .read_changes(&mut Cursor::default(), |id, record| {
-                self.service.merge(id, record.clone(), &self.catalog)
+                self.service.merge(id, record.clone(), &self.catalog);
             });
     }
 

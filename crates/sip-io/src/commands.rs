@@ -1,6 +1,8 @@
 use std::sync::Arc;
 
-use crate::inbox::{Inbox, Input};
+use tandem_sip_proto::{Failure, Flow, Message, Transmit};
+
+use crate::inbox::{Inbox, Input, RelayedTransmit, TransportEvent};
 use crate::routing::Routing;
 
 /// Sends commands to the transaction user of one SIP thread, and finds the senders of the other threads.
@@ -71,6 +73,31 @@ impl<M> CommandSender<M> {
             if self.threads.routing.of_tag(tag.borrow().as_bytes()) == self.thread {
                 return tag;
             }
+        }
+    }
+
+    /// Passes a message that [`TransactionUser::divert`](crate::TransactionUser::divert) has taken, at this node or at
+    /// another one, to the endpoint of its thread. An overloaded thread drops it, like any received message.
+    pub fn receive_diverted(&self, message: Message, flow: Flow) {
+        let thread = self.threads.routing.of_message(&message);
+        self.threads.inboxes[thread].post_received([Input::Diverted(message, flow)]);
+    }
+
+    /// Sends a message of another node over the open connection whose source is the flow's peer. `on_sent` is dropped
+    /// without a call if there is no such connection, or the queue is full.
+    pub fn send_relayed(&self, transmit: Transmit, on_sent: impl FnOnce() + Send + 'static) {
+        let on_sent = Box::new(on_sent);
+        let relayed = RelayedTransmit { transmit, on_sent };
+        // Dropping `on_sent` reports the failure.
+        let _ = self.threads.inboxes[0].post(relayed, Input::Relayed);
+    }
+
+    /// Fails the transactions of a flow that another node could not send on.
+    pub fn report_unreachable(&self, flow: Flow) {
+        let event = TransportEvent::Unreachable(flow, Failure::Unreachable);
+        for inbox in &self.threads.inboxes {
+            // If the queue is full, the transactions fail by their timers.
+            inbox.post_received([Input::Transport(event)]);
         }
     }
 

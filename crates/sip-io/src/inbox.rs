@@ -35,7 +35,17 @@ pub(crate) enum Input<M> {
     Message(Message, Flow, Instant),
     /// A message for a connection. The first thread owns them all.
     Transmit(Transmit),
+    /// A message that the user of this node or of another one has diverted. It is never diverted again.
+    Diverted(Message, Flow),
+    /// A message of another node for an open connection. Only for the first thread.
+    Relayed(RelayedTransmit),
     Transport(TransportEvent),
+}
+
+pub(crate) struct RelayedTransmit {
+    pub(crate) transmit: Transmit,
+    /// Called if the message was written to the connection.
+    pub(crate) on_sent: Box<dyn FnOnce() + Send>,
 }
 
 /// An event of a socket, which may concern transactions of every thread.
@@ -54,8 +64,8 @@ impl<M> Input<M> {
     /// The size of a received message; 0 for other inputs.
     fn octets(&self) -> usize {
         match self {
-            Self::Message(message, ..) => message.bytes().len(),
-            Self::Command(_) | Self::Transmit(_) | Self::Transport(_) => 0,
+            Self::Message(message, ..) | Self::Diverted(message, _) => message.bytes().len(),
+            Self::Command(_) | Self::Transmit(_) | Self::Relayed(_) | Self::Transport(_) => 0,
         }
     }
 }
@@ -84,8 +94,7 @@ impl<M> Inbox<M> {
         let mut dropped = 0;
         if let Some(inputs) = self.lock().as_mut() {
             for input in received {
-                let is_reliable =
-                    matches!(&input, Input::Message(_, flow, _) if flow.transport.is_reliable());
+                let is_reliable = matches!(&input, Input::Message(_, flow, _) | Input::Diverted(_, flow) if flow.transport.is_reliable());
                 let factor = if is_reliable { CONNECTION_FACTOR } else { 1 };
                 if inputs.len() < factor * MAX_QUEUED_MESSAGES
                     && self.octets.load(Ordering::Relaxed) < factor * MAX_QUEUED_OCTETS

@@ -58,7 +58,7 @@ impl Locals {
     }
 
     /// The flow to a peer, whose TLS certificate must have this name. `None` without a listener of this transport and
-    /// IP family.
+    /// IP family. Sending on a WebSocket flow fails, because only the peer can open its connection (RFC 7118 §5).
     ///
     /// May ask the kernel for a route: do not call it on the SIP thread.
     #[must_use]
@@ -83,14 +83,29 @@ impl Locals {
             listener
         };
         let name = match transport {
-            Transport::Udp | Transport::Tcp => PeerName::NONE,
+            Transport::Udp | Transport::Tcp | Transport::Ws | Transport::Wss => PeerName::NONE,
             Transport::Tls => self.names.as_ref()?.number(name)?,
-            Transport::Ws | Transport::Wss => return None,
         };
         Some(Flow {
             advertised: self.advertised.at(local, peer.ip()),
             name,
             ..Flow::new(transport, local, peer)
+        })
+    }
+
+    /// Whether this node listens at the local end of a flow, which may be that of an earlier process.
+    #[must_use]
+    pub fn listens_at(&self, flow: &Flow) -> bool {
+        self.listeners.iter().any(|listener| {
+            let ip = listener.address.ip();
+            // Only an address of this host can be bound.
+            let has_ip = || {
+                ip == flow.local.ip()
+                    || (ip.is_unspecified() && UdpSocket::bind((flow.local.ip(), 0)).is_ok())
+            };
+            listener.transport == flow.transport
+                && listener.address.port() == flow.local.port()
+                && has_ip()
         })
     }
 

@@ -44,10 +44,7 @@ impl Routing {
             return 0;
         }
         if !message.is_request() {
-            let seed = Endpoint::seed_of(message);
-            return (0..self.threads)
-                .find(|thread| Some(self.seed(*thread)) == seed)
-                .unwrap_or(0);
+            return self.requester_of(message).unwrap_or(0);
         }
         if let Some(tag) = message.to().ok().and_then(|to| to.tag()) {
             return self.of_tag(tag);
@@ -56,6 +53,12 @@ impl Routing {
             Some(Ok(replaces)) => self.of_tag(&replaces.to_tag),
             Some(Err(_)) | None => self.of_new_call(message.call_id().unwrap_or_default()),
         }
+    }
+
+    /// The thread whose request a response answers; `None` if the request was not of this process.
+    pub(crate) fn requester_of(&self, response: &Message) -> Option<usize> {
+        let seed = Endpoint::seed_of(response)?;
+        (0..self.threads).find(|thread| self.seed(*thread) == seed)
     }
 
     pub(crate) fn of_tag(&self, local_tag: &[u8]) -> usize {

@@ -61,6 +61,13 @@ pub trait TransactionUser: Send + 'static {
     fn handle_keep_alive(&mut self, _flow: Flow) {}
     /// Called on each thread after the last message of a connection.
     fn handle_connection_lost(&mut self, _connection: u64) {}
+    /// Whether the user takes a message away from the endpoint, because another node may have its dialog. Only called for
+    /// messages on connections, and not for the responses to requests of this process.
+    fn divert(&mut self, _message: &Message, _flow: Flow) -> bool {
+        false
+    }
+    /// Called with each message for a connection of another node: see [`Flow::through`].
+    fn relay(&mut self, _transmit: Transmit) {}
     /// Called when the time of [`Self::poll_timeout`] has come.
     fn handle_timeout(&mut self, endpoint: &mut Endpoint, now: Instant);
     /// The next time to call [`Self::handle_timeout`].
@@ -247,11 +254,25 @@ impl<T: TransactionUser> Shard<T> {
         match input {
             Input::Command(command) => self.user.handle_command(command, &mut self.endpoint, now),
             Input::Message(message, flow, arrived_at) => {
-                self.handle_message(message, flow, now - arrived_at, now)
+                if !self.divert(&message, flow) {
+                    self.handle_message(message, flow, now - arrived_at, now);
+                }
             }
+            Input::Diverted(message, flow) => {
+                self.handle_message(message, flow, Duration::ZERO, now)
+            }
+            Input::Relayed(relayed) => self.send_relayed(relayed),
             Input::Transmit(transmit) => self.send(transmit),
             Input::Transport(event) => self.handle_transport_event(event, now),
         }
+    }
+
+    /// Returns whether the user has taken the message.
+    fn divert(&mut self, message: &Message, flow: Flow) -> bool {
+        let routing = &self.sender.threads.routing;
+        flow.transport.is_reliable()
+            && (message.is_request() || routing.requester_of(message).is_none())
+            && self.user.divert(message, flow)
     }
 
     /// Sheds late INVITEs and OPTIONS. All other messages are served, because they keep up or end calls and registrations.

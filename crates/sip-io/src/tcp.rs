@@ -175,6 +175,14 @@ impl Connections {
         self.by_peer.get(&key).copied()
     }
 
+    /// The connection whose other end is the flow's peer. It has no index, because only relayed messages need it.
+    pub(crate) fn with_peer(&self, flow: &Flow) -> Option<u64> {
+        let (id, _) = self.by_id.iter().find(|(_, connection)| {
+            canonical(connection.peer) == flow.peer && connection.transport() == flow.transport
+        })?;
+        Some(*id)
+    }
+
     pub(crate) fn get(&self, id: u64) -> Option<&Connection> {
         self.by_id.get(&id)
     }

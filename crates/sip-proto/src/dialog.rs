@@ -291,6 +291,28 @@ impl Dialog {
         }
     }
 
+    /// The flow of the peer's messages.
+    #[must_use]
+    pub fn flow(&self) -> Flow {
+        self.flow
+    }
+
+    /// Whether requests go to the peer without a proxy.
+    #[must_use]
+    pub fn is_direct(&self) -> bool {
+        self.route_set.is_empty()
+    }
+
+    /// Sends further requests over this flow, which the caller knows to lead to the peer.
+    pub fn set_flow(&mut self, flow: Flow) {
+        self.flow = flow;
+    }
+
+    /// Addresses further requests to this URI, under which the peer has registered.
+    pub fn set_target(&mut self, uri: &str) {
+        self.remote_target = uri.as_bytes().into();
+    }
+
     /// Takes a new target from the Contact of an accepted re-INVITE or UPDATE, or of its 2xx (RFC 3261 §12.2.1.2,
     /// §12.2.2).
     pub fn refresh(&mut self, message: &Message) {
@@ -352,6 +374,10 @@ impl Dialog {
     /// The flow for a request to this URI: to its IP address if that is usable, otherwise to the source of the peer's
     /// messages. On TCP and TLS, the dialog's connection is used while it is open.
     fn flow_to(&self, uri: &[u8]) -> Flow {
+        // The other node finds the connection by its source port, and opens no new one.
+        if self.flow.relay().is_some() {
+            return self.flow;
+        }
         // The host of a GRUU is the registrar, not the peer (RFC 5627 §3.1).
         let parsed = Uri::parse(uri)
             .ok()

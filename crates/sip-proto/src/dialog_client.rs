@@ -42,6 +42,8 @@ struct Open {
     tx: ClientTx,
     request: DialogRequest,
     sequence: u32,
+    /// Its outcome is not reported.
+    is_abandoned: bool,
 }
 
 /// The outcome of a request.
@@ -111,7 +113,15 @@ impl DialogClient {
     pub fn is_inviting(&self) -> bool {
         self.open
             .iter()
-            .any(|open| open.request.method == Method::Invite)
+            .any(|open| open.request.method == Method::Invite && !open.is_abandoned)
+    }
+
+    /// Stops waiting for a pending re-INVITE, because the peer has left the flow that it was sent on. It has no outcome,
+    /// but a late 2xx is still acknowledged.
+    pub fn abandon_invite(&mut self) {
+        for open in &mut self.open {
+            open.is_abandoned |= open.request.method == Method::Invite;
+        }
     }
 
     /// Sends a request.
@@ -165,6 +175,7 @@ impl DialogClient {
             tx,
             request,
             sequence: outgoing.sequence(),
+            is_abandoned: false,
         });
     }
 
@@ -184,10 +195,14 @@ impl DialogClient {
             return None;
         }
         let Open {
-            request, sequence, ..
+            request,
+            sequence,
+            is_abandoned,
+            ..
         } = self.open.remove(index);
         let method = request.method;
         if matches!(status, 401 | 407)
+            && !is_abandoned
             && let Some(digest) = &mut self.digest
         {
             self.seed = self.seed.wrapping_add(0x9e37_79b9_7f4a_7c15);
@@ -215,13 +230,14 @@ impl DialogClient {
                 endpoint.acknowledge(tx, dialog.remote_tag(), &ack, to);
             }
         }
-        Some(RequestOutcome::Answered { method, message })
+        (!is_abandoned).then_some(RequestOutcome::Answered { method, message })
     }
 
     /// Handles a request that got no final response. Returns `None` if it belongs to another user.
     pub fn handle_failure(&mut self, tx: ClientTx, failure: Failure) -> Option<RequestOutcome> {
         let index = self.open.iter().position(|open| open.tx == tx)?;
-        let method = self.open.remove(index).request.method;
-        Some(RequestOutcome::Failed { method, failure })
+        let open = self.open.remove(index);
+        let method = open.request.method;
+        (!open.is_abandoned).then_some(RequestOutcome::Failed { method, failure })
     }
 }

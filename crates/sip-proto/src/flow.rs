@@ -2,6 +2,9 @@ use std::net::SocketAddr;
 
 use bytes::Bytes;
 
+/// Marks [`Flow::connection`] as the id of another node. The ids of connections are counted up, and never get this high.
+const RELAYED: u64 = 1 << 63;
+
 /// A transport protocol.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Transport {
@@ -100,7 +103,7 @@ pub struct Flow {
     /// port is that of a listener.
     pub advertised: SocketAddr,
     pub peer: SocketAddr,
-    /// The TCP or TLS connection; 0 for UDP and while there is no connection yet.
+    /// The TCP or TLS connection; 0 for UDP and while there is no connection yet. See also [`Self::through`].
     pub connection: u64,
     /// The host name to expect on a TLS connection that we open; none if the peer opened the connection.
     pub name: PeerName,
@@ -118,6 +121,22 @@ impl Flow {
             connection: 0,
             name: PeerName::NONE,
         }
+    }
+
+    /// This flow as other nodes use it: its messages pass through `node`, which has the connection to `peer`. Node ids
+    /// are below 2^63, like all numbers of a configuration.
+    #[must_use]
+    pub fn through(self, node: u64) -> Self {
+        Self {
+            connection: RELAYED | node,
+            ..self
+        }
+    }
+
+    /// The node that has the connection, if the flow was made by [`Self::through`].
+    #[must_use]
+    pub fn relay(&self) -> Option<u64> {
+        self.connection.checked_sub(RELAYED)
     }
 }
 

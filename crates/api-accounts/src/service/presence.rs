@@ -1,4 +1,4 @@
-//! The state of phones. Every node has a copy for the whole cluster, so no request goes to another node.
+//! The state of phones. Each region has a copy for the whole cluster, so no request waits for another region.
 
 use tandem_api_base::auth::Grant;
 use tandem_api_base::blocking::on_blocking_thread;
@@ -6,16 +6,20 @@ use tandem_api_base::context::Context;
 use tandem_api_base::messages::from_wire::account::wrong;
 use tandem_api_base::messages::to_wire::account::number;
 use tandem_api_base::messages::to_wire::timestamp;
-use tandem_api_base::{Answer, ApiError, Outcome};
+use tandem_api_base::{Answer, ApiError, Code, Outcome};
 use tandem_coordination::phones::{Binding, MessageSummary, Presence};
-use tandem_model::Account;
+use tandem_model::{Account, AccountId};
 use tandem_wire::admin as wire;
+use tokio::runtime::Handle;
 
 use super::AccountService;
 use crate::selection::{Selection, take_page};
 
 /// The values of `state` in a presence.
 pub const STATES: [&str; 5] = ["offline", "available", "ringing", "busy", "disabled"];
+
+/// How many accounts a list looks up at a time.
+const LOOKUP_CHUNK: usize = 256;
 
 impl AccountService {
     pub(crate) async fn list_sip_presence(
@@ -31,18 +35,26 @@ impl AccountService {
             let accounts = catalog.accounts();
             let page = request.page.unwrap_or_default();
             let selection = Selection::new(accounts, &request.account_ids, &request.search);
-            let items = accounts
+            let mut selected = accounts
                 .after_user(&page.after_id)
-                .filter(|account| selection.contains(account))
-                .map(|account| this.presence(account))
+                .filter(|account| selection.contains(account));
+            let mut outcome = Ok(());
+            // Chunk by chunk, so that a page asks other nodes for few more accounts than it shows.
+            let chunks = std::iter::from_fn(|| {
+                let chunk: Vec<_> = selected.by_ref().take(LOOKUP_CHUNK).collect();
+                let ids: Vec<_> = chunk.iter().map(|account| account.id.clone()).collect();
+                outcome = Handle::current().block_on(this.look_up(&ids));
+                (outcome.is_ok() && !chunk.is_empty()).then_some(chunk)
+            });
+            let items = chunks
+                .flatten()
+                .map(|account| this.known_presence(account))
                 .filter(has_state);
             let (items, next_page) = take_page(items, page.limit, |presence| &presence.user);
-            Answer::at(
-                catalog.revision(),
-                wire::ListSipPresenceResponse { items, next_page },
-            )
+            let response = wire::ListSipPresenceResponse { items, next_page };
+            outcome.map(|()| Answer::at(catalog.revision(), response))
         })
-        .await
+        .await?
     }
 
     /// `SetMessageWaiting`: sets the counts of messages that the account's phones show.
@@ -66,20 +78,38 @@ impl AccountService {
                 "count the urgent messages in new and old too",
             ));
         }
-        self.phones.set_messages(
-            &account.id,
-            MessageSummary {
-                new,
-                old,
-                new_urgent,
-                old_urgent,
-            },
-        );
-        Ok(self.presence(&account).into())
+        self.phones
+            .set_messages(
+                &account.id,
+                MessageSummary {
+                    new,
+                    old,
+                    new_urgent,
+                    old_urgent,
+                },
+            )
+            .await;
+        Ok(self.known_presence(&account).into())
     }
 
     /// The state of an account's phones in the whole cluster.
-    pub fn presence(&self, account: &Account) -> wire::SipPresence {
+    ///
+    /// # Errors
+    /// `unavailable` if no node that keeps it answers.
+    pub async fn presence(&self, account: &Account) -> Result<wire::SipPresence, ApiError> {
+        self.look_up(std::slice::from_ref(&account.id)).await?;
+        Ok(self.known_presence(account))
+    }
+
+    async fn look_up(&self, accounts: &[AccountId]) -> Result<(), ApiError> {
+        if self.phones.look_up(accounts).await {
+            return Ok(());
+        }
+        let text = "the nodes that keep the state of these phones do not answer: try again in a few seconds";
+        Err(ApiError::new(Code::Unavailable, text))
+    }
+
+    fn known_presence(&self, account: &Account) -> wire::SipPresence {
         let presence = self.phones.presence(&account.id);
         wire::SipPresence {
             sip_account_id: account.id.to_string(),

@@ -21,6 +21,7 @@ mod place;
 mod relocate;
 mod request;
 mod ring;
+mod ring_step;
 mod ringer;
 mod service;
 mod to_wire;
@@ -35,7 +36,8 @@ pub use request::{
     CallFailed, Dial, NotTaken, OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses,
     Phones, PlacedCall,
 };
-pub use ring::{Branch, RingSteps};
+pub use ring::Branch;
+pub use ring_step::{RingStep, RingSteps};
 pub use ringer::{RingHandle, Ringer};
 pub use service::CallsService;
 pub use transfer::{TransferError, TransferRequest, Transferred};

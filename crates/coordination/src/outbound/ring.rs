@@ -12,14 +12,11 @@ use tokio::sync::oneshot;
 
 use super::branches::branches;
 use super::outcome::RingingCall;
-use super::{CallFailed, Outbound, OutboundRequest, PlaceError, PlacedCall, Settlement};
+use super::{CallFailed, Outbound, OutboundRequest, PlaceError, PlacedCall, RingSteps, Settlement};
 use crate::phones::PhoneRegistry;
 
 /// The most branches that ring at once for one caller.
 const MAX_BRANCHES: usize = 64;
-
-/// The calls of one step ring together. The next step begins when all of them have failed.
-pub type RingSteps = Vec<Vec<OutboundRequest>>;
 
 /// A placed branch.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -80,7 +77,8 @@ impl<'a> Ring<'a> {
     ) {
         let mut failure = CallFailed::unavailable(ReasonCode::NotRegistered).into();
         for step in steps {
-            self.place(step);
+            let calls = step.calls(self.phones).await;
+            self.place(calls);
             if let Some(winner) = self.first_answer(&mut failure).await {
                 tracing::debug!(call = %winner.id, node = winner.node, "branch answered first");
                 // Reported first, so that the caller does not wait until the other branches have ended.

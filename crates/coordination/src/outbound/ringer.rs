@@ -11,7 +11,9 @@ use tokio::task::JoinSet;
 use tracing::Instrument as _;
 
 use super::ring::Ring;
-use super::{Branch, CallFailed, Outbound, OutboundRequest, PlaceError, RingSteps, Settlement};
+use super::{
+    Branch, CallFailed, Outbound, OutboundRequest, PlaceError, RingStep, RingSteps, Settlement,
+};
 use crate::lock;
 use crate::phones::PhoneRegistry;
 
@@ -106,7 +108,12 @@ impl Ringer {
         request.role = Some(BranchRole::Lead);
         // The requester may have disconnected.
         let report = |result| drop(outcome_sender.send(result));
-        self.spawn_ring(vec![vec![request]], stop, lead_sender, report);
+        self.spawn_ring(
+            vec![RingStep::All(vec![request])],
+            stop,
+            lead_sender,
+            report,
+        );
         // The sender is dropped if the requester waits for the answer, or if no lead was placed.
         match lead.await {
             Ok(lead) => Ok(lead),

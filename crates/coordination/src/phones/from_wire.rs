@@ -2,8 +2,8 @@
 
 use tandem_model::{AccountId, Revision, Timestamp};
 use tandem_registrar::{
-    AccountDialog, Activity, Binding, ContactTexts, Cursor, DialogRole, DialogState,
-    MessageSummary, Record,
+    AccountDialog, Activity, Batch, BatchReply, Binding, ContactTexts, Cursor, DialogRole,
+    DialogState, MessageSummary, Record,
 };
 use tandem_sip_proto::{Flow, Transport};
 use tandem_wire::internal as wire;
@@ -17,7 +17,31 @@ pub(super) fn cursor(cursor: wire::PhoneCursor) -> Cursor {
     }
 }
 
-pub(super) fn record(record: &wire::PhoneRecord, now: Timestamp) -> Option<(AccountId, Record)> {
+pub(super) fn batch(batch: &wire::PhoneBatch, now: Timestamp) -> Batch {
+    let ids = |ids: &[String]| ids.iter().flat_map(AccountId::try_new).collect();
+    Batch {
+        node: batch.node,
+        process: batch.process,
+        sequence: batch.sequence,
+        records: records(&batch.records, now),
+        wanted: ids(&batch.wanted),
+        unwanted: ids(&batch.unwanted),
+    }
+}
+
+pub(super) fn reply(reply: &wire::PhoneBatchReply, now: Timestamp) -> BatchReply {
+    BatchReply {
+        process: reply.process,
+        records: records(&reply.records, now),
+    }
+}
+
+/// The expiries of the records count from `now`.
+pub(super) fn records(records: &[wire::PhoneRecord], now: Timestamp) -> Vec<(AccountId, Record)> {
+    records.iter().filter_map(|one| record(one, now)).collect()
+}
+
+fn record(record: &wire::PhoneRecord, now: Timestamp) -> Option<(AccountId, Record)> {
     let messages = record.messages.unwrap_or_default();
     let activity = Activity {
         dialogs: record

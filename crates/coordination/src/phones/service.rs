@@ -1,13 +1,15 @@
-//! Serves this node's changes of phone records to the other nodes, by long polling.
+//! Receives the batches of other nodes, and serves all changes to nodes of an earlier release.
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use tandem_registrar::UnknownSender;
 use tandem_telemetry::now;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::phones_server::{Phones, PhonesServer};
 use tonic::{Request, Response, Status};
 
+use super::links::MAX_MESSAGE_OCTETS;
 use super::{PhoneRegistry, from_wire, to_wire};
 
 /// How long a request waits for a change. An empty page then shows that this node still runs.
@@ -19,47 +21,64 @@ pub struct PhonesService {
 }
 
 impl PhoneRegistry {
-    /// The service from which other nodes copy the state of phones. Serve it only on the listener between nodes.
+    /// The service with which other nodes exchange the state of phones. Serve it only on the listener between nodes.
     #[must_use]
     pub fn server(self: &Arc<Self>) -> PhonesServer<PhonesService> {
         PhonesServer::new(PhonesService {
             registry: Arc::downgrade(self),
         })
+        .max_decoding_message_size(MAX_MESSAGE_OCTETS)
+    }
+}
+
+impl PhonesService {
+    /// Upgraded for each use, so that a waiting request does not delay the shutdown.
+    fn registry(&self) -> Result<Arc<PhoneRegistry>, Status> {
+        self.registry
+            .upgrade()
+            .ok_or_else(|| Status::unavailable("this node is shutting down"))
     }
 }
 
 #[tonic::async_trait]
 impl Phones for PhonesService {
+    async fn exchange(
+        &self,
+        request: Request<wire::PhoneBatch>,
+    ) -> Result<Response<wire::PhoneBatchReply>, Status> {
+        let registry = self.registry()?;
+        let batch = from_wire::batch(request.get_ref(), now());
+        // The sender may have just joined, or this node may have just started.
+        if !registry.can_reach(batch.node) {
+            registry.update_members();
+        }
+        let directory = registry.directory();
+        let reply = registry
+            .with_exchange(|exchange, locations| {
+                exchange.handle_batch(batch, locations, &directory, now())
+            })
+            .map_err(|UnknownSender| Status::failed_precondition("the sender is no member yet"))?;
+        // A restarted sender needs its records even if this batch had no news.
+        registry.asked.notify_one();
+        Ok(Response::new(to_wire::reply(&reply, now())))
+    }
+
     async fn changes(
         &self,
         request: Request<wire::PhoneCursor>,
     ) -> Result<Response<wire::PhoneChanges>, Status> {
-        // Upgraded for each use, so that a waiting request does not delay the shutdown.
-        let registry = || {
-            self.registry
-                .upgrade()
-                .ok_or_else(|| Status::unavailable("this node is shutting down"))
-        };
         let mut cursor = from_wire::cursor(request.into_inner());
         // Subscribed before the comparison, so that no change in between is missed.
-        let mut changed = registry()?.changed.subscribe();
-        let is_current = registry()?.with_locations(|locations| locations.cursor() == cursor);
+        let mut changed = self.registry()?.changed.subscribe();
+        let is_current = self
+            .registry()?
+            .with_locations(|locations| locations.cursor() == cursor);
         if is_current {
             let _ = tokio::time::timeout(MAX_WAIT, changed.changed()).await;
         }
-        let mut records = Vec::new();
-        registry()?.with_locations(|locations| {
-            locations.read_changes(&mut cursor, |id, record| {
-                records.push((id.clone(), record.clone()))
-            });
-        });
-        // Encoded outside the lock, for which SIP threads wait.
-        let now = now();
+        let records = self.registry()?.read_page(&mut cursor);
         Ok(Response::new(wire::PhoneChanges {
-            records: records
-                .iter()
-                .map(|(id, record)| to_wire::record(id, record, now))
-                .collect(),
+            records: to_wire::records(&records, now()),
             next: Some(to_wire::cursor(cursor)),
         }))
     }

@@ -1,5 +1,5 @@
 use tandem_model::{AccountId, Timestamp};
-use tandem_registrar::{AccountDialog, Binding, Cursor, DialogRole, Record};
+use tandem_registrar::{AccountDialog, Batch, BatchReply, Binding, Cursor, DialogRole, Record};
 use tandem_wire::internal as wire;
 
 pub(super) fn cursor(cursor: Cursor) -> wire::PhoneCursor {
@@ -17,7 +17,32 @@ pub(super) fn cursor(cursor: Cursor) -> wire::PhoneCursor {
     }
 }
 
-pub(super) fn record(id: &AccountId, record: &Record, now: Timestamp) -> wire::PhoneRecord {
+pub(super) fn batch(batch: &Batch, now: Timestamp) -> wire::PhoneBatch {
+    wire::PhoneBatch {
+        node: batch.node,
+        process: batch.process,
+        sequence: batch.sequence,
+        records: records(&batch.records, now),
+        wanted: batch.wanted.iter().map(ToString::to_string).collect(),
+        unwanted: batch.unwanted.iter().map(ToString::to_string).collect(),
+    }
+}
+
+pub(super) fn reply(reply: &BatchReply, now: Timestamp) -> wire::PhoneBatchReply {
+    wire::PhoneBatchReply {
+        process: reply.process,
+        records: records(&reply.records, now),
+    }
+}
+
+pub(super) fn records(records: &[(AccountId, Record)], now: Timestamp) -> Vec<wire::PhoneRecord> {
+    records
+        .iter()
+        .map(|(id, one)| record(id, one, now))
+        .collect()
+}
+
+fn record(id: &AccountId, record: &Record, now: Timestamp) -> wire::PhoneRecord {
     let dialogs = record
         .activity
         .iter()

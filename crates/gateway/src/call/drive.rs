@@ -10,7 +10,7 @@ use tandem_rtp_io::LegReport;
 use tandem_sip_proto::Reliable;
 use tandem_telemetry::instruments;
 
-use super::dialog::sender;
+use super::dialog::{phone, sender};
 use super::failover::resume;
 use super::outbound::{placing, responses};
 use super::session_timer::SessionStep;
@@ -108,6 +108,7 @@ impl LiveCall {
     fn settle(&mut self, cx: &mut CallContext<'_>) {
         self.media.find_host(self.slot, self.flow, cx.node());
         sender::find_peer_addresses(self, cx);
+        phone::identify(self, None, cx.services);
         cx.failover.save_soon(self, cx.services, cx.now);
         self.follow_hold(cx);
         // A released call only waits for the last report of its media leg, and needs no timer.
@@ -291,6 +292,7 @@ impl LiveCall {
         // A call that was taken over goes on at the other node, so its end is not reported here.
         if reason == ReasonCode::TakenOver {
             calls.hand_over(&self.id);
+            cx.calls.forget_ended(&self.id);
         } else if is_flood {
             calls.end_in_flood(&self.id, now, complete);
         } else {
@@ -317,5 +319,6 @@ impl LiveCall {
     pub(super) fn release_account(&mut self, services: &Services) {
         self.report_dialog(DialogState::Terminated, services);
         self.facts.account = None;
+        self.phone = None;
     }
 }

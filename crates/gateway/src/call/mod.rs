@@ -62,6 +62,8 @@ use crate::edge::Edge;
 use crate::facts::Facts;
 use crate::owner::Owner;
 use crate::pending_byes::PendingByes;
+use crate::phone_route::PhoneRoute;
+use crate::phones::lookups::Lookups;
 use crate::residency::Location;
 use crate::services::Services;
 use crate::shared::Shared;
@@ -80,6 +82,8 @@ pub(crate) struct LiveCall {
     facts: Facts,
     media: CallMedia,
     peer_addresses: PeerAddresses,
+    /// Present after the answer, if the peer is the phone of an account.
+    phone: Option<Box<PhoneRoute>>,
     /// DTMF from the peer.
     dtmf: DtmfFilter,
     session: SessionRefresh,
@@ -154,6 +158,7 @@ pub(crate) struct CallContext<'a> {
     pub(crate) calls: &'a mut CallTable,
     pub(crate) edge: &'a mut Edge,
     pub(crate) stale_credentials: &'a mut StaleCredentials,
+    pub(crate) lookups: &'a mut Lookups,
     pub(crate) byes: &'a mut PendingByes,
     pub(crate) failover: &'a mut Failover,
     pub(crate) fallback_calls: &'a mut FallbackCalls,
@@ -257,6 +262,7 @@ impl LiveCall {
             facts: call.facts,
             media: call.media,
             peer_addresses: PeerAddresses::default(),
+            phone: None,
             dtmf: DtmfFilter::default(),
             session: call.session,
             participant: None,
@@ -328,6 +334,7 @@ impl LiveCall {
 
     /// Sends a request in the dialog. Returns `false` without a dialog, or if too many requests are pending.
     fn ask(&mut self, ask: DialogRequest, endpoint: &mut Endpoint, now: Instant) -> bool {
+        dialog::phone::follow(self);
         let dialog = match &mut self.side {
             Side::Inbound(inbound) => Some(&mut inbound.dialog),
             Side::Outbound(outbound) => outbound.dialog(),
@@ -337,6 +344,8 @@ impl LiveCall {
 
     /// Keeps our requests to the phone of an account at that phone's host, as for its registered contact.
     fn pin_dialog_of_phone(&mut self) {
+        // A new dialog may have another phone of the account.
+        self.phone = None;
         if self.facts.account.is_some()
             && let Some(dialog) = self.dialog()
         {

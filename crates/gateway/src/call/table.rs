@@ -128,6 +128,16 @@ impl CallTable {
         self.ended.iter().any(|(_, ended)| ended.as_str() == id)
     }
 
+    /// Whether this thread has the call, or has recently ended it.
+    pub(crate) fn knows(&self, id: &str) -> bool {
+        self.slot_by_id.contains_key(id) || self.has_ended(id)
+    }
+
+    /// Forgets a released call that goes on at another node, so that its messages are passed there.
+    pub(super) fn forget_ended(&mut self, id: &CallId) {
+        self.ended.retain(|(_, ended)| ended != id);
+    }
+
     pub(super) fn set_deadline(&mut self, call: &mut LiveCall, next: Option<Instant>) {
         let former = std::mem::replace(&mut call.deadline, next);
         self.deadlines.set(call.slot, former, next);

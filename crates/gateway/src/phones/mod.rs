@@ -1,9 +1,11 @@
 //! Serves the phones of accounts: REGISTER, SUBSCRIBE and keep-alives.
 
 mod keep_alive;
+pub(crate) mod lookups;
 mod register;
 mod retransmissions;
 mod subscribe;
+mod unstored;
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -15,6 +17,7 @@ use tandem_sip_proto::{Endpoint, ServerTx};
 use self::keep_alive::KeepAliveRound;
 use self::retransmissions::AcceptedRequests;
 use self::subscribe::Subscriptions;
+use self::unstored::UnstoredResponses;
 use crate::auth::accounts::respond_once;
 use crate::command::GatewayCommand;
 use crate::config::GatewayConfig;
@@ -26,6 +29,7 @@ pub(crate) struct Phones {
     services: Services,
     command_sender: CommandSender<GatewayCommand>,
     accepted: AcceptedRequests,
+    unstored: UnstoredResponses,
     subscriptions: Subscriptions,
     /// Only on the first thread.
     keep_alives: Option<KeepAliveRound>,
@@ -45,6 +49,7 @@ impl Phones {
             services,
             command_sender,
             accepted: AcceptedRequests::default(),
+            unstored: UnstoredResponses::default(),
             subscriptions: Subscriptions::default(),
             keep_alives: sends_keep_alives.then(KeepAliveRound::new),
             is_draining: false,
@@ -61,12 +66,15 @@ impl Phones {
         keep_alive
             .into_iter()
             .chain(self.subscriptions.due_at)
+            .chain(self.unstored.poll_timeout())
             .min()
     }
 
     pub(crate) fn handle_timeout(&mut self, endpoint: &mut Endpoint, now: Instant) {
         self.keep_alives_due(endpoint, now);
         self.subscriptions_due(endpoint, now);
+        self.unstored
+            .handle_timeout(self.services.coordination.phones(), endpoint, now);
     }
 
     fn refuse_phone(&self, tx: ServerTx, refusal: Refusal, endpoint: &mut Endpoint, now: Instant) {

@@ -9,6 +9,8 @@ use tandem_sip_proto::{Endpoint, Flow, Message, Reply};
 use tandem_telemetry::instruments;
 
 use super::Phones;
+use super::lookups::{Lookups, NextStep};
+use super::unstored::Registered;
 use crate::auth::Authenticator;
 use crate::auth::accounts::respond_once;
 use crate::edge::Edge;
@@ -23,6 +25,7 @@ impl Phones {
         incoming: IncomingRequest<'_>,
         auth: &Authenticator,
         edge: &mut Edge,
+        lookups: &mut Lookups,
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
@@ -45,11 +48,32 @@ impl Phones {
         let Some(account) = auth.authenticate_account(incoming, edge, endpoint, now) else {
             return instruments::phone_registration("challenged");
         };
-        match self.register(&account, request, flow, endpoint) {
-            Ok(headers) => {
+        // The request may remove, replace or list bindings of other gateways.
+        if !lookups.defer(
+            incoming,
+            &account.id,
+            NextStep::Register(Arc::clone(&account)),
+            now,
+        ) {
+            self.finish_register(incoming, &account, endpoint, now);
+        }
+    }
+
+    /// Answers a REGISTER that has proved its account.
+    pub(crate) fn finish_register(
+        &mut self,
+        incoming: IncomingRequest<'_>,
+        account: &Account,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        let IncomingRequest { tx, message, flow } = incoming;
+        match self.register(account, message, flow, endpoint) {
+            Ok(response) => {
                 instruments::phone_registration("accepted");
+                let fingerprint = self.accepted.fingerprint(message, flow.peer);
                 self.accepted.insert(fingerprint, now);
-                respond_once(tx, Reply::new(200), &headers, endpoint, now);
+                self.unstored.respond(tx, response, endpoint, now);
             }
             Err(refusal) => {
                 instruments::phone_registration("refused");
@@ -59,14 +83,14 @@ impl Phones {
         }
     }
 
-    /// Changes the bindings, and returns the header fields of the 200.
+    /// Changes the bindings, and returns the 200.
     fn register(
         &self,
         account: &Account,
         request: &Message,
         flow: Flow,
         endpoint: &Endpoint,
-    ) -> Result<Headers, Refusal> {
+    ) -> Result<Registered, Refusal> {
         // The first comparison spares most requests a second look-up.
         let is_own = request
             .to()
@@ -86,14 +110,19 @@ impl Phones {
         let refused = endpoint.refused_networks();
         let revision = plane.catalog().revision();
         let now = tandem_telemetry::now();
-        let bindings = self
-            .services
-            .coordination
-            .phones()
-            .with_locations(|locations| {
-                locations.register(account, revision, &request, &refused, now)
-            })?;
-        Ok(request.response_headers(bindings, now))
+        let registry = self.services.coordination.phones();
+        let (bindings, change) = registry.with_locations(|locations| {
+            let is_refresh = locations.is_refresh(&account.id, &request, now);
+            let bindings = locations.register(account, revision, &request, &refused, now)?;
+            let change = if is_refresh {
+                0
+            } else {
+                locations.cursor().since
+            };
+            Ok::<_, Refusal>((bindings, change))
+        })?;
+        let headers = request.response_headers(bindings, now);
+        Ok(Registered { headers, change })
     }
 
     /// The header fields of the 200 for a retransmission, which changes nothing.

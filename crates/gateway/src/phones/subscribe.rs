@@ -1,5 +1,6 @@
 //! Subscriptions of phones to the state of accounts (RFC 6665).
 
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_model::Account;
@@ -8,6 +9,7 @@ use tandem_sip_proto::{Dialog, Endpoint, Flow, Message, ServerTx};
 use tandem_telemetry::instruments;
 
 use super::Phones;
+use super::lookups::{Lookups, NextStep};
 use crate::auth::Authenticator;
 use crate::edge::Edge;
 use crate::owner::Owner;
@@ -15,6 +17,10 @@ use crate::sip::request::IncomingRequest;
 
 /// How often a thread with subscriptions looks for changes and expiries. This also limits the rate of NOTIFYs.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
+
+/// How long other nodes send the changes of an account after it was last examined for a subscriber. That happens with each
+/// refresh, and so at least every ten minutes.
+const RESOURCE_LEASE: Duration = Duration::from_secs(630);
 
 /// The subscriptions of one SIP thread.
 #[derive(Default)]
@@ -34,6 +40,7 @@ impl Phones {
         incoming: IncomingRequest<'_>,
         auth: &Authenticator,
         edge: &mut Edge,
+        lookups: &mut Lookups,
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
@@ -50,10 +57,39 @@ impl Phones {
         } else if !self.services.plane.has_log() {
             Err(Refusal::UNAVAILABLE)
         } else if let Some(account) = auth.authenticate_account(incoming, edge, endpoint, now) {
-            self.subscribe(&account, request, tx, flow, endpoint, now)
+            // The first NOTIFY must not switch a lamp off that should be on.
+            let next = NextStep::Subscribe(Arc::clone(&account));
+            let resource = self.account_in_to(request);
+            if !resource.is_some_and(|resource| lookups.defer(incoming, &resource.id, next, now)) {
+                self.finish_subscribe(incoming, &account, endpoint, now);
+            }
+            return;
         } else {
             return;
         };
+        self.conclude(tx, outcome, endpoint, now);
+    }
+
+    /// Answers a first SUBSCRIBE that has proved its account.
+    pub(crate) fn finish_subscribe(
+        &mut self,
+        incoming: IncomingRequest<'_>,
+        subscriber: &Account,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        let IncomingRequest { tx, message, flow } = incoming;
+        let outcome = self.subscribe(subscriber, message, tx, flow, endpoint, now);
+        self.conclude(tx, outcome, endpoint, now);
+    }
+
+    fn conclude(
+        &mut self,
+        tx: ServerTx,
+        outcome: Result<(), Refusal>,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
         match outcome {
             Ok(()) => self.notify_subscribers(endpoint, now),
             Err(refusal) => self.refuse_phone(tx, refusal, endpoint, now),
@@ -137,11 +173,10 @@ impl Phones {
                 return Err("deactivated");
             }
             let resource = catalog.accounts().by_id(subscription.resource.as_str());
-            Ok(self
-                .services
-                .coordination
-                .phones()
-                .presence(&resource.ok_or("noresource")?.id))
+            let resource = &resource.ok_or("noresource")?.id;
+            let registry = self.services.coordination.phones();
+            registry.keep_current(resource, RESOURCE_LEASE);
+            Ok(registry.presence(resource))
         };
         self.subscriptions
             .notifier

@@ -13,6 +13,7 @@ use tandem_model::{
     AccountId, BRIDGE_ATTRIBUTE, CallId, DispatchRuleId, PhoneNumber, PinTag, ReasonCode,
     Residency, Revision, RoomName, Timestamp, TrunkId,
 };
+use tandem_registrar::SavedPhone;
 use tandem_rtp_proto::sdp::{Encryption, Policy, SavedSession};
 use tandem_rtp_proto::srtp::Seed;
 use tandem_rtp_proto::{Codec, Trust};
@@ -77,6 +78,11 @@ pub(crate) fn call(id: &CallId, facts: Bytes) -> Option<SavedCall> {
         session_expires: call.session_expires,
         tls_name: call.tls_name,
         peer_addresses: addresses(&call.peer_addresses)?,
+        phone: call.phone.map(|phone| SavedPhone {
+            key: phone.key,
+            instance: phone.instance,
+            others: phone.others,
+        }),
         has_login: call.has_login,
     })
 }

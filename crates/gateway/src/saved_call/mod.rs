@@ -10,6 +10,7 @@ use std::time::Duration;
 use tandem_call_log::CallRecord;
 use tandem_coordination::outbound::OutboundRequest;
 use tandem_dispatch::Entry;
+use tandem_registrar::SavedPhone;
 use tandem_rtp_proto::Trust;
 use tandem_rtp_proto::sdp::SavedSession;
 use tandem_sip_proto::SavedDialog;
@@ -36,6 +37,8 @@ pub(crate) struct SavedCall {
     pub(crate) tls_name: Option<String>,
     /// Further addresses from which the peer may send requests.
     pub(crate) peer_addresses: Vec<IpAddr>,
+    /// `None` unless the peer is the phone of an account.
+    pub(crate) phone: Option<SavedPhone>,
     /// Whether the peer may receive the credentials of the outbound trunk. The target of a redirection may not.
     pub(crate) has_login: bool,
 }

@@ -24,6 +24,8 @@ pub(crate) struct Cluster {
     net: Net,
     /// Further environment variables of the nodes.
     environment: Vec<(&'static str, String)>,
+    /// The transports of each node's SIP listeners.
+    transports: &'static [&'static str],
     nodes: Vec<Option<Child>>,
     /// Only one cluster runs at a time, as the nodes of several would delay each other's elections.
     _turn: Turn,
@@ -37,8 +39,21 @@ impl Cluster {
 
     /// Like [`Self::start`], with further environment variables.
     pub(crate) fn start_with(environment: Vec<(&'static str, String)>) -> Self {
+        Self::launch(environment, &["udp"])
+    }
+
+    /// Like [`Self::start`], with SIP over TCP too.
+    pub(crate) fn start_with_tcp() -> Self {
+        Self::launch(Vec::new(), &["udp", "tcp"])
+    }
+
+    fn launch(
+        environment: Vec<(&'static str, String)>,
+        transports: &'static [&'static str],
+    ) -> Self {
         let mut cluster = Self {
             environment,
+            transports,
             dir: tempfile::tempdir().expect("a folder"),
             net: Net::claim(),
             nodes: Vec::new(),
@@ -112,13 +127,18 @@ impl Cluster {
     /// Configures and starts a node.
     fn add(&mut self, node: usize, cluster: &str, certs: &str) {
         let (ip, dir) = (self.ip(node), self.dir.path().display().to_string());
+        let listener = |transport| {
+            format!("[[sip.listeners]]\ntransport = \"{transport}\"\naddress = \"{ip}:5060\"\n")
+        };
+        let listeners: Vec<_> = self.transports.iter().map(listener).collect();
+        let listeners = listeners.concat();
         let config = format!(
             "[node]\nid = {id}\nregion = \"region-{node}\"\n\
              [cluster]\nname = \"{cluster}\"\nlisten = \"{ip}:7883\"\n\
              [cluster.tls]\nca = \"{dir}/{certs}/ca.pem\"\ncert = \"{dir}/{certs}/n{node}.pem\"\nkey = \"{dir}/{certs}/n{node}.key\"\n\
              [http]\nlisten = \"{ip}:7880\"\n[grpc]\nlisten = \"{ip}:7882\"\n\
              [sip]\nanswer = \"at-once\"\ncalls_without_trunk = \"from-loopback\"\n\
-             [[sip.listeners]]\ntransport = \"udp\"\naddress = \"{ip}:5060\"\n\
+             {listeners}\
              [rtp]\nports = \"8000-8999\"\n[webrtc]\nlisten = \"{ip}:7885\"\n\
              [capture]\nhep = \"{collector}\"\nhep_id = {id}\n\
              [storage]\ndir = \"{data}\"\n[secrets]\nkey_file = \"{dir}/vault.key\"\n\

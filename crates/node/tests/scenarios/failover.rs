@@ -14,7 +14,7 @@ use crate::receiver::Receiver;
 use crate::support::{Node, read_response, send};
 use crate::toll_fraud::{CREATE, Carrier, bearer};
 
-fn copies(http: SocketAddr, holder: &str) -> Option<usize> {
+pub(crate) fn copies(http: SocketAddr, holder: &str) -> Option<usize> {
     let (mut stream, mut page) = (TcpStream::connect(http).ok()?, String::new());
     stream.write_all(b"GET /metrics HTTP/1.0\r\n\r\n").ok()?;
     stream.read_to_string(&mut page).ok()?;

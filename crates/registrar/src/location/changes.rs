@@ -1,9 +1,9 @@
-//! Changes, for other nodes and for subscribers. Each record has the number of its last change, so there is no log that a
+//! Changes, for the disk and for subscribers. Each record has the number of its last change, so there is no log that a
 //! slow reader could overflow.
 
 use tandem_model::AccountId;
 
-use super::{Directory, LocationService, SHARDS, revoke};
+use super::{LocationService, SHARDS};
 use crate::Record;
 
 /// A page ends with the shard in which it reaches this many records.
@@ -64,25 +64,5 @@ impl LocationService {
             cursor.since = cursor.until;
             cursor.shard = 0;
         }
-    }
-
-    /// Merges another node's copy of a record, whose flows must have no connection. News count as changes here, too, so
-    /// they reach nodes that cannot ask their origin.
-    pub fn merge(&mut self, id: &AccountId, mut copy: Record, directory: &impl Directory) {
-        let account = directory.account(id);
-        revoke(&mut copy, account, directory.revision());
-        if copy.is_empty() {
-            return;
-        }
-        let node = self.node;
-        // The account's own id shares its memory with the catalog.
-        let id = account.map_or(id, |account| &account.id);
-        self.change(id, copy.revision.max(directory.revision()), |record| {
-            // After a restart, this node learns of bindings whose connections it has lost.
-            record.merge(copy)
-                | record.remove_bindings(|one| {
-                    one.node == node && one.flow.connection == 0 && one.needs_connection()
-                })
-        });
     }
 }

@@ -8,15 +8,15 @@ use tandem_model::{AccountId, Revision, Timestamp};
 use tandem_sip_proto::Flow;
 
 use super::LocationService;
-use crate::Binding;
 use crate::time::after;
+use crate::{Binding, Record};
 
 /// Finds the accounts that may have a binding on a flow.
 #[derive(Default)]
 pub(super) struct FlowIndex {
     by_connection: HashMap<u64, HashSet<AccountId>>,
     /// For each unreachable gateway, its phones by their UDP address.
-    by_lost_node: HashMap<u64, HashMap<SocketAddr, Vec<AccountId>>>,
+    by_lost_node: HashMap<u64, HashMap<SocketAddr, HashSet<AccountId>>>,
 }
 
 impl FlowIndex {
@@ -26,6 +26,18 @@ impl FlowIndex {
                 .entry(connection)
                 .or_default()
                 .insert(account.clone());
+        }
+    }
+
+    /// Indexes the UDP flows that a record has at unreachable gateways.
+    pub(super) fn watch_lost_flows(&mut self, account: &AccountId, record: &Record) {
+        for binding in record.bindings.iter().filter(|one| one.is_direct_udp()) {
+            if let Some(phones) = self.by_lost_node.get_mut(&binding.node) {
+                phones
+                    .entry(binding.flow.peer)
+                    .or_default()
+                    .insert(account.clone());
+            }
         }
     }
 }
@@ -54,25 +66,15 @@ impl LocationService {
     }
 
     /// Lets [`Self::handle_keep_alive`] take over the flows that an unreachable gateway has in one shard.
-    pub fn handle_node_lost(&mut self, node: u64, shard: usize) {
-        let phones = self.flows.by_lost_node.entry(node).or_default();
+    pub(crate) fn handle_node_lost(&mut self, node: u64, shard: usize) {
+        self.flows.by_lost_node.entry(node).or_default();
         for (id, entry) in &self.shards[shard].entries {
-            for binding in entry
-                .record
-                .bindings
-                .iter()
-                .filter(|one| one.node == node && one.is_direct_udp())
-            {
-                phones
-                    .entry(binding.flow.peer)
-                    .or_default()
-                    .push(id.clone());
-            }
+            self.flows.watch_lost_flows(id, &entry.record);
         }
     }
 
     /// Undoes [`Self::handle_node_lost`].
-    pub fn forget_lost_node(&mut self, node: u64) {
+    pub(crate) fn forget_lost_node(&mut self, node: u64) {
         self.flows.by_lost_node.remove(&node);
     }
 
@@ -111,8 +113,6 @@ impl LocationService {
             .entries
             .values()
             .flat_map(|entry| &entry.record.bindings);
-        bindings.filter(move |one| {
-            one.uses_source && one.node == self.node && one.is_live(now) && one.is_direct_udp()
-        })
+        bindings.filter(move |one| one.node == self.node && one.is_live(now) && one.is_behind_nat())
     }
 }

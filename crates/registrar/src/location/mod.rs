@@ -1,7 +1,8 @@
 mod changes;
+mod copies;
 mod flows;
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
 use ahash::RandomState;
 use tandem_model::{Account, AccountId, CallId, Revision, Timestamp};
@@ -28,7 +29,7 @@ pub trait Directory {
     fn account(&self, id: &AccountId) -> Option<&Account>;
 }
 
-/// One node's copy of the records of all accounts (RFC 3261 §10.1).
+/// The records that one node has (RFC 3261 §10.1). The [`Exchange`](crate::Exchange) decides which these are.
 pub struct LocationService {
     node: u64,
     /// Differs after each start of the node.
@@ -36,6 +37,8 @@ pub struct LocationService {
     shards: Vec<Shard>,
     /// The number of the last change.
     changes: u64,
+    /// The accounts that this node has changed itself, until the exchange takes them.
+    written: BTreeSet<AccountId>,
     flows: FlowIndex,
     listeners: Listeners,
 }
@@ -70,6 +73,7 @@ impl LocationService {
             process,
             shards,
             changes: 0,
+            written: BTreeSet::new(),
             flows: FlowIndex::default(),
             listeners: Listeners::default(),
         }
@@ -97,6 +101,22 @@ impl LocationService {
             true
         });
         outcome.map(|()| record.presence(now).bindings)
+    }
+
+    /// Whether a request would only extend bindings that its flow already has at this node.
+    #[must_use]
+    pub fn is_refresh(&self, account: &AccountId, request: &Register<'_>, now: Timestamp) -> bool {
+        let bindings = self
+            .record(account)
+            .map_or(&[][..], |record| &record.bindings);
+        request.only_extends(|texts| {
+            bindings.iter().any(|old| {
+                old.is_live(now)
+                    && old.node == self.node
+                    && old.flow.peer == request.flow.peer
+                    && old.texts == *texts
+            })
+        })
     }
 
     /// The state of an account. Bindings that the account no longer allows are removed first.
@@ -190,6 +210,10 @@ impl LocationService {
                 *changed = self.changes;
                 shard.changed = self.changes;
             }
+            // The other nodes revoke and expire by themselves, but only this one can extend its dialogs.
+            if record.has_call_at(self.process) {
+                self.written.insert(id.clone());
+            }
             shard.own_bindings += record.bindings_at(self.node);
             shard.due_at = shard.due_at.min(record.due_at());
             true
@@ -202,18 +226,32 @@ impl LocationService {
         self.shards.iter().map(|shard| shard.own_bindings).sum()
     }
 
-    /// Edits a record, which is created if needed. `edit` returns whether it has changed anything.
+    /// Edits a record at the request of a phone, a call or a client, so that other nodes must learn of it.
     fn change(
         &mut self,
         id: &AccountId,
         revision: Revision,
         edit: impl FnOnce(&mut Record) -> bool,
     ) -> &Record {
+        if self.edit(id, revision, edit) {
+            self.written.insert(id.clone());
+        }
+        &self.shards[shard_of(id)].entries[id].record
+    }
+
+    /// Edits a record, which is created if needed. `edit` and this method return whether it has changed.
+    fn edit(
+        &mut self,
+        id: &AccountId,
+        revision: Revision,
+        edit: impl FnOnce(&mut Record) -> bool,
+    ) -> bool {
         let shard = &mut self.shards[shard_of(id)];
         let entry = shard.entries.entry(id.clone()).or_default();
         entry.record.revision = entry.record.revision.max(revision);
         shard.own_bindings -= entry.record.bindings_at(self.node);
-        if edit(&mut entry.record) {
+        let has_changed = edit(&mut entry.record);
+        if has_changed {
             for binding in &mut entry.record.bindings {
                 self.listeners.share(&mut binding.flow);
             }
@@ -225,11 +263,11 @@ impl LocationService {
         }
         shard.own_bindings += entry.record.bindings_at(self.node);
         shard.due_at = shard.due_at.min(entry.record.due_at());
-        &entry.record
+        has_changed
     }
 }
 
-fn shard_of(id: &AccountId) -> usize {
+pub(crate) fn shard_of(id: &AccountId) -> usize {
     hash::of(id.as_str().bytes()) as usize % SHARDS
 }
 

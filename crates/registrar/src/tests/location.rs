@@ -112,3 +112,29 @@ fn keep_alive_moves_only_the_flow_of_a_lost_gateway() {
     a.copy_from(&b);
     assert_eq!(a.presence().bindings[0].node, 2);
 }
+
+#[test]
+fn restart_removes_only_bindings_that_needed_their_connection() {
+    let mut node = Node::new(1);
+    node.flow.transport = Transport::Tcp;
+    node.flow.connection = 7;
+    node.register(CONTACT).unwrap();
+    node.register(&format!("m: <sip:h>{OUTBOUND}")).unwrap();
+    let (id, stored) = node.service.copy_of(&ann().id).unwrap();
+    let mut restarted = Node::new(1);
+    restarted.service.restore(&id, stored, &node.catalog);
+    let left = restarted.presence().bindings;
+    assert_eq!(left.iter().map(|one| one.reg_id).collect::<Vec<_>>(), [0]);
+}
+
+#[test]
+fn removal_outlasts_an_earlier_and_longer_registration() {
+    let [mut a, mut b] = [1, 2].map(Node::new);
+    a.register(CONTACT).unwrap();
+    b.copy_from(&a);
+    a.register(&format!("{CONTACT};expires=10")).unwrap();
+    a.register(&format!("{CONTACT};expires=0")).unwrap();
+    a.sweep(at(60));
+    a.copy_from(&b);
+    assert!(!a.presence().is_registered());
+}

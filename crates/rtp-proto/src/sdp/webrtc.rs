@@ -104,6 +104,32 @@ impl WebRtc {
         }
     }
 
+    /// Continues the session of another process, whose last description was `saved`. The next description is an offer.
+    pub(super) fn resumed(
+        fingerprint: Fingerprint,
+        seed: Seed,
+        version: u64,
+        saved: &Description<'_>,
+        audio: &Media<'_>,
+    ) -> Self {
+        Self {
+            parameters: WebRtcParameters {
+                ice: IceCredentials::derive(&seed, version),
+                peer: None,
+            },
+            // Each ICE restart has increased the version too, so no earlier credentials come back.
+            ice_restarts: version,
+            mids: saved
+                .sections
+                .iter()
+                .map(|media| token(saved, media, "mid"))
+                .collect(),
+            is_bundled: values(saved, audio, "group").any(|group| group.starts_with("BUNDLE ")),
+            is_offerer: true,
+            ..Self::new(fingerprint, seed)
+        }
+    }
+
     /// Whether an offer must be read as WebRTC. Only the first may be plain, so that a call never loses its encryption.
     pub(super) fn applies_to(&self, offer: &Description<'_>) -> bool {
         self.parameters.peer.is_some()
@@ -279,7 +305,7 @@ impl DtlsRole {
     }
 }
 
-fn is_dtls_audio(description: &Description<'_>, media: &Media<'_>) -> bool {
+pub(super) fn is_dtls_audio(description: &Description<'_>, media: &Media<'_>) -> bool {
     is_audio(media)
         && media.port != 0
         && PROFILES

@@ -11,7 +11,7 @@ use super::{Shard, TransactionUser, watch};
 use crate::bound::Bound;
 use crate::datagram;
 use crate::datagram_reader::BATCH;
-use crate::inbox::{Input, TransportEvent};
+use crate::inbox::{Input, RelayedTransmit, TransportEvent};
 use crate::tcp::Connection;
 use crate::tls::TlsLayer;
 
@@ -20,6 +20,10 @@ const SEND_AGAIN: usize = 2;
 
 impl<T: TransactionUser> Shard<T> {
     pub(super) fn send(&mut self, transmit: Transmit) {
+        if transmit.flow.relay().is_some() {
+            self.trace.sent(&transmit.bytes, transmit.flow);
+            return self.user.relay(transmit);
+        }
         match transmit.flow.transport {
             Transport::Udp => {
                 self.trace.sent(&transmit.bytes, transmit.flow);
@@ -124,6 +128,18 @@ impl<T: TransactionUser> Shard<T> {
                 .is_some_and(|id| self.send_over(id, transmit));
         if !is_sent {
             self.announce(TransportEvent::Unreachable(flow, Failure::Unreachable));
+        }
+    }
+
+    /// Sends for another node, which knows the connection only by its source.
+    pub(super) fn send_relayed(&mut self, relayed: RelayedTransmit) {
+        let mut transmit = relayed.transmit;
+        let Some(id) = self.connections.with_peer(&transmit.flow) else {
+            return;
+        };
+        transmit.flow.connection = id;
+        if self.send_over(id, &transmit) {
+            (relayed.on_sent)();
         }
     }
 

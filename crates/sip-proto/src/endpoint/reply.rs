@@ -139,6 +139,10 @@ impl<'a> Reply<'a> {
 ///
 /// A private IP address in Via that is not the source shows a NAT, which lets responses through only to the source port.
 pub(crate) fn reply_port(request: &Message, flow: Flow) -> u16 {
+    // The other node finds the connection by its source port.
+    if flow.relay().is_some() {
+        return flow.peer.port();
+    }
     let Ok(via) = request.top_via() else {
         return flow.peer.port();
     };

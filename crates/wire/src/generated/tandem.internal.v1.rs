@@ -3348,6 +3348,9 @@ pub struct SavedCall {
     /// Whether challenges of the peer have been, or may be, answered with the trunk's password.
     #[prost(bool, tag = "14")]
     pub has_login: bool,
+    /// Recognises the registrations of the peer, if it is the phone of an account.
+    #[prost(message, optional, tag = "65")]
+    pub phone: ::core::option::Option<SavedPhone>,
     /// The accounts of the caller and of the callee.
     #[prost(string, optional, tag = "15")]
     pub from_account: ::core::option::Option<::prost::alloc::string::String>,
@@ -3359,6 +3362,18 @@ pub struct SavedCall {
     /// The regions that the call never leaves. Empty for all.
     #[prost(string, repeated, tag = "50")]
     pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SavedPhone {
+    /// The key of its binding; absent if it had none.
+    #[prost(fixed64, optional, tag = "1")]
+    pub key: ::core::option::Option<u64>,
+    /// A hash of its +sip.instance.
+    #[prost(fixed64, optional, tag = "2")]
+    pub instance: ::core::option::Option<u64>,
+    /// The keys of the account's other bindings.
+    #[prost(fixed64, repeated, tag = "3")]
+    pub others: ::prost::alloc::vec::Vec<u64>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SavedRecord {
@@ -4243,6 +4258,69 @@ pub mod usage_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FindCallRequest {
+    #[prost(string, tag = "1")]
+    pub call_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RelayedMessage {
+    #[prost(string, tag = "1")]
+    pub call_id: ::prost::alloc::string::String,
+    /// The sender.
+    #[prost(uint64, tag = "2")]
+    pub node: u64,
+    /// The connection, as in PhoneBinding.
+    #[prost(string, tag = "3")]
+    pub transport: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub peer: ::prost::alloc::string::String,
+    #[prost(string, tag = "5")]
+    pub local: ::prost::alloc::string::String,
+    #[prost(string, tag = "6")]
+    pub advertised: ::prost::alloc::string::String,
+    #[prost(bytes = "bytes", tag = "7")]
+    pub message: ::prost::bytes::Bytes,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RelayReply {
+    #[prost(bool, tag = "1")]
+    pub is_accepted: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PhoneBatch {
+    #[prost(uint64, tag = "1")]
+    pub node: u64,
+    /// Differs after each start of the sender.
+    #[prost(fixed64, tag = "2")]
+    pub process: u64,
+    /// Grows with each batch for this receiver.
+    #[prost(uint64, tag = "3")]
+    pub sequence: u64,
+    #[prost(message, repeated, tag = "4")]
+    pub records: ::prost::alloc::vec::Vec<PhoneRecord>,
+    /// The ids of accounts whose changes the sender wants from now on, and of those that it no longer wants.
+    #[prost(string, repeated, tag = "5")]
+    pub wanted: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, repeated, tag = "6")]
+    pub unwanted: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PhoneBatchReply {
+    #[prost(fixed64, tag = "1")]
+    pub process: u64,
+    #[prost(message, repeated, tag = "2")]
+    pub records: ::prost::alloc::vec::Vec<PhoneRecord>,
+}
+/// One frame of a node's file of phones, before it is encrypted. Each record replaces earlier ones of its account.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct StoredPhones {
+    /// The expiries in the records count from this time.
+    #[prost(fixed64, tag = "1")]
+    pub written_at: u64,
+    #[prost(message, repeated, tag = "2")]
+    pub records: ::prost::alloc::vec::Vec<PhoneRecord>,
+}
 /// A position in the changes of one process. The empty cursor, or that of another process, stands for the beginning.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct PhoneCursor {
@@ -4443,7 +4521,33 @@ pub mod phones_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// Returns the records that have changed after the cursor. Waits up to half a second if there are none.
+        /// Stores records, and returns those that the sender wants. Later changes of the wanted ones are sent to it.
+        pub async fn exchange(
+            &mut self,
+            request: impl tonic::IntoRequest<super::PhoneBatch>,
+        ) -> std::result::Result<
+            tonic::Response<super::PhoneBatchReply>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Phones/Exchange",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Phones", "Exchange"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns the records that have changed after the cursor. Waits up to half a second if there are none. Only used with
+        /// nodes of a release without Exchange.
         pub async fn changes(
             &mut self,
             request: impl tonic::IntoRequest<super::PhoneCursor>,
@@ -4480,7 +4584,13 @@ pub mod phones_server {
     /// Generated trait containing gRPC methods that should be implemented for use with PhonesServer.
     #[async_trait]
     pub trait Phones: std::marker::Send + std::marker::Sync + 'static {
-        /// Returns the records that have changed after the cursor. Waits up to half a second if there are none.
+        /// Stores records, and returns those that the sender wants. Later changes of the wanted ones are sent to it.
+        async fn exchange(
+            &self,
+            request: tonic::Request<super::PhoneBatch>,
+        ) -> std::result::Result<tonic::Response<super::PhoneBatchReply>, tonic::Status>;
+        /// Returns the records that have changed after the cursor. Waits up to half a second if there are none. Only used with
+        /// nodes of a release without Exchange.
         async fn changes(
             &self,
             request: tonic::Request<super::PhoneCursor>,
@@ -4562,6 +4672,49 @@ pub mod phones_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
+                "/tandem.internal.v1.Phones/Exchange" => {
+                    #[allow(non_camel_case_types)]
+                    struct ExchangeSvc<T: Phones>(pub Arc<T>);
+                    impl<T: Phones> tonic::server::UnaryService<super::PhoneBatch>
+                    for ExchangeSvc<T> {
+                        type Response = super::PhoneBatchReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::PhoneBatch>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Phones>::exchange(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ExchangeSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
                 "/tandem.internal.v1.Phones/Changes" => {
                     #[allow(non_camel_case_types)]
                     struct ChangesSvc<T: Phones>(pub Arc<T>);
@@ -4642,6 +4795,441 @@ pub mod phones_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "tandem.internal.v1.Phones";
     impl<T> tonic::server::NamedService for PhonesServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// Generated client implementations.
+pub mod sip_relay_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Carries SIP between the node that has a phone's connection and the node that has its call.
+    #[derive(Debug, Clone)]
+    pub struct SipRelayClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl SipRelayClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> SipRelayClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> SipRelayClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            SipRelayClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Reports whether this node has the call.
+        pub async fn find_call(
+            &mut self,
+            request: impl tonic::IntoRequest<super::FindCallRequest>,
+        ) -> std::result::Result<tonic::Response<super::RelayReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.SipRelay/FindCall",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.SipRelay", "FindCall"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Passes a message of a phone to its call. A request is not accepted if this node does not have the call.
+        pub async fn pass_to_call(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RelayedMessage>,
+        ) -> std::result::Result<tonic::Response<super::RelayReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.SipRelay/PassToCall",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.SipRelay", "PassToCall"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Sends a message over a connection of this node. Not accepted if it is closed.
+        pub async fn pass_to_phone(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RelayedMessage>,
+        ) -> std::result::Result<tonic::Response<super::RelayReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.SipRelay/PassToPhone",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.SipRelay", "PassToPhone"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod sip_relay_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with SipRelayServer.
+    #[async_trait]
+    pub trait SipRelay: std::marker::Send + std::marker::Sync + 'static {
+        /// Reports whether this node has the call.
+        async fn find_call(
+            &self,
+            request: tonic::Request<super::FindCallRequest>,
+        ) -> std::result::Result<tonic::Response<super::RelayReply>, tonic::Status>;
+        /// Passes a message of a phone to its call. A request is not accepted if this node does not have the call.
+        async fn pass_to_call(
+            &self,
+            request: tonic::Request<super::RelayedMessage>,
+        ) -> std::result::Result<tonic::Response<super::RelayReply>, tonic::Status>;
+        /// Sends a message over a connection of this node. Not accepted if it is closed.
+        async fn pass_to_phone(
+            &self,
+            request: tonic::Request<super::RelayedMessage>,
+        ) -> std::result::Result<tonic::Response<super::RelayReply>, tonic::Status>;
+    }
+    /// Carries SIP between the node that has a phone's connection and the node that has its call.
+    #[derive(Debug)]
+    pub struct SipRelayServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> SipRelayServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for SipRelayServer<T>
+    where
+        T: SipRelay,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/tandem.internal.v1.SipRelay/FindCall" => {
+                    #[allow(non_camel_case_types)]
+                    struct FindCallSvc<T: SipRelay>(pub Arc<T>);
+                    impl<T: SipRelay> tonic::server::UnaryService<super::FindCallRequest>
+                    for FindCallSvc<T> {
+                        type Response = super::RelayReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::FindCallRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as SipRelay>::find_call(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = FindCallSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.SipRelay/PassToCall" => {
+                    #[allow(non_camel_case_types)]
+                    struct PassToCallSvc<T: SipRelay>(pub Arc<T>);
+                    impl<T: SipRelay> tonic::server::UnaryService<super::RelayedMessage>
+                    for PassToCallSvc<T> {
+                        type Response = super::RelayReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::RelayedMessage>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as SipRelay>::pass_to_call(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = PassToCallSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.SipRelay/PassToPhone" => {
+                    #[allow(non_camel_case_types)]
+                    struct PassToPhoneSvc<T: SipRelay>(pub Arc<T>);
+                    impl<T: SipRelay> tonic::server::UnaryService<super::RelayedMessage>
+                    for PassToPhoneSvc<T> {
+                        type Response = super::RelayReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::RelayedMessage>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as SipRelay>::pass_to_phone(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = PassToPhoneSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for SipRelayServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "tandem.internal.v1.SipRelay";
+    impl<T> tonic::server::NamedService for SipRelayServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }

@@ -1,6 +1,7 @@
 //! Requests inside a dialog: those of the peer, and the responses to ours.
 
 mod outcomes;
+pub(super) mod phone;
 mod reinvite;
 pub(super) mod sender;
 
@@ -14,6 +15,7 @@ use tandem_sip_proto::{
 };
 use tandem_telemetry::spans;
 
+use super::failover::resume;
 use super::media::events;
 use super::{CallContext, LiveCall, Side, transfer};
 use crate::pending_byes::PendingBye;
@@ -61,6 +63,9 @@ impl LiveCall {
         {
             return false;
         }
+        // A binding that is older than this request must not replace the request's connection later.
+        let former = self.dialog().map(|dialog| dialog.flow());
+        phone::follow(self);
         if let Err(error) = self.accept(request.message, request.flow) {
             // The request is forged, or the peer has lost its tag: worth a notice in the record.
             let refused = Refused::from(error);
@@ -70,6 +75,9 @@ impl LiveCall {
         }
         self.media.liveness_mut().signalled(cx.now);
         cx.services.note_repair(&self.id, request.message);
+        if former.is_some_and(|former| former.connection != request.flow.connection) {
+            resume::peer_reconnected(self, cx);
+        }
         true
     }
 
@@ -133,12 +141,17 @@ impl LiveCall {
             headers: headers::with_reason(fields, headers::reason(200, reason)),
             body: None,
         };
+        phone::follow(self);
         let Some(dialog) = self.dialog().cloned() else {
             return;
         };
         let owner = cx.byes.next_owner();
         let span = spans::bye(self.spans.call(), "tandem");
-        let pending = PendingBye::new(dialog, self.requests.successor(owner), self.origin(), span);
+        let mut pending =
+            PendingBye::new(dialog, self.requests.successor(owner), self.origin(), span);
+        if let Some(route) = self.phone.as_deref() {
+            pending.follow(route.clone(), bye.clone(), cx.now);
+        }
         cx.byes.send(owner, pending, bye, cx.endpoint, cx.now);
     }
 

@@ -70,6 +70,7 @@ pub(super) fn handle_failure(
     else {
         return;
     };
+    super::phone::fall_back(call);
     match method {
         Method::Refer => {
             let input = call

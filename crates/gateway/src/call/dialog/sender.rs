@@ -95,6 +95,15 @@ pub(super) fn verify_or_refuse(
     request: IncomingRequest<'_>,
     cx: &mut CallContext<'_>,
 ) -> bool {
+    let relay = cx.services.coordination.sip_relay();
+    if request
+        .flow
+        .relay()
+        .is_some_and(|node| !relay.may_carry(node, &call.residency()))
+    {
+        refuse_foreign(call, request, cx);
+        return false;
+    }
     // A REFER hands the call to somebody else, so an address that the dialog merely knows is not enough for it.
     let has_authority = if request.message.method() == Method::Refer {
         Claimant::in_dialog(cx.services, request.flow).controls(call)

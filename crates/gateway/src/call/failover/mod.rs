@@ -5,6 +5,7 @@
 //! calls that another node has taken over.
 
 pub(crate) mod fence;
+mod reconnect;
 mod restore;
 pub(super) mod resume;
 pub(crate) mod save;
@@ -15,6 +16,7 @@ use std::time::Instant;
 use tandem_dispatch::Entry;
 use tandem_rooms::Checkpoint;
 
+use self::reconnect::PhoneSearch;
 use self::resume::Reinvite;
 use super::CallContext;
 use crate::command::{FailoverOrder, Order};
@@ -43,6 +45,7 @@ pub(crate) struct CallFailover {
     has_moved: bool,
     /// Present until the peer has moved to this process.
     reinvite: Option<Box<Reinvite>>,
+    search: PhoneSearch,
     /// The participant of a resumed call, until it enters its room.
     entry: Option<Box<Entry>>,
 }
@@ -67,7 +70,14 @@ impl CallFailover {
     }
 
     pub(super) fn poll_timeout(&self) -> Option<Instant> {
-        Some(self.reinvite.as_ref()?.attempts.poll_timeout())
+        let reinvite = self.reinvite.as_ref()?;
+        let attempt_at = reinvite.attempts.poll_timeout();
+        Some(self.search.poll_timeout(attempt_at))
+    }
+
+    /// Whether the peer has yet to move to this process.
+    pub(super) fn is_resuming(&self) -> bool {
+        self.reinvite.is_some()
     }
 
     /// A re-INVITE of the call got no response.

@@ -15,6 +15,7 @@ use tracing::Span;
 
 use super::resume::Reinvite;
 use super::{CallFailover, fence};
+use crate::call::dialog::phone;
 use crate::call::inbound::intake;
 use crate::call::media::CallMedia;
 use crate::call::outbound::Outbound;
@@ -56,14 +57,17 @@ pub(super) fn restore(mut saved: SavedCall, flow: Flow, cx: &mut CallContext<'_>
     cx.services.plane.calls().resume(saved.record.clone());
     instruments::call_began();
     tracing::debug!(call = %id, "a call of another process is taken over");
+    let is_contested = cx.services.coordination.replication().is_contested(&id);
+    let mut attempts = Resumption::new(is_contested, cx.now);
+    if flow.transport.is_reliable() && saved.dialog.route_set.is_empty() {
+        attempts.await_reconnection();
+    }
+    let saved_phone = saved.phone.take();
     let failover = CallFailover {
         has_copy: true,
         has_moved: saved.has_moved,
         reinvite: Some(Box::new(Reinvite {
-            attempts: Resumption::new(
-                cx.services.coordination.replication().is_contested(&id),
-                cx.now,
-            ),
+            attempts,
             session: saved.session.clone(),
             session_expires: saved.session_expires.take(),
         })),
@@ -77,6 +81,7 @@ pub(super) fn restore(mut saved: SavedCall, flow: Flow, cx: &mut CallContext<'_>
         call.final_status = 200;
         call.peer_addresses.extend(&peer_addresses);
         call.pin_dialog_of_phone();
+        phone::identify(call, Some(saved_phone.unwrap_or_default()), cx.services);
         if let Some(login) = login {
             call.requests.log_in(login);
         }

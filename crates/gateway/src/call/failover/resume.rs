@@ -4,12 +4,13 @@ use std::time::Instant;
 
 use tandem_call::{Call, Resumption, ResumptionStep};
 use tandem_model::ReasonCode;
-use tandem_rtp_io::Media;
+use tandem_rtp_io::{Media, dtls_fingerprint};
 use tandem_rtp_proto::sdp::SavedSession;
 use tandem_sip_proto::{ALLOW, DialogRequest, Message, Method, glare_wait};
 use tandem_telemetry::instruments;
 
 use super::fence;
+use super::reconnect::{self, Found};
 use crate::call::session_timer::SessionRefresh;
 use crate::call::{CallContext, LiveCall};
 use crate::services::Services;
@@ -23,12 +24,24 @@ pub(super) struct Reinvite {
 
 /// Takes the next step of a take-over, if the call is in one.
 pub(crate) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
-    let Some(reinvite) = &mut call.failover.reinvite else {
+    if !call.failover.is_resuming() {
         return;
-    };
+    }
     // The peer's own offer counts, too: phones send one after they have lost their connection.
     if call.media.stream().is_some() {
         return complete_take_over(call, cx);
+    }
+    let found = reconnect::search(call, cx.now);
+    if found == Found::NewFlow {
+        abandon_invite(call);
+    }
+    let Some(reinvite) = &mut call.failover.reinvite else {
+        return;
+    };
+    match found {
+        Found::NotYet => return,
+        Found::NewFlow => reinvite.attempts.found_flow(cx.now),
+        Found::Nothing => {}
     }
     let has_dialog = match reinvite.attempts.poll_step(cx.now) {
         None => return,
@@ -58,10 +71,30 @@ pub(crate) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     fence::drop_call(call, ReasonCode::NodeLost, cx);
 }
 
+/// Handles a request that the peer has sent over a new connection. Our re-INVITE may be stuck on the way to its former
+/// one, and must not cause a 491. It is repeated a moment later, unless the request brings an offer.
+pub(crate) fn peer_reconnected(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+    if call.failover.is_resuming() {
+        tracing::debug!(call = %call.id, "the peer of a call that is taken over has connected");
+        abandon_invite(call);
+        call.failover.reinvite_failed(cx.now);
+        call.drive(cx);
+    }
+}
+
+fn abandon_invite(call: &mut LiveCall) {
+    if call.requests.is_inviting() {
+        call.requests.abandon_invite();
+        call.media.session_mut().withdraw();
+    }
+}
+
 /// Enters the room only now, so that a call that has ended, or that stays with its former owner, never appears there.
 fn complete_take_over(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     instruments::failover_call("resumed");
     cx.services.notice(&call.id, ReasonCode::TakenOver);
+    // A phone may have come back from another address.
+    call.media.trust_peer(call.flow, cx.services);
     call.media.with_leg(cx.services, Media::start);
     call.failover.reinvite = None;
     let budgets = call.toll_policy(&call.call_owner(), cx.services).budgets();
@@ -103,7 +136,9 @@ pub(crate) fn handle_response(
 fn moving_invite(call: &mut LiveCall) -> Option<DialogRequest> {
     call.media.leg()?;
     let reinvite = call.failover.reinvite.as_ref()?;
-    let (session, offer) = reinvite.session.resume(call.media.local())?;
+    let (session, offer) = reinvite
+        .session
+        .resume(call.media.local(), dtls_fingerprint)?;
     *call.media.session_mut() = session;
     let expires = reinvite
         .session_expires

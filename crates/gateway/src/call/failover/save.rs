@@ -9,6 +9,7 @@ use tandem_rtp_proto::Trust;
 use super::Failover;
 use crate::call::room::RoomParticipant;
 use crate::call::{CallContext, LiveCall, Side};
+use crate::phone_route::PhoneRoute;
 use crate::saved_call::{SavedCall, to_wire};
 use crate::services::Services;
 
@@ -108,6 +109,7 @@ fn take_unsaved(call: &mut LiveCall, cx: &CallContext<'_>) -> Option<SavedCall> 
             .resolver
             .and_then(|resolver| resolver.locals().tls_name(call.flow.name)),
         peer_addresses,
+        phone: call.phone.as_deref().map(PhoneRoute::save),
         has_login: !call.requests.has_no_login(),
     })
 }

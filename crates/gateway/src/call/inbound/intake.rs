@@ -70,6 +70,9 @@ pub(crate) fn handle_invite(invite: IncomingRequest<'_>, cx: &mut CallContext<'_
     if intake.needs_account(&decision, cx) {
         return intake.admit_account(&decision, cx);
     }
+    if intake.awaits_bindings(cx) {
+        return;
+    }
     match &decision.trunk {
         // The matcher checks no passwords. It names the trunk, and is asked again once that trunk's password is proved.
         Some(trunk) if decision.verdict == Verdict::Challenge => {

@@ -4,8 +4,7 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tandem_coordination::outbound::{Dial, OutboundRequest, OwnAddresses, RingSteps};
-use tandem_coordination::phones::Binding;
+use tandem_coordination::outbound::{Dial, OutboundRequest, OwnAddresses, RingStep, RingSteps};
 use tandem_dispatch::BuiltInRule;
 use tandem_model::{
     Account, BRIDGE_ATTRIBUTE, Fallback, OutboundTrunkSpec, PhoneNumber, RingPolicy, RingStrategy,
@@ -69,9 +68,11 @@ impl Callees<'_> {
                 return self.call.ring_policy().map(|policy| self.of_policy(policy));
             }
         };
-        Some(vec![
-            self.for_dialled_instance(request).into_iter().collect(),
-        ])
+        // The caller may have dialled one phone by its GRUU.
+        Some(vec![match self.call.facts.instance.as_deref() {
+            Some(instance) => RingStep::Instance(Box::new(request), instance.into()),
+            None => RingStep::All(vec![request]),
+        }])
     }
 
     fn of_policy(mut self, policy: &RingPolicy) -> RingSteps {
@@ -88,25 +89,14 @@ impl Callees<'_> {
             .iter()
             .filter_map(|name| self.catalog.accounts().named(name));
         let accounts = accounts.filter(|account| seen.insert(&account.id));
+        let calls = accounts.map(|account| self.account(account));
+        let alone = |call| RingStep::All(vec![call]);
         let mut steps: RingSteps = match policy.strategy {
-            RingStrategy::All => vec![accounts.map(|account| self.account(account)).collect()],
-            RingStrategy::InOrder => accounts
-                .map(|account| vec![self.account(account)])
-                .collect(),
-            RingStrategy::One => {
-                // `false` sorts first: registered accounts are preferred, and among them those that are not busy.
-                let best = accounts.min_by_key(|account| {
-                    let presence = self.cx.services.coordination.phones().presence(&account.id);
-                    (!presence.is_registered(), presence.is_busy())
-                });
-                vec![
-                    best.map(|account| self.account(account))
-                        .into_iter()
-                        .collect(),
-                ]
-            }
+            RingStrategy::All => vec![RingStep::All(calls.collect())],
+            RingStrategy::InOrder => calls.map(alone).collect(),
+            RingStrategy::One => vec![RingStep::One(calls.collect())],
         };
-        steps.extend(fallback.map(|request| vec![request]));
+        steps.extend(fallback.map(alone));
         steps
     }
 
@@ -213,27 +203,6 @@ impl Callees<'_> {
         }
         let (number, _) = caller_id(self.call);
         format!("<sip:{}@{}>", escaped(number), self.call.flow.advertised).into_bytes()
-    }
-
-    /// Narrows a call to the one phone that the caller has dialled by its GRUU (RFC 5627 §6.1). `None` if that phone is
-    /// not registered.
-    fn for_dialled_instance(&self, mut request: OutboundRequest) -> Option<OutboundRequest> {
-        if let (Some(instance), Some(phones)) =
-            (&self.call.facts.instance, &mut request.dial.phones)
-        {
-            let mut bindings = self
-                .cx
-                .services
-                .coordination
-                .phones()
-                .bindings(&phones.account);
-            bindings.retain(|binding| binding.instance().eq_ignore_ascii_case(instance));
-            if bindings.is_empty() {
-                return None;
-            }
-            phones.bindings = bindings.iter().map(Binding::key).collect();
-        }
-        Some(request)
     }
 
     /// Changes the identity of a callee if it equals the caller's, because it would replace the caller in the room.

@@ -13,7 +13,8 @@ use slotmap::SparseSecondaryMap;
 use tandem_audio::Sound;
 use tandem_call::{Input, RingOutcome};
 use tandem_coordination::outbound::{
-    Branch, PlaceError, PlacedCall, RingHandle, RingSteps, Settlement, TransferError, Transferred,
+    Branch, PlaceError, PlacedCall, RingHandle, RingStep, RingSteps, Settlement, TransferError,
+    Transferred,
 };
 use tandem_model::{Fallback, ParticipantSid, ReasonCode, RoomName};
 use tandem_rtp_io::Music;
@@ -185,7 +186,7 @@ pub(super) fn ring_wait_fallback(
     };
     cx.ringing.start(
         call,
-        vec![vec![request]],
+        vec![RingStep::All(vec![request])],
         Purpose::WaitFallback,
         cx.services,
         cx.command_sender,

@@ -5,8 +5,10 @@ use std::sync::Arc;
 
 use tandem_call_log::{CallRecord, Direction, TransferStep};
 use tandem_coordination::outbound::{
-    Branch, MoveError, OutboundRequest, PlaceError, TransferError, TransferRequest, Transferred,
+    Branch, MoveError, OutboundRequest, PlaceError, RingStep, TransferError, TransferRequest,
+    Transferred,
 };
+use tandem_coordination::phones::Lookup;
 use tandem_model::{ACCOUNTS_TRUNK, Account, BranchRole, Dialtone, IdSuffix, ReasonCode, RoomName};
 use tandem_rtp_io::Toward;
 use tandem_sip_proto::{NameAddr, ReferRequest, Replaces, Uri, reason_phrase};
@@ -142,12 +144,11 @@ pub(crate) fn ring_referred(
     if let Err(denied) = toll::check_destination(plane, &request) {
         return call.notify_referrer(toll::status_of(&denied), cx);
     }
+    let registry = cx.services.coordination.phones();
+    // If another node must be asked first, the ring fails in the same way, a round trip later.
     if request.dial.phones.as_ref().is_some_and(|phones| {
-        cx.services
-            .coordination
-            .phones()
-            .bindings(&phones.account)
-            .is_empty()
+        registry.poll_lookup(&phones.account) != Lookup::Waiting
+            && registry.bindings(&phones.account).is_empty()
     }) {
         return call.notify_referrer(480, cx);
     }
@@ -157,19 +158,19 @@ pub(crate) fn ring_referred(
         .clone()
         .map(|id| ReferredBridge::new(request.participant.room.clone(), id, call.id.clone()));
     let referrer = call.slot;
-    let handle = cx
-        .services
-        .coordination
-        .ringer()
-        .ring(vec![vec![request]], move |result| {
-            let status = result.as_ref().map_or_else(status_for_caller, |_| 200);
-            RingCommand::Referred {
-                slot: referrer.number(),
-                status,
-                bridge,
-            }
-            .post(&sender);
-        });
+    let handle =
+        cx.services
+            .coordination
+            .ringer()
+            .ring(vec![RingStep::All(vec![request])], move |result| {
+                let status = result.as_ref().map_or_else(status_for_caller, |_| 200);
+                RingCommand::Referred {
+                    slot: referrer.number(),
+                    status,
+                    bridge,
+                }
+                .post(&sender);
+            });
     handle.detach();
 }
 
@@ -198,7 +199,7 @@ pub(crate) fn take_order(
     let transfer = Box::new(AccountTransfer { room, requester });
     cx.ringing.start(
         call,
-        vec![vec![callee]],
+        vec![RingStep::All(vec![callee])],
         Purpose::Transfer(transfer),
         cx.services,
         cx.command_sender,

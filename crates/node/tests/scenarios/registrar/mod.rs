@@ -1,6 +1,7 @@
 //! Phones register and subscribe.
 
 mod client;
+mod reconnect;
 
 use std::io::Write as _;
 use std::net::{SocketAddr, TcpStream};
@@ -222,6 +223,29 @@ fn contact_in_a_refused_network_is_not_followed() {
     let call = json!({"sip_trunk_id": "accounts", "sip_call_to": "ann", "room_name": "desk"});
     node.sip_api("CreateSIPParticipant", &call);
     ann.expect_request_with("INVITE sip:ann@127.0.0.1:5999 ");
+}
+
+#[test]
+fn bindings_and_messages_survive_a_crash() {
+    let (data, node, [mut ann, mut bob]) = start("");
+    assert_eq!(bob.register(), 200);
+    assert_eq!(bob.ask("REGISTER", "Expires: 0\r\n").status(), 200);
+    set_messages(node.http, 2);
+    assert_eq!(ann.register(), 200);
+    drop(node);
+
+    // The new process has other ports, as a new pod has another address.
+    let node = Node::serve(&data.path().join("node.toml"));
+    let list = admin(
+        node.http,
+        "ListSIPPresence",
+        &json!({"state": "registered"}),
+    );
+    assert_eq!(list["items"].as_array().map(Vec::len), Some(1), "{list}");
+    assert_eq!(list["items"][0]["messages"]["new"], 2, "{list}");
+    let call = json!({"sip_trunk_id": "accounts", "sip_call_to": "ann", "room_name": "desk"});
+    node.sip_api("CreateSIPParticipant", &call);
+    ann.expect_request_with("INVITE sip:ann@10.0.0.2 ");
 }
 
 #[test]

@@ -4,8 +4,9 @@ use super::{Exchange, Session, answered_formats, section};
 use crate::sdp::choose::cryptos;
 use crate::sdp::description::Description;
 use crate::sdp::formats::{Format, Formats, Kind};
+use crate::sdp::webrtc::{WebRtc, is_dtls_audio};
 use crate::sdp::write::{Audio, body, network};
-use crate::sdp::{Direction, Policy};
+use crate::sdp::{Direction, Fingerprint, Policy};
 use crate::srtp::Seed;
 
 /// The state from which another process can continue a session. Not `Debug`, because it contains our keys.
@@ -62,7 +63,7 @@ impl Session {
                 self.audio_index,
                 &audio,
                 &self.policy,
-                None,
+                self.webrtc.as_deref(),
             ),
         })
     }
@@ -71,8 +72,14 @@ impl Session {
 impl SavedSession {
     /// Returns the session and its pending offer, which moves the stream to `local` (RFC 3264 §8.3.1). Direction, payload
     /// types and our key stay, so the stream needs a new SSRC (RFC 3711 §9.1). `None` if the description is invalid.
+    ///
+    /// WebRTC media restarts ICE and DTLS, with the certificate that has `fingerprint` (RFC 8842 §3.1).
     #[must_use]
-    pub fn resume(&self, local: SocketAddr) -> Option<(Session, String)> {
+    pub fn resume(
+        &self,
+        local: SocketAddr,
+        fingerprint: impl FnOnce() -> Fingerprint,
+    ) -> Option<(Session, String)> {
         let description = Description::parse(&self.description).ok()?;
         let (audio_index, media) = description
             .sections
@@ -98,6 +105,16 @@ impl SavedSession {
             audio_index,
             ..Session::new(self.policy.clone(), self.seed.clone())
         };
+        if is_dtls_audio(&description, media) {
+            let webrtc = WebRtc::resumed(
+                fingerprint(),
+                self.seed.clone(),
+                self.version,
+                &description,
+                media,
+            );
+            session.webrtc = Some(Box::new(webrtc));
+        }
         let formats = Formats::read(media);
         session.formats.adopt(&formats);
         let audio = Audio {

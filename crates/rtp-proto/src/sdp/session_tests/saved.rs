@@ -12,7 +12,7 @@ fn resumed_session_only_moves_the_stream() {
     let elsewhere = "198.51.100.2:7000".parse().expect("an address");
     let (mut second, offer) = first
         .save(here())
-        .and_then(|saved| saved.resume(elsewhere))
+        .and_then(|saved| saved.resume(elsewhere, || unreachable!("the media is not WebRTC")))
         .expect("resumed");
     let changed: Vec<_> = answer
         .lines()

@@ -99,3 +99,28 @@ fn only_the_first_offer_may_be_plain() {
         Err(Rejected::WebRtc.into())
     );
 }
+
+#[test]
+fn resumed_session_restarts_ice_and_dtls() {
+    let mut first = gateway();
+    answer(&mut first, &browser("actpass")).expect("accepted");
+    let mut saved = first.save(here()).expect("agreed");
+    saved.version += 1;
+    let certificate = || Fingerprint::of(b"of the next node");
+    let (mut second, offer) = saved.resume(here(), certificate).expect("resumed");
+    let fingerprint = format!("a=fingerprint:{}", certificate());
+    for part in [
+        "a=group:BUNDLE a\r\n",
+        "a=mid:a\r\n",
+        "a=mid:v\r\n",
+        "a=setup:actpass",
+        &fingerprint,
+    ] {
+        assert!(offer.contains(part), "{part} in {offer}");
+    }
+    let ice = |session: &Session| session.webrtc().expect("WebRTC").ice.clone();
+    assert_ne!(ice(&first), ice(&second));
+    second
+        .take_answer(browser("active").as_bytes())
+        .expect("accepted");
+}

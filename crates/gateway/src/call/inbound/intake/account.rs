@@ -8,6 +8,7 @@ use super::Intake;
 use super::claim::Origin;
 use crate::auth::Authenticator;
 use crate::call::CallContext;
+use crate::phones::lookups::NextStep;
 use crate::sip::headers;
 use crate::sip::request::Refused;
 
@@ -52,6 +53,17 @@ impl Intake<'_> {
                 );
                 origin.claims(&account.spec, from_user)
             })
+    }
+
+    /// Lets an INVITE wait for the bindings of the account in From, because its source may be a phone that has registered
+    /// at another gateway. Returns whether it waits.
+    pub(super) fn awaits_bindings(&self, cx: &mut CallContext<'_>) -> bool {
+        let catalog = cx.services.plane.catalog();
+        let named = catalog.accounts().dialled(&self.facts.caller);
+        named.is_some_and(|account| {
+            cx.lookups
+                .defer(self.request(), &account.id, NextStep::Invite, cx.now)
+        })
     }
 
     /// Challenges the INVITE, or decides it again for its account.

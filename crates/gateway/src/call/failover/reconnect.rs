@@ -1,0 +1,63 @@
+//! Watches the bindings of a phone whose call has come to this process without its connection.
+
+use std::time::{Duration, Instant};
+
+use crate::call::LiveCall;
+use crate::call::dialog::phone;
+
+/// How often the first re-INVITE asks whether the account's bindings have arrived.
+const LOOKUP_INTERVAL: Duration = Duration::from_millis(5);
+/// How often the call looks for a new binding afterwards.
+const SEARCH_INTERVAL: Duration = Duration::from_millis(200);
+
+/// When a call that is being taken over examines the bindings of its phone.
+#[derive(Default)]
+pub(super) struct PhoneSearch {
+    /// `None` if the peer is no phone of an account.
+    due_at: Option<Instant>,
+    awaits_lookup: bool,
+}
+
+/// The result of [`search`].
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Found {
+    /// The bindings are on their way, and a re-INVITE would have to guess the connection.
+    NotYet,
+    /// The dialog has moved to a new binding.
+    NewFlow,
+    Nothing,
+}
+
+impl PhoneSearch {
+    /// The call's next timeout, if its next attempt is due at `attempt_at`.
+    pub(super) fn poll_timeout(&self, attempt_at: Instant) -> Instant {
+        match self.due_at {
+            Some(due_at) if self.awaits_lookup => due_at,
+            Some(due_at) => due_at.min(attempt_at),
+            None => attempt_at,
+        }
+    }
+}
+
+pub(super) fn search(call: &mut LiveCall, now: Instant) -> Found {
+    let Some(route) = &call.phone else {
+        return Found::Nothing;
+    };
+    let awaits_lookup = route.is_looking_up() && call.flow.transport.is_reliable();
+    let interval = if awaits_lookup {
+        LOOKUP_INTERVAL
+    } else {
+        SEARCH_INTERVAL
+    };
+    call.failover.search = PhoneSearch {
+        due_at: Some(now + interval),
+        awaits_lookup,
+    };
+    if awaits_lookup {
+        Found::NotYet
+    } else if phone::follow(call) {
+        Found::NewFlow
+    } else {
+        Found::Nothing
+    }
+}

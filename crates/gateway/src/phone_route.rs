@@ -1,0 +1,108 @@
+//! Leads the requests of a dialog to the newest binding of its phone, at this node or at another one.
+
+use tandem_coordination::Coordination;
+use tandem_coordination::phones::{Binding, Lookup};
+use tandem_model::{AccountId, Residency};
+use tandem_registrar::{CallPhone, SavedPhone};
+use tandem_sip_proto::{Dialog, Flow};
+
+/// The way from a call to the phone of its account.
+#[derive(Clone)]
+pub(crate) struct PhoneRoute {
+    coordination: Coordination,
+    account: AccountId,
+    phone: CallPhone,
+    residency: Residency,
+    /// The dialog's first flow at this process. A phone that accepts connections is reached by it without any binding.
+    direct: Flow,
+}
+
+impl PhoneRoute {
+    /// The route to the phone at the other end of `flow`. `saved` is for a call that another process had.
+    pub(crate) fn new(
+        coordination: &Coordination,
+        account: AccountId,
+        residency: Residency,
+        flow: Flow,
+        saved: Option<SavedPhone>,
+    ) -> Self {
+        let phone = match saved {
+            Some(saved) => CallPhone::restore(saved),
+            None => CallPhone::at(flow, &coordination.phones().bindings(&account)),
+        };
+        Self {
+            coordination: coordination.clone(),
+            account,
+            phone,
+            residency,
+            direct: flow,
+        }
+    }
+
+    pub(crate) fn save(&self) -> SavedPhone {
+        self.phone.save()
+    }
+
+    /// Whether this node still waits for the account's bindings.
+    pub(crate) fn is_looking_up(&self) -> bool {
+        self.coordination.phones().poll_lookup(&self.account) == Lookup::Waiting
+    }
+
+    /// Moves the dialog to the phone's newest binding, if that is news. Returns whether its flow has changed. `is_lost`
+    /// says that the dialog's flow is known not to reach the phone.
+    pub(crate) fn follow(&mut self, dialog: &mut Dialog, is_lost: bool) -> bool {
+        // A proxy keeps the phone's flow itself.
+        if !dialog.is_direct() {
+            return false;
+        }
+        let registry = self.coordination.phones();
+        let own_node = self.coordination.plane().node_id();
+        let bindings = registry.bindings(&self.account);
+        let is_lost = is_lost || self.phone.has_lost_flow(own_node, &bindings);
+        let is_usable = |binding: &Binding| {
+            if !binding.flow.transport.is_reliable() {
+                true
+            } else if binding.node == own_node {
+                binding.flow.connection != 0
+            } else {
+                registry.can_reach(binding.node)
+                    && self
+                        .coordination
+                        .sip_relay()
+                        .may_carry(binding.node, &self.residency)
+            }
+        };
+        let former = dialog.flow();
+        let Some(binding) = self.phone.follow(former, is_lost, &bindings, is_usable) else {
+            return false;
+        };
+        let registered = binding.flow.to_flow();
+        let flow = if binding.node == own_node {
+            registered
+        } else if registered.transport.is_reliable() {
+            registered.through(binding.node)
+        } else {
+            // Datagrams need no connection, so they leave from this node.
+            Flow {
+                peer: registered.peer,
+                ..former
+            }
+        };
+        if (flow.peer, flow.connection) == (former.peer, former.connection) {
+            return false;
+        }
+        tracing::debug!(account = %self.account, node = binding.node, "a dialog follows a new binding of its phone");
+        dialog.set_flow(flow);
+        dialog.set_target(binding.uri());
+        true
+    }
+
+    /// Handles a request that got no response. Returns whether the dialog has left a flow through another node.
+    pub(crate) fn fall_back(&self, dialog: &mut Dialog) -> bool {
+        let is_relayed = dialog.flow().relay().is_some() && self.direct.relay().is_none();
+        if is_relayed {
+            dialog.set_flow(self.direct);
+        }
+        is_relayed
+    }
+}

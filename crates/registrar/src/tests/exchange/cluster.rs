@@ -1,0 +1,331 @@
+//! A cluster of exchanges on a simulated network. A seed decides everything that is left to chance.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use super::super::*;
+use crate::time::after;
+use crate::{
+    Batch, BatchReply, Binding, Exchange, Lookup, Member, MemberState, MessageSummary, Record, hash,
+};
+
+const REGIONS: [&str; 3] = ["eu", "us", "ap"];
+const STEP: Duration = Duration::from_millis(100);
+/// The steps after which a batch without a reply fails.
+const TIMEOUT: u64 = 8;
+
+pub(super) struct Accounts(pub(super) Vec<Account>);
+
+impl Directory for Accounts {
+    fn revision(&self) -> Revision {
+        Revision(1)
+    }
+
+    fn account(&self, id: &AccountId) -> Option<&Account> {
+        self.0.iter().find(|account| account.id == *id)
+    }
+}
+
+struct Process {
+    locations: LocationService,
+    exchange: Exchange,
+    /// The sequence number and the step of each batch that awaits its reply, by receiver.
+    pending: BTreeMap<u64, (u64, u64)>,
+}
+
+enum Payload {
+    Batch(Batch),
+    Reply(u64, BatchReply),
+}
+
+struct Packet {
+    from: u64,
+    to: u64,
+    arrives_in_step: u64,
+    payload: Payload,
+}
+
+/// Node `n` is in region `n % 3`.
+pub(super) struct Cluster {
+    pub(super) accounts: Accounts,
+    pub(super) size: u64,
+    pub(super) loss_percent: u64,
+    /// Pairs of nodes between which nothing arrives, in one direction.
+    pub(super) cuts: BTreeSet<(u64, u64)>,
+    /// The receivers of all batches so far.
+    pub(super) receivers: Vec<u64>,
+    running: BTreeMap<u64, Process>,
+    disks: BTreeMap<u64, Vec<(AccountId, Record)>>,
+    packets: Vec<Packet>,
+    seed: u64,
+    draws: usize,
+    step: u64,
+    now: Timestamp,
+}
+
+impl Cluster {
+    pub(super) fn new(size: u64, accounts: u64, seed: u64) -> Self {
+        let account = |number: u64| Account {
+            id: AccountId::from_random((seed * 1000 + number).into()),
+            ..ann()
+        };
+        let mut cluster = Self {
+            accounts: Accounts((0..accounts).map(account).collect()),
+            size,
+            loss_percent: 0,
+            cuts: BTreeSet::new(),
+            receivers: Vec::new(),
+            running: BTreeMap::new(),
+            disks: BTreeMap::new(),
+            packets: Vec::new(),
+            seed,
+            draws: 0,
+            step: 0,
+            now: at(0),
+        };
+        cluster.heal();
+        cluster
+    }
+
+    pub(super) fn random(&mut self, below: u64) -> u64 {
+        self.draws += 1;
+        hash::weight(self.seed + 1, self.draws) % below
+    }
+
+    pub(super) fn is_running(&self, node: u64) -> bool {
+        self.running.contains_key(&node)
+    }
+
+    /// Kills a node. Its connections break, and its disk keeps what [`Self::store`] has written.
+    pub(super) fn crash(&mut self, node: u64) {
+        self.running.remove(&node);
+        self.packets
+            .retain(|packet| packet.from != node && packet.to != node);
+    }
+
+    pub(super) fn start(&mut self, node: u64) {
+        let mut locations = LocationService::new(node, self.random(u64::MAX));
+        for (id, record) in self.disks.get(&node).into_iter().flatten() {
+            locations.restore(id, record.clone(), &self.accounts);
+        }
+        let process = Process {
+            exchange: Exchange::new(&locations),
+            locations,
+            pending: BTreeMap::new(),
+        };
+        self.running.insert(node, process);
+        self.observe(node);
+    }
+
+    pub(super) fn store(&mut self, node: u64) {
+        let locations = &self.running[&node].locations;
+        let records = self
+            .accounts
+            .0
+            .iter()
+            .filter_map(|account| locations.copy_of(&account.id));
+        self.disks.insert(node, records.collect());
+    }
+
+    /// Lets the failure detector of a node catch up with the truth.
+    pub(super) fn observe(&mut self, node: u64) {
+        let member = |other: u64| {
+            let is_cut = self.cuts.contains(&(node, other)) || self.cuts.contains(&(other, node));
+            let is_up = other == node || (self.is_running(other) && !is_cut);
+            Member {
+                node: other,
+                region: REGIONS[other as usize % REGIONS.len()].to_owned(),
+                state: if is_up {
+                    MemberState::Up
+                } else {
+                    MemberState::Away
+                },
+            }
+        };
+        let members = (0..self.size).map(member).collect();
+        if let Some(process) = self.running.get_mut(&node) {
+            process
+                .exchange
+                .set_members(members, &mut process.locations);
+        }
+    }
+
+    /// Ends all faults, and lets the nodes settle.
+    pub(super) fn heal(&mut self) {
+        self.loss_percent = 0;
+        self.cuts.clear();
+        for node in 0..self.size {
+            if !self.is_running(node) {
+                self.start(node);
+            }
+        }
+        (0..self.size).for_each(|node| self.observe(node));
+        self.run(60);
+    }
+
+    /// Registers a phone behind NAT, and returns its binding as the node has it afterwards: removed if `expires_s` is 0.
+    pub(super) fn register(
+        &mut self,
+        node: u64,
+        account: usize,
+        phone: u64,
+        expires_s: u32,
+    ) -> Option<Binding> {
+        let uri = format!("sip:{phone}@10.0.0.1");
+        let cseq = u32::try_from(self.step).unwrap();
+        let message = request(
+            "REGISTER",
+            cseq,
+            "",
+            &format!("m: <{uri}>;expires={expires_s}"),
+        );
+        let request = Register::parse(&message, udp("192.0.2.7:5060"), &Policy::default()).unwrap();
+        let account = &self.accounts.0[account];
+        let locations = &mut self.running.get_mut(&node).unwrap().locations;
+        locations
+            .register(
+                account,
+                Revision(1),
+                &request,
+                &RefusedNetworks::default(),
+                self.now,
+            )
+            .unwrap();
+        let mut bindings = locations.record(&account.id)?.bindings.iter();
+        let binding = bindings.find(|binding| binding.uri() == uri).cloned();
+        // A node stores a change before it acknowledges it.
+        self.store(node);
+        binding
+    }
+
+    pub(super) fn set_messages(&mut self, node: u64, account: usize, new: u32) {
+        let messages = MessageSummary {
+            new,
+            ..MessageSummary::default()
+        };
+        let locations = &mut self.running.get_mut(&node).unwrap().locations;
+        locations.set_messages(
+            &self.accounts.0[account].id,
+            Revision(1),
+            messages,
+            self.now,
+        );
+        self.store(node);
+    }
+
+    pub(super) fn look_up(&mut self, node: u64, account: usize) -> Lookup {
+        let exchange = &mut self.running.get_mut(&node).unwrap().exchange;
+        exchange.look_up(
+            &self.accounts.0[account].id,
+            Duration::from_secs(10),
+            self.now,
+        )
+    }
+
+    /// The node's own copy, without a look-up.
+    pub(super) fn presence(&mut self, node: u64, account: usize) -> Presence {
+        let locations = &mut self.running.get_mut(&node).unwrap().locations;
+        locations.presence(&self.accounts.0[account].id, &self.accounts, self.now)
+    }
+
+    pub(super) fn keep_alive(&mut self, node: u64) {
+        let locations = &mut self.running.get_mut(&node).unwrap().locations;
+        locations.handle_keep_alive(udp("192.0.2.7:5060"));
+    }
+
+    pub(super) fn run(&mut self, steps: u64) {
+        for _ in 0..steps {
+            self.step += 1;
+            self.now = after(self.now, STEP);
+            for node in 0..self.size {
+                self.work(node);
+            }
+            let packets = std::mem::take(&mut self.packets).into_iter();
+            let (arrived, later): (Vec<_>, _) =
+                packets.partition(|packet| packet.arrives_in_step <= self.step);
+            self.packets = later;
+            arrived.into_iter().for_each(|packet| self.deliver(packet));
+        }
+    }
+
+    /// The periodic work of a node.
+    fn work(&mut self, node: u64) {
+        let Some(Process {
+            locations,
+            exchange,
+            pending,
+        }) = self.running.get_mut(&node)
+        else {
+            return;
+        };
+        for shard in (0..SHARDS).skip(self.step as usize % 40).step_by(40) {
+            locations.sweep(shard, &self.accounts, self.now);
+            exchange.sweep(shard, locations, self.now);
+        }
+        while exchange.advance(locations, self.now) {}
+        pending.retain(|to, (_, sent_in_step)| {
+            let is_late = self.step >= *sent_in_step + TIMEOUT;
+            if is_late {
+                exchange.handle_failure(*to);
+            }
+            !is_late
+        });
+        let mut batches = Vec::new();
+        for to in exchange.due_nodes().collect::<Vec<_>>() {
+            let batch = exchange.next_batch(to, locations).unwrap();
+            pending.insert(to, (batch.sequence, self.step));
+            batches.push((to, batch));
+        }
+        for (to, batch) in batches {
+            self.receivers.push(to);
+            self.send(node, to, Payload::Batch(batch));
+        }
+    }
+
+    fn send(&mut self, from: u64, to: u64, payload: Payload) {
+        if self.cuts.contains(&(from, to)) || self.random(100) < self.loss_percent {
+            return;
+        }
+        // On a lossy network, a batch may arrive after its timeout, and after the next one.
+        let is_delayed = self.random(100) < self.loss_percent;
+        let delay = if is_delayed {
+            self.random(2 * TIMEOUT)
+        } else {
+            0
+        };
+        self.packets.push(Packet {
+            from,
+            to,
+            arrives_in_step: self.step + delay,
+            payload,
+        });
+    }
+
+    fn deliver(&mut self, packet: Packet) {
+        let Packet { from, to, .. } = packet;
+        let Some(Process {
+            locations,
+            exchange,
+            pending,
+        }) = self.running.get_mut(&to)
+        else {
+            return;
+        };
+        match packet.payload {
+            Payload::Batch(batch) => {
+                let sequence = batch.sequence;
+                let reply = exchange.handle_batch(batch, locations, &self.accounts, self.now);
+                self.send(to, from, Payload::Reply(sequence, reply.unwrap()));
+            }
+            Payload::Reply(sequence, reply) => {
+                if pending
+                    .get(&from)
+                    .is_some_and(|(awaited, _)| *awaited == sequence)
+                {
+                    pending.remove(&from);
+                    exchange.handle_reply(from, reply, locations, &self.accounts, self.now);
+                }
+            }
+        }
+    }
+}
