@@ -1,7 +1,8 @@
 """Hosts in three regions on one machine, and the links between them.
 
 Each host has a network namespace without a name, so nothing stays behind. Its only link is a tun device, and wan.c carries
-the packets. The tens of a host's number give its region: 1x is in eu, 2x in us, and 3x in ap.
+the packets. The tens of a host's number give its region: 1x is in eu, 2x in us, and 3x in ap. For large clusters, 4x and 5x
+are in eu and us again.
 """
 import contextlib
 import ctypes
@@ -68,7 +69,7 @@ class Host:
 
     def __init__(self, number):
         self.number = number
-        self.region = REGIONS[number // 10]
+        self.region = REGIONS[(number // 10 - 1) % len(REGIONS) + 1]
         self.ip = f"10.77.0.{number}"
         # Cubic is the default of Linux. A machine that is set to BBR would hide the cost of lost packets.
         setup = f"""

@@ -41,6 +41,9 @@ pub(crate) fn describe_self(context: &NodeContext, request: DescribeRequest) -> 
     let has_snapshot = !request.snapshot.is_empty();
     let received =
         has_snapshot.then(|| transfer::received_bytes(&context.snapshots, &request.snapshot));
+    // The leader asks every second, and the membership grows with the cluster. It is only read to admit a new disk.
+    let is_admitted = request.known_disk == context.id.disk.0;
+    let membership = (!is_admitted).then(|| membership_to_wire(context.membership().membership()));
     Description {
         disk: context.id.disk.0,
         key_check: context.profile.key_check,
@@ -49,7 +52,7 @@ pub(crate) fn describe_self(context: &NodeContext, request: DescribeRequest) -> 
             || context.hashes.is_unreadable()
             || own.has_conflict()
             || own.has_repair(),
-        membership: Some(membership_to_wire(context.membership().membership())),
+        membership,
         wants_lead: context.profile.prefers_lead && is_fit,
         snapshot_bytes: received.unwrap_or_default(),
     }
@@ -76,17 +79,13 @@ pub(crate) async fn describe(
     context: &NodeContext,
     node: NodeId,
     member: &Member,
-    report: Option<LeaderReport>,
+    request: DescribeRequest,
 ) -> Result<Description, PeerError> {
     let any_disk = RaftId {
         node,
         disk: DiskId::ANY,
     };
     let peer = context.network.peer(any_disk, member, Purpose::Heartbeat);
-    let request = DescribeRequest {
-        report,
-        ..DescribeRequest::default()
-    };
     within(OPEN_TIMEOUT, peer.describe(request)).await
 }
 

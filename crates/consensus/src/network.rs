@@ -302,8 +302,8 @@ impl Connection {
     ) -> Result<wire::SnapshotReply, PeerError> {
         let peer = self.peer(self.purpose);
         let request = wire::DescribeRequest {
-            report: None,
             snapshot: outgoing.checksum(),
+            ..wire::DescribeRequest::default()
         };
         let description = within(OPEN_TIMEOUT + APPEND_TIMEOUT, peer.describe(request)).await?;
         let offset = description.snapshot_bytes;

@@ -68,6 +68,8 @@ pub enum Purpose {
     Bulk,
     /// The control of WebRTC connections on the other node. Its clients must join again if this connection breaks.
     WebRtc,
+    /// The streams of agent workers in a large cluster. They reach every node and are mostly idle, so pings are rare.
+    Workers,
 }
 
 /// Creates connections to the other members.

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 use tandem_api::Running;
-use tandem_consensus::rpc::{Channels, KEEP_ALIVE_INTERVAL, MAX_UNSENT_BYTES};
+use tandem_consensus::rpc::{Channels, MAX_UNSENT_BYTES};
 use tandem_consensus::{NodeId, Timing};
 use tandem_control_plane::ClusterConfig;
 use tandem_coordination::Coordination;
@@ -31,6 +31,10 @@ const CLUSTER: &str = "tandem-cluster";
 
 /// Name in every node's certificate. Nodes verify the authority, not the host.
 const NODE_NAME: &str = "tandem-node";
+
+/// How long a connection may be quiet before the server pings its client. HTTP/2 pings every connection, also those that
+/// only wait for a job of an agent worker, so this decides what an idle connection costs.
+const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(4);
 
 /// How long a client may leave a ping unanswered. A node that pauses for less keeps the streams of its callers, WebRTC
 /// clients and agent workers.

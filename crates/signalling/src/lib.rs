@@ -13,6 +13,7 @@ mod client;
 mod dispatches;
 mod service;
 mod worker;
+mod worker_relay;
 
 pub use agents::Agents;
 pub use client::SignallingConfig;

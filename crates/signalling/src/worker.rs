@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
+use std::sync::Arc;
 use std::time::Duration;
 
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
@@ -17,16 +18,14 @@ use tandem_api_base::Handles;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::messages::limits::MAX_NAME_LEN;
 use tandem_control_plane::ControlPlane;
+use tandem_coordination::nodes::Nodes;
 use tandem_model::WorkerId;
-use tandem_wire::internal::forward_client::ForwardClient;
-use tandem_wire::internal::signal_frame::Frame as NodeFrame;
-use tandem_wire::internal::{SignalFrame, WorkerJoin};
+use tandem_wire::internal::WorkerJoin;
 use tandem_wire::livekit::JobType;
 use tandem_wire::{Bounded as _, livekit_rtc as wire};
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout};
-use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 use wire::server_message::Message;
 use wire::worker_message::Message as WorkerMessage;
@@ -38,18 +37,18 @@ use crate::client::request::Parameters;
 use crate::client::route::limited;
 use crate::client::to_wire::{now_ms, server_info};
 use crate::dispatches::check_deployment;
+use crate::worker_relay::{MESSAGE_BOUND, WorkerRelay};
 
 /// How long a worker may take to register, or to accept a message, and how long it may be silent despite pings.
 const SILENCE_TIMEOUT: Duration = Duration::from_secs(10);
 /// The interval of pings, and of attempts to reach nodes that do not have the worker.
 const PING_INTERVAL: Duration = Duration::from_secs(1);
-/// Messages that may wait for the worker, or for another node. A new worker is offered all waiting jobs at once.
-const MESSAGE_BOUND: usize = 1_024;
 
 /// Connects workers to the jobs of all nodes.
 #[derive(Clone)]
 pub(crate) struct Workers {
     plane: ControlPlane,
+    members: Arc<Nodes>,
     forwarder: Forwarder,
     agents: Agents,
     /// Checks the tokens of workers, and runs their connections beside those of the clients.
@@ -60,6 +59,7 @@ impl Workers {
     pub(crate) fn new(handles: &Handles, agents: Agents, signal: Signal) -> Self {
         Self {
             plane: handles.plane.clone(),
+            members: Arc::clone(handles.coordination.nodes()),
             forwarder: handles.forwarder.clone(),
             agents,
             signal,
@@ -193,7 +193,7 @@ struct WorkerSocket {
     socket: WebSocket,
     heard_at: Instant,
     /// The streams to the other nodes, by their addresses.
-    nodes: BTreeMap<String, mpsc::Sender<SignalFrame>>,
+    nodes: BTreeMap<String, WorkerRelay>,
     streams: JoinSet<()>,
 }
 
@@ -268,7 +268,7 @@ impl WorkerSocket {
         })
     }
 
-    /// Answers a ping. Other messages go to all nodes, and are returned for this one.
+    /// Answers a ping. Other messages go to the other nodes, and are returned for this one.
     async fn handle_frame(&mut self, frame: Frame) -> Option<WorkerMessage> {
         self.heard_at = Instant::now();
         let Frame::Binary(octets) = frame else {
@@ -287,12 +287,9 @@ impl WorkerSocket {
             return None;
         }
         // This node does not track where a job is. Each node ignores the messages about jobs of others.
-        let frame = SignalFrame {
-            frame: Some(NodeFrame::Message(octets)),
-        };
         // A node that is too slow loses the worker, and gets it again with the next ping.
         self.nodes
-            .retain(|_, node| node.try_send(frame.clone()).is_ok());
+            .retain(|_, node| node.pass(&message, &octets).is_ok());
         Some(message)
     }
 
@@ -324,17 +321,17 @@ impl WorkerSocket {
                         .unwrap_or_default()
                         .to_owned(),
                 };
-                let (node, frames) = mpsc::channel(MESSAGE_BOUND);
-                // Cannot fail: the channel is new and empty.
-                let _ = node.try_send(SignalFrame {
-                    frame: Some(NodeFrame::Worker(join)),
-                });
-                self.streams.spawn(relay(
-                    self.workers.plane.clone(),
-                    address,
-                    frames,
-                    worker.clone(),
-                ));
+                let (node, stream) = WorkerRelay::new(join, worker.clone());
+                let plane = &self.workers.plane;
+                let channel = if self.workers.members.is_small_cluster() {
+                    plane.channel(&address)
+                } else {
+                    plane.workers_channel(&address)
+                };
+                // Without a channel the stream is dropped, and the node is tried again with the next ping.
+                if let Ok(channel) = channel {
+                    self.streams.spawn(stream.run(channel));
+                }
                 node
             });
         }
@@ -345,32 +342,6 @@ async fn receive(socket: &mut WebSocket) -> Result<Frame, End> {
     match socket.recv().await {
         Some(Ok(frame)) => Ok(frame),
         Some(Err(_)) | None => Err(End::Closed),
-    }
-}
-
-/// Sends `frames` to another node, and its messages to the worker.
-///
-/// Failures are not logged: the stream is opened again with every ping for as long as the node is down.
-async fn relay(
-    plane: ControlPlane,
-    address: String,
-    frames: mpsc::Receiver<SignalFrame>,
-    worker: mpsc::Sender<Bytes>,
-) {
-    let Ok(channel) = plane.channel(&address) else {
-        return;
-    };
-    let mut client = ForwardClient::new(channel);
-    let Ok(response) = client.signal(ReceiverStream::new(frames)).await else {
-        return;
-    };
-    let mut from = response.into_inner();
-    while let Ok(Some(message)) = from.message().await {
-        if let Some(NodeFrame::Message(octets)) = message.frame
-            && worker.send(octets).await.is_err()
-        {
-            return;
-        }
     }
 }
 

@@ -147,6 +147,11 @@ const GROUPS: &[Group] = &[
                 "Writes, failover and a far join in three regions; needs root or sudo",
             ),
             Task::script(
+                "long idle",
+                "tests/long/idle",
+                "The traffic of idle gateways among 10 and 30 nodes; needs root or sudo",
+            ),
+            Task::script(
                 "long upgrade",
                 "tests/long/upgrade",
                 "A rolling upgrade from the former release, or from the binary in OLD",

@@ -20,7 +20,7 @@ use crate::regions::RegionService;
 
 pub(super) type Outcome = Result<Answer<wire::ClusterStatusResponse>, ApiError>;
 
-/// How long to wait for the leader's view of the members, in addition to two round trips.
+/// How long to wait for the leader's view of the members, in addition to two round trips and the time to connect.
 const LEADER_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// The methods that show and change the cluster's members.
@@ -50,9 +50,16 @@ impl ClusterService {
         _: wire::ClusterStatusRequest,
     ) -> Outcome {
         context.caller.check(Grant::SipRead)?;
+        let refresh = async {
+            // A node that forwards the request only reads the progress of the log from the answer.
+            if !context.is_forwarded {
+                self.nodes.refresh_heartbeats().await;
+            }
+        };
+        let ((), of_leader) = tokio::join!(refresh, self.status_of_leader(context));
         let mut here = self.status();
         // Without the leader's answer the status is still returned: it is needed most when the cluster has no leader.
-        if let Some(leader) = self.status_of_leader(context).await {
+        if let Some(leader) = of_leader {
             for member in &mut here.members {
                 let known = leader.members.iter();
                 let known = known.filter(|known| known.node_id == member.node_id);
@@ -78,11 +85,9 @@ impl ClusterService {
         let asked = self
             .forwarder
             .to_leader(&address, (ADMIN_SERVICE, "ClusterStatus"), &call);
-        let round_trip = self.nodes.links().round_trip(node);
-        let reply = timeout(LEADER_TIMEOUT + 2 * round_trip, asked)
-            .await
-            .ok()?
-            .ok()?;
+        let links = self.nodes.links();
+        let time_limit = LEADER_TIMEOUT + 2 * links.round_trip(node) + links.connect_time(node);
+        let reply = timeout(time_limit, asked).await.ok()?.ok()?;
         reply.read().ok()
     }
 

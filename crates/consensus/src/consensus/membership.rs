@@ -13,6 +13,7 @@ use tokio::time::timeout;
 
 use super::Consensus;
 use crate::describe::{NotAdmitted, check_admissible, describe};
+use crate::generated::raft::DescribeRequest;
 use crate::member::Member;
 use crate::peers::PeerError;
 use crate::types::{DiskId, Membership, NodeId, RaftId, TypeConfig, find_member};
@@ -186,7 +187,7 @@ impl Consensus {
         if node == context.id.node {
             return Ok(context.id);
         }
-        let described = describe(context, node, member, None).await;
+        let described = describe(context, node, member, DescribeRequest::default()).await;
         let known = find_member(context.membership().membership(), node).map(|(id, _)| id);
         let not_admitted = |cause| MembershipError::NotAdmitted { node, cause };
         match (described, known) {

@@ -11,7 +11,7 @@ use tokio::time::{Instant, sleep_until};
 use super::Consensus;
 use crate::context::NodeContext;
 use crate::describe::{NotAdmitted, check_admissible, describe};
-use crate::generated::raft::{Description, Finding, LeaderReport};
+use crate::generated::raft::{DescribeRequest, Description, Finding, LeaderReport};
 use crate::member::Member;
 use crate::peers::PeerError;
 use crate::status::Role;
@@ -102,10 +102,15 @@ impl Supervisor {
         let membership = context.membership();
         let others = membership.nodes().filter(|(id, _)| **id != context.id);
         let answers = others.map(|(id, member)| async move {
+            let request = DescribeRequest {
+                report: Some(report.clone()),
+                known_disk: id.disk.0,
+                ..DescribeRequest::default()
+            };
             Answer {
                 id: *id,
                 member: member.clone(),
-                description: describe(context, id.node, member, Some(report.clone())).await,
+                description: describe(context, id.node, member, request).await,
             }
         });
         join_all(answers).await

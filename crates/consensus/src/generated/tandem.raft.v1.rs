@@ -264,6 +264,9 @@ pub struct DescribeRequest {
     /// The checksum of a snapshot that the caller is about to send.
     #[prost(bytes = "bytes", tag = "2")]
     pub snapshot: ::prost::bytes::Bytes,
+    /// The disk with which the node is a member. A node that still has this disk leaves the membership out of its answer.
+    #[prost(fixed64, tag = "3")]
+    pub known_disk: u64,
 }
 /// The leader's view of the cluster.
 #[derive(Clone, PartialEq, ::prost::Message)]

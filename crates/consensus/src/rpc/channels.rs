@@ -1,10 +1,9 @@
 //! Calls other nodes over gRPC.
 
-use std::collections::HashMap;
 use std::pin::Pin;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Poll};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use futures::stream::BoxStream;
 use futures::{Stream, StreamExt};
@@ -16,10 +15,8 @@ use tonic::transport::{Channel, ClientTlsConfig, Endpoint};
 use tonic::{Request, Status};
 use tower::ServiceExt as _;
 
-use super::{
-    CONNECT_TIMEOUT, KEEP_ALIVE_INTERVAL, KEEP_ALIVE_TIMEOUT, MAX_MESSAGE_BYTES, MAX_UNSENT_BYTES,
-    hello,
-};
+use super::pool::{Pool, Tasks};
+use super::{KEEP_ALIVE_INTERVAL, KEEP_ALIVE_TIMEOUT, MAX_MESSAGE_BYTES, MAX_UNSENT_BYTES, hello};
 use crate::generated::raft::raft_client::RaftClient;
 use crate::member::Member;
 use crate::peers::{Hello, Peer, PeerError, Peers, Purpose, Replies, Reply, wire};
@@ -28,9 +25,7 @@ use crate::peers::{Hello, Peer, PeerError, Peers, Purpose, Replies, Reply, wire}
 #[derive(Clone)]
 pub struct Channels {
     tls: Option<ClientTlsConfig>,
-    /// One channel for each address and purpose. Channels of former members are idle and small, so that they are never
-    /// removed.
-    channel_by_address: Arc<Mutex<HashMap<(String, Purpose), Channel>>>,
+    pool: Arc<Mutex<Pool>>,
 }
 
 impl Channels {
@@ -40,32 +35,37 @@ impl Channels {
     #[must_use]
     pub fn new(tls: Option<ClientTlsConfig>) -> Self {
         Self {
-            tls,
-            channel_by_address: Arc::default(),
+            tls: tls.map(|tls| tls.timeout(HANDSHAKE_TIMEOUT)),
+            pool: Arc::default(),
         }
     }
 
-    /// The connection to an address, `host:port`. Other services between nodes may use it too.
+    /// The connection to an address, `host:port`. Other services between nodes may use it too. Ask for it anew for
+    /// each request: a channel that is kept also keeps its connection from [`Self::close_idle`].
     ///
     /// # Errors
     /// [`PeerError::Unreachable`] when the address is invalid or the certificates are unusable.
     pub fn channel(&self, address: &str, purpose: Purpose) -> Result<Channel, PeerError> {
-        let channels = self.channel_by_address.lock();
-        // Poisoning can be ignored: each use of the lock is a single operation.
-        let mut channels = channels.unwrap_or_else(PoisonError::into_inner);
-        let key = (address.to_owned(), purpose);
-        if let Some(channel) = channels.get(&key) {
-            return Ok(channel.clone());
-        }
-        let unusable = |error: tonic::transport::Error| {
-            PeerError::Unreachable(format!("{address:?} cannot be called: {error}"))
+        let open = |tasks| {
+            let endpoint = self.endpoint(address, purpose)?.executor::<Tasks>(tasks);
+            let connector = connector(purpose).map_response(limit_unsent);
+            Ok(endpoint.connect_with_connector_lazy(connector))
         };
-        let channel = self
-            .endpoint(address, purpose)
-            .map_err(unusable)?
-            .connect_with_connector_lazy(connector().map_response(limit_unsent));
-        channels.insert(key, channel.clone());
-        Ok(channel)
+        let channel = self.pool().channel(address, purpose, Instant::now(), open);
+        channel.map_err(|error: tonic::transport::Error| {
+            PeerError::Unreachable(format!("{address:?} cannot be called: {error}"))
+        })
+    }
+
+    /// Closes the connections that nobody has asked for in some seconds, except those to addresses that `is_needed`.
+    /// Open requests and streams are not interrupted: their connection closes after the last one.
+    pub fn close_idle(&self, is_needed: impl Fn(&str) -> bool) {
+        self.pool().close_idle(Instant::now(), is_needed);
+    }
+
+    fn pool(&self) -> MutexGuard<'_, Pool> {
+        // Poisoning can be ignored: each use of the lock is a single operation.
+        self.pool.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn endpoint(
@@ -76,11 +76,16 @@ impl Channels {
         let scheme = if self.tls.is_some() { "https" } else { "http" };
         let timeout = match purpose {
             Purpose::Heartbeat | Purpose::Bulk => KEEP_ALIVE_TIMEOUT,
-            Purpose::Log | Purpose::Transfer => LOADED_TIMEOUT,
+            Purpose::Log | Purpose::Transfer | Purpose::Workers => LOADED_TIMEOUT,
             Purpose::WebRtc => WEBRTC_TIMEOUT,
         };
+        let interval = if purpose == Purpose::Workers {
+            WORKERS_INTERVAL
+        } else {
+            KEEP_ALIVE_INTERVAL
+        };
         let endpoint = Endpoint::from_shared(format!("{scheme}://{address}"))?
-            .http2_keep_alive_interval(KEEP_ALIVE_INTERVAL)
+            .http2_keep_alive_interval(interval)
             .keep_alive_timeout(timeout)
             .keep_alive_while_idle(true)
             .initial_stream_window_size(WINDOW_BYTES)
@@ -92,12 +97,16 @@ impl Channels {
     }
 }
 
-fn connector() -> HttpConnector {
+fn connector(purpose: Purpose) -> HttpConnector {
+    let timeout = match purpose {
+        Purpose::Heartbeat | Purpose::Log | Purpose::Transfer => CONNECT_TIMEOUT,
+        Purpose::Bulk | Purpose::WebRtc | Purpose::Workers => CALL_CONNECT_TIMEOUT,
+    };
     let mut connector = HttpConnector::new();
     // The connector would refuse `https` addresses, for which tonic adds TLS on top of it.
     connector.enforce_http(false);
     connector.set_nodelay(true);
-    connector.set_connect_timeout(Some(CONNECT_TIMEOUT));
+    connector.set_connect_timeout(Some(timeout));
     connector
 }
 
@@ -107,6 +116,15 @@ fn limit_unsent(stream: TokioIo<TcpStream>) -> TokioIo<TcpStream> {
     stream
 }
 
+/// Timeout for opening a connection whose requests are repeated anyway.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
+/// Timeout for opening a connection that a call may be waiting for. It outlasts one lost SYN, which TCP repeats after a
+/// second (RFC 6298 §2.1).
+const CALL_CONNECT_TIMEOUT: Duration = Duration::from_millis(1_500);
+/// Timeout for the TLS handshake. Pings begin only after it, so nothing else would end one with a host that has failed.
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
+/// Interval between the pings of [`Purpose::Workers`].
+const WORKERS_INTERVAL: Duration = Duration::from_secs(10);
 /// How long a ping may take on a connection that is full of data: TCP may need several retransmissions in a row.
 const LOADED_TIMEOUT: Duration = Duration::from_secs(6);
 /// HTTP/2 flow-control window: holds a batch of entries on a connection with high latency.

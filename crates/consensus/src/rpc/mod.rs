@@ -6,6 +6,7 @@
 
 mod channels;
 mod hello;
+mod pool;
 mod server;
 
 use std::time::Duration;
@@ -16,12 +17,9 @@ pub use server::{RaftServer, server};
 /// The maximum size of a message, in bytes: an envelope of the largest size, and other entries in the same message.
 const MAX_MESSAGE_BYTES: usize = 32 << 20;
 
-/// Timeout for opening a connection.
-const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
-
-/// Interval between HTTP/2 keep-alive pings, also for the listener. A peer behind a broken link is noticed and
+/// Interval between HTTP/2 keep-alive pings. A peer behind a broken link is noticed and
 /// reconnected soon.
-pub const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(1);
+const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Timeout for the answer to a ping.
 pub const KEEP_ALIVE_TIMEOUT: Duration = Duration::from_secs(2);

@@ -173,9 +173,26 @@ impl ControlPlane {
     /// # Errors
     /// [`PeerError`] if there is no connection. A node without a cluster never has one.
     pub fn channel(&self, address: &str) -> Result<tonic::transport::Channel, PeerError> {
+        self.address_channel(address, Purpose::Bulk)
+    }
+
+    /// Like [`Self::channel`], for the streams of agent workers in a large cluster. It costs little while they are idle, and
+    /// takes up to 16 s to notice a broken link.
+    ///
+    /// # Errors
+    /// [`PeerError`] if there is no connection.
+    pub fn workers_channel(&self, address: &str) -> Result<tonic::transport::Channel, PeerError> {
+        self.address_channel(address, Purpose::Workers)
+    }
+
+    fn address_channel(
+        &self,
+        address: &str,
+        purpose: Purpose,
+    ) -> Result<tonic::transport::Channel, PeerError> {
         let alone = || PeerError::Unreachable("this node is not part of a cluster".to_owned());
         let cluster = self.cluster().ok_or_else(alone)?;
-        cluster.channels.channel(address, Purpose::Bulk)
+        cluster.channels.channel(address, purpose)
     }
 
     /// The connection to a member; `None` if the node is no member or has no valid address.

@@ -17,6 +17,11 @@ pub struct CloseWatch {
 }
 
 impl CloseWatches {
+    /// Changes when a member gets its first watch, or loses its last.
+    pub(super) fn subscribe(&self) -> watch::Receiver<BTreeMap<NodeId, usize>> {
+        self.0.subscribe()
+    }
+
     pub(super) fn add(&self, node: NodeId) -> CloseWatch {
         self.0.send_if_modified(|counts| {
             let count = counts.entry(node).or_default();

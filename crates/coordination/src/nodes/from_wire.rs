@@ -1,3 +1,4 @@
+use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_consensus::SchemaLevel;
@@ -5,10 +6,49 @@ use tandem_dispatch::placement::Load;
 use tandem_model::{CountryCode, Region, Revision};
 use tandem_wire::internal as wire;
 
-use super::{DiskUsage, Incarnation, NodeFacts, Pulse};
+use super::report::{Answer, Cursor, Report, Request};
+use super::{DiskUsage, HEARTBEAT_EXPIRY, Incarnation, NodeFacts, Pulse};
+
+/// The hold is limited to [`HEARTBEAT_EXPIRY`].
+pub(super) fn request(request: &wire::PulseRequest) -> Request {
+    Request {
+        from: request.from,
+        incarnation: Incarnation(request.incarnation),
+        hold: Duration::from_millis(request.hold_ms.into()).min(HEARTBEAT_EXPIRY),
+        news_after: request.news_after.map(cursor),
+    }
+}
+
+/// `None` if the member's own heartbeat is invalid. Invalid reports about others are left out.
+pub(super) fn answer(reply: &wire::PulseReply) -> Option<Answer> {
+    let news = reply.news.iter().filter_map(|news| {
+        let report = report(news.report.as_ref()?)?;
+        Some((news.node, Arc::new(report)))
+    });
+    Some(Answer {
+        own: report(reply)?,
+        news: news.collect(),
+        news_until: reply.news_until.map(cursor),
+    })
+}
+
+fn cursor(cursor: wire::NewsCursor) -> Cursor {
+    Cursor {
+        incarnation: Incarnation(cursor.incarnation),
+        position: cursor.position,
+    }
+}
+
+fn report(report: &wire::PulseReply) -> Option<Report> {
+    Some(Report {
+        pulse: pulse(report)?,
+        version: report.report_version,
+        missed: report.missed.iter().copied().collect(),
+    })
+}
 
 /// Reads a heartbeat; `None` if a country is invalid, because ignoring it could lift a restriction.
-pub(super) fn pulse(pulse: &wire::PulseReply) -> Option<Pulse> {
+fn pulse(pulse: &wire::PulseReply) -> Option<Pulse> {
     let countries = pulse
         .countries
         .iter()

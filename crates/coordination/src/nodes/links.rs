@@ -9,8 +9,10 @@ use tandem_model::Timestamp;
 
 use crate::lock;
 
-/// The number of measurements that are kept for each member: about four seconds.
+/// The number of measurements that are kept for each member: about four seconds in a small cluster.
 const SAMPLES: usize = 16;
+/// With fewer measurements, the best one may still include the opening of the connection or a lost packet.
+const RELIABLE_SAMPLES: usize = 4;
 
 /// One measurement of the link to a member.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -41,10 +43,18 @@ pub(super) fn micros(time: Timestamp) -> i64 {
 
 /// The links to all members.
 #[derive(Default)]
-pub struct Links(Mutex<BTreeMap<NodeId, Measurements>>);
+pub struct Links(Mutex<State>);
+
+#[derive(Default)]
+struct State {
+    members: BTreeMap<NodeId, Measurements>,
+    /// The round trip to each region: that of the last member with a reliable one, or any shorter one since then.
+    regions: BTreeMap<String, Duration>,
+}
 
 #[derive(Default)]
 struct Measurements {
+    region: String,
     newest: VecDeque<Link>,
     /// Whether the log says that the round trip is too long.
     is_reported: bool,
@@ -54,29 +64,53 @@ impl Links {
     /// The recent measurement with the shortest round trip, which losses and queues have disturbed least.
     #[must_use]
     pub fn to(&self, node: NodeId) -> Option<Link> {
-        lock(&self.0).get(&node)?.best()
+        lock(&self.0).members.get(&node)?.best()
     }
 
-    /// The round trip to a member; zero before the first measurement.
+    /// The round trip to a member, or to its region if this node has hardly measured the member itself. Zero before the
+    /// first measurement in that region.
     #[must_use]
     pub fn round_trip(&self, node: NodeId) -> Duration {
-        self.to(node).map_or(Duration::ZERO, |link| link.round_trip)
+        self.estimate(node).unwrap_or_default()
+    }
+
+    /// The time that a request to a member takes longer if the connection must be opened first: a round trip each for TCP,
+    /// TLS and the settings of HTTP/2. In a large cluster, every timeout must allow for it.
+    #[must_use]
+    pub fn connect_time(&self, node: NodeId) -> Duration {
+        3 * self.round_trip(node)
+    }
+
+    pub(super) fn estimate(&self, node: NodeId) -> Option<Duration> {
+        let state = lock(&self.0);
+        let member = state.members.get(&node)?;
+        let of_region = || state.regions.get(&member.region).copied();
+        member.reliable_round_trip().or_else(of_region)
     }
 
     pub(super) fn add(&self, node: NodeId, link: Link) {
-        let mut links = lock(&self.0);
-        let newest = &mut links.entry(node).or_default().newest;
-        if newest.is_empty() {
+        let state = &mut *lock(&self.0);
+        let member = state.members.entry(node).or_default();
+        if member.newest.is_empty() {
             tracing::debug!(node, round_trip = ?link.round_trip, skew_us = link.clock_skew_us, "link measured");
         }
-        if newest.len() == SAMPLES {
-            newest.pop_front();
+        if member.newest.len() == SAMPLES {
+            member.newest.pop_front();
         }
-        newest.push_back(link);
+        member.newest.push_back(link);
+        let of_region = state.regions.entry(member.region.clone());
+        let of_region = of_region.or_insert(link.round_trip);
+        let shortest = link.round_trip.min(*of_region);
+        *of_region = member.reliable_round_trip().unwrap_or(shortest);
     }
 
-    pub(super) fn retain(&self, is_member: impl Fn(NodeId) -> bool) {
-        lock(&self.0).retain(|node, _| is_member(*node));
+    /// Takes the region of each member, and forgets all other nodes.
+    pub(super) fn set_members(&self, regions: BTreeMap<NodeId, String>) {
+        let members = &mut lock(&self.0).members;
+        members.retain(|node, _| regions.contains_key(node));
+        for (node, region) in regions {
+            members.entry(node).or_default().region = region;
+        }
     }
 
     /// Warns once about each voter that is too far from this one for the present timeouts.
@@ -87,7 +121,7 @@ impl Links {
                 .get(node)
                 .is_some_and(|member| member.is_voter)
         };
-        for (node, measurements) in lock(&self.0).iter_mut() {
+        for (node, measurements) in &mut lock(&self.0).members {
             let round_trip = measurements
                 .best()
                 .map_or(Duration::ZERO, |link| link.round_trip);
@@ -119,6 +153,13 @@ impl Links {
 }
 
 impl Measurements {
+    fn reliable_round_trip(&self) -> Option<Duration> {
+        let best = self
+            .best()
+            .filter(|_| self.newest.len() >= RELIABLE_SAMPLES)?;
+        Some(best.round_trip)
+    }
+
     fn best(&self) -> Option<Link> {
         self.newest
             .iter()
@@ -147,5 +188,23 @@ mod tests {
         assert_eq!(links.to(7).map(|link| link.clock_skew_us), Some(2_000_000));
         links.add(7, slow);
         assert_eq!(links.to(7), Some(slow));
+    }
+
+    #[test]
+    fn unmeasured_member_has_the_round_trip_of_its_region() {
+        let links = Links::default();
+        let regions = [(1, "ap"), (2, "ap"), (3, "us")];
+        links.set_members(regions.map(|(node, name)| (node, name.to_owned())).into());
+        let link = |millis| Link {
+            round_trip: Duration::from_millis(millis),
+            clock_skew_us: 0,
+        };
+        links.add(1, link(960));
+        links.add(1, link(240));
+        assert_eq!(links.round_trip(2), Duration::from_millis(240));
+        assert_eq!(links.estimate(3), None);
+        // The first answer of a member comes over a new connection.
+        links.add(2, link(960));
+        assert_eq!(links.round_trip(2), Duration::from_millis(240));
     }
 }

@@ -7,7 +7,7 @@ pub struct Incarnation(pub u64);
 /// The failure detector's verdict on another member.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Liveness {
-    /// The process that answered last.
+    /// The process that answered this node last. In a large cluster, a member may be known only from others.
     pub incarnation: Incarnation,
     /// Whether the member answers now.
     pub state: NodeState,
@@ -16,10 +16,10 @@ pub struct Liveness {
 /// Whether a member answers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum NodeState {
-    /// The member answers.
+    /// The member answers, or its neighbours report that it does.
     Alive,
-    /// No answer for a second and five round trips. The node may be paused, cut off or without power,
-    /// and may return with all its state.
+    /// No answer to this node for five round trips and 0.6 to 1.5 s, the least if it is watched closely. The node may be
+    /// paused, cut off or without power, and may return with all its state.
     Silent {
         /// When the missing answer was requested.
         since: Instant,

@@ -1,28 +1,40 @@
-use std::collections::{BTreeMap, HashMap};
-use std::sync::Mutex;
-use std::time::Instant;
+//! Shares the failure detector between the tasks of a node, and publishes its results.
 
-use tandem_consensus::NodeId;
+use std::collections::BTreeMap;
+use std::sync::{Mutex, MutexGuard};
+use std::time::{Duration, Instant};
+
+use tandem_consensus::{NodeId, Status};
+use tandem_control_plane::ControlPlane;
 use tokio::sync::watch;
 
+use super::detector::{Detector, Roster, Seat};
+use super::report::Cursor;
 use super::{Incarnation, Links, Liveness, NodeState, Pulse};
 use crate::lock;
 
 /// The last heartbeat, the liveness and the link of each other member.
-#[derive(Default)]
 pub(super) struct Members {
-    heartbeats: Mutex<HashMap<NodeId, LastHeartbeat>>,
+    plane: ControlPlane,
+    /// Lock order: `liveness` first. Its readers may ask for heartbeats while they borrow it.
+    detector: Mutex<Detector>,
     liveness: watch::Sender<BTreeMap<NodeId, Liveness>>,
+    last_urgent: watch::Sender<Cursor>,
     links: Links,
 }
 
-#[derive(Clone)]
-pub(super) struct LastHeartbeat {
-    pub(super) pulse: Pulse,
-    pub(super) at: Instant,
-}
-
 impl Members {
+    pub(super) fn new(plane: ControlPlane, incarnation: Incarnation) -> Self {
+        let detector = Detector::new(plane.node_id(), incarnation);
+        Self {
+            plane,
+            liveness: watch::Sender::default(),
+            last_urgent: watch::Sender::new(detector.last_urgent()),
+            detector: Mutex::new(detector),
+            links: Links::default(),
+        }
+    }
+
     pub(super) fn links(&self) -> &Links {
         &self.links
     }
@@ -31,87 +43,82 @@ impl Members {
         self.liveness.subscribe()
     }
 
-    pub(super) fn last_heartbeat(&self, node: NodeId) -> Option<LastHeartbeat> {
-        lock(&self.heartbeats).get(&node).cloned()
+    /// Watches the place of the newest report for which held requests are answered early.
+    pub(super) fn watch_urgent_news(&self) -> watch::Receiver<Cursor> {
+        self.last_urgent.subscribe()
     }
 
-    pub(super) fn store_heartbeat(&self, node: NodeId, pulse: Pulse, at: Instant) {
-        let is_ready = pulse.is_ready;
-        let is_draining = pulse.is_draining;
-        let before = lock(&self.heartbeats).insert(node, LastHeartbeat { pulse, at });
-        let is_unchanged = before.is_some_and(|before| {
-            before.pulse.is_ready == is_ready && before.pulse.is_draining == is_draining
-        });
-        if !is_unchanged {
-            tracing::debug!(node, is_ready, is_draining, "member reports a new state");
+    /// The last heartbeat of a member, and the time since the member was last known to run.
+    pub(super) fn last_heartbeat(&self, node: NodeId) -> Option<(Pulse, Duration)> {
+        let detector = self.detector();
+        let pulse = detector.pulse(node)?.clone();
+        Some((pulse, detector.unheard_for(node, Instant::now())))
+    }
+
+    /// The detector, for steps that change no verdict, heartbeat or news. Others need [`Self::change`].
+    pub(super) fn detector(&self) -> MutexGuard<'_, Detector> {
+        lock(&self.detector)
+    }
+
+    /// Changes the detector, and publishes what follows from that.
+    pub(super) fn change<T>(&self, change: impl FnOnce(&mut Detector) -> T) -> T {
+        let mut detector = self.detector();
+        let result = change(&mut detector);
+        let urgent = detector.last_urgent();
+        self.last_urgent
+            .send_if_modified(|last| std::mem::replace(last, urgent) != urgent);
+        let changed = detector.take_changed();
+        drop(detector);
+        for node in changed {
+            self.publish(node);
         }
+        result
     }
 
-    /// Forgets the nodes that are no longer members.
-    pub(super) fn retain(&self, is_member: impl Fn(NodeId) -> bool) {
-        self.links.retain(&is_member);
-        lock(&self.heartbeats).retain(|node, _| is_member(*node));
-        self.liveness
-            .send_modify(|members| members.retain(|node, _| is_member(*node)));
+    /// Takes the members from the log.
+    pub(super) fn follow(&self, status: &Status) {
+        let seats = status.members.iter().map(|(node, member)| {
+            let seat = Seat {
+                address: member.member.address.clone(),
+                region: member.member.region.clone(),
+                is_voter: member.is_voter,
+            };
+            (*node, seat)
+        });
+        let roster = Roster::new(status.node_id, seats.collect());
+        if *self.detector().roster() == roster {
+            return;
+        }
+        self.links.set_members(roster.regions());
+        self.change(|detector| detector.set_roster(roster));
+        self.plane
+            .retain_schema_levels(|node| status.members.contains_key(&node));
     }
 
-    /// `answered` is the process whose heartbeat has just arrived. Without one, the last known process stays.
-    pub(super) fn set_state(&self, node: NodeId, state: NodeState, answered: Option<Incarnation>) {
+    /// Reads the detector's present state, so that tasks which publish in another order than they have changed it agree.
+    fn publish(&self, node: NodeId) {
         self.liveness.send_if_modified(|members| {
-            let old = members.get(&node).copied();
-            let incarnation = answered
-                .or(old.map(|old| old.incarnation))
-                .unwrap_or_default();
-            let new = Liveness { incarnation, state };
-            // Silence adds nothing about a member that is already dead or silent.
-            let was_away = old.is_some_and(|old| old.state != NodeState::Alive);
-            if old == Some(new) || (was_away && matches!(state, NodeState::Silent { .. })) {
+            let detector = self.detector();
+            if let Some(pulse) = detector.pulse(node) {
+                self.plane.set_schema_level(node, pulse.schema_level);
+            }
+            let Some(new) = detector.liveness(node) else {
+                return members.remove(&node).is_some();
+            };
+            let old = members.insert(node, new);
+            if old == Some(new) {
                 return false;
             }
-            match state {
+            let was_hearsay = old.is_some_and(|old| {
+                old.state == NodeState::Alive && old.incarnation == Incarnation::default()
+            });
+            match new.state {
+                NodeState::Alive if was_hearsay => tracing::debug!(node, "a member answers itself"),
                 NodeState::Alive => tracing::info!(node, "a member answers"),
                 NodeState::Silent { .. } => tracing::warn!(node, "a member does not answer"),
                 NodeState::Dead => tracing::warn!(node, "a member is not running"),
             }
-            members.insert(node, new);
             true
         });
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::nodes::pulse::tests::pulse;
-
-    #[test]
-    fn only_death_and_restart_end_an_incarnation() {
-        let members = Members::default();
-        let first = Incarnation(1);
-        let silent = NodeState::Silent {
-            since: Instant::now(),
-        };
-        for (state, answered, has_ended) in [
-            (silent, None, false),
-            (NodeState::Alive, Some(first), false),
-            (silent, None, false),
-            (NodeState::Dead, None, true),
-            (silent, None, true),
-            (NodeState::Alive, Some(Incarnation(2)), true),
-        ] {
-            members.set_state(7, state, answered);
-            let liveness = members.watch_liveness().borrow()[&7];
-            assert_eq!(liveness.has_ended(first), has_ended, "{liveness:?}");
-        }
-    }
-
-    #[test]
-    fn removed_member_is_forgotten() {
-        let members = Members::default();
-        for node in [1, 2] {
-            members.store_heartbeat(node, pulse(), Instant::now());
-        }
-        members.retain(|node| node == 2);
-        assert!(members.last_heartbeat(1).is_none() && members.last_heartbeat(2).is_some());
     }
 }

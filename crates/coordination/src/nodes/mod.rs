@@ -6,7 +6,9 @@ mod from_wire;
 mod links;
 mod liveness;
 mod members;
+mod prober;
 mod pulse;
+mod report;
 mod service;
 mod to_wire;
 
@@ -28,8 +30,12 @@ use close_watch::CloseWatches;
 pub use links::{Link, Links};
 pub use liveness::{Incarnation, Liveness, NodeState};
 use members::Members;
+use prober::Prober;
 pub use pulse::{DiskUsage, HEARTBEAT_EXPIRY, NodeFacts, PULSE_INTERVAL, Pulse};
 pub use service::NodesService;
+
+/// [`Nodes::refresh_heartbeats`] leaves younger heartbeats as they are.
+const MAX_FRESH_AGE: Duration = Duration::from_secs(2);
 
 /// Whether a node takes new calls and rooms.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
@@ -73,15 +79,16 @@ impl Default for Process {
 
 impl Nodes {
     pub(crate) fn new(plane: ControlPlane) -> Self {
+        let process = Process::default();
         Self {
+            members: Members::new(plane.clone(), process.incarnation),
             plane,
-            process: Process::default(),
+            process,
             facts: Mutex::default(),
             cpu_permille: AtomicU32::new(0),
             disk: Mutex::default(),
             is_ready: AtomicBool::new(false),
             admission: watch::Sender::default(),
-            members: Members::default(),
             close_watches: CloseWatches::default(),
         }
     }
@@ -148,16 +155,53 @@ impl Nodes {
         self.process.incarnation
     }
 
-    /// Watches the verdicts of [`Self::detect_failures`] on the other members. A new member has none for up to
-    /// a second.
+    /// Keeps the heartbeats and the liveness of the other members current. Runs until it is dropped.
+    pub async fn detect_failures(&self) {
+        let own = || self.pulse();
+        self.prober().run(&self.close_watches, own).await;
+    }
+
+    /// Fetches the heartbeats of all other members now, for an answer that must show a recent change.
+    pub async fn fetch_heartbeats(&self) {
+        self.members.follow(&self.plane.status());
+        let others = self.members.detector().roster().others().collect();
+        self.prober().fetch(others).await;
+    }
+
+    /// Fetches the heartbeats that are older than two seconds, except those of members that are away. In a large cluster
+    /// only changes of state and larger changes of load spread by themselves. In a small one this returns at once.
+    pub async fn refresh_heartbeats(&self) {
+        let stale = self.members.detector().stale(MAX_FRESH_AGE, Instant::now());
+        self.prober().fetch(stale).await;
+    }
+
+    fn prober(&self) -> Prober<'_> {
+        Prober::new(&self.plane, &self.members)
+    }
+
+    /// Watches the verdicts of [`Self::detect_failures`] on the other members. A new member has none until it or a
+    /// neighbour has answered, or its first request is overdue.
     #[must_use]
     pub fn watch_liveness(&self) -> watch::Receiver<BTreeMap<NodeId, Liveness>> {
         self.members.watch_liveness()
     }
 
-    /// Has a member probed fast, so that [`Self::watch_liveness`] shows its silence within about a second.
+    /// Has a member probed fast, beginning at once. [`Self::watch_liveness`] then shows the end of its process at once,
+    /// and its silence after five round trips and 0.6 s, in another region 0.9 s. If the connection must be opened first,
+    /// these times are 0.7 s and 2 s.
     pub fn watch_closely(&self, node: NodeId) -> CloseWatch {
         self.close_watches.add(node)
+    }
+
+    /// Has a member probed once, because a request to it has failed although it seemed to be alive.
+    pub fn doubt(&self, node: NodeId) {
+        self.members.detector().check(node);
+    }
+
+    /// Whether the cluster is so small that all members probe each other, and keep their connections open.
+    #[must_use]
+    pub fn is_small_cluster(&self) -> bool {
+        self.members.detector().roster().is_small()
     }
 
     /// The round trips to the other members.
@@ -190,14 +234,13 @@ impl Nodes {
         }
     }
 
-    /// The last heartbeat of a node and its age; `None` if there was none.
+    /// The last heartbeat of a node, and the time since the node was last known to run; `None` if there was none.
     #[must_use]
     pub fn pulse_of(&self, node: NodeId) -> Option<(Pulse, Duration)> {
         if node == self.plane.node_id() {
             return Some((self.pulse(), Duration::ZERO));
         }
-        let heard = self.members.last_heartbeat(node)?;
-        Some((heard.pulse, heard.at.elapsed()))
+        self.members.last_heartbeat(node)
     }
 
     /// This node, as the deciding node for placement.

@@ -8,7 +8,7 @@ use tandem_model::{CountryCode, Region, Revision};
 
 use super::Incarnation;
 
-/// The time between two heartbeats of a member.
+/// The time between two heartbeats of a member in a small cluster.
 pub const PULSE_INTERVAL: Duration = Duration::from_millis(250);
 /// The time after a node's last heartbeat until the node gets no more calls.
 pub const HEARTBEAT_EXPIRY: Duration = Duration::from_secs(3);

@@ -1,13 +1,16 @@
 //! Answers requests for this node's heartbeat. It holds each request, so that the end of this process breaks one.
 
 use std::sync::{Arc, Weak};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use tandem_wire::internal as wire;
 use tandem_wire::internal::nodes_server::{self, NodesServer};
+use tokio::sync::watch;
+use tokio::time::timeout;
 use tonic::{Request, Response, Status};
 
-use super::{HEARTBEAT_EXPIRY, Nodes, to_wire};
+use super::report::Cursor;
+use super::{Nodes, from_wire, to_wire};
 
 /// Serves `tandem.internal.v1.Nodes`. The handle is weak, so that open connections do not keep the control plane alive.
 pub struct NodesService {
@@ -31,14 +34,35 @@ impl nodes_server::Nodes for NodesService {
         request: Request<wire::PulseRequest>,
     ) -> Result<Response<wire::PulseReply>, Status> {
         let arrived_at = Instant::now();
-        let hold = Duration::from_millis(request.get_ref().hold_ms.into());
-        // The handle is upgraded only afterwards, so that a held request does not delay the shutdown.
-        tokio::time::sleep(hold.min(HEARTBEAT_EXPIRY)).await;
-        let nodes = self.nodes.upgrade();
-        let nodes = nodes.ok_or_else(|| Status::unavailable("this node is shutting down"))?;
-        Ok(Response::new(to_wire::pulse(
-            &nodes.pulse(),
-            arrived_at.elapsed(),
-        )))
+        let request = from_wire::request(request.get_ref());
+        // The handle is not kept meanwhile, so that a held request does not delay the shutdown.
+        let urgent = {
+            let nodes = self.nodes()?;
+            nodes.members.detector().handle_request(&request);
+            nodes.members.watch_urgent_news()
+        };
+        // Urgent news and the end of the hold both lead to the answer.
+        let _ = timeout(request.hold, urgent_news(urgent, request.news_after)).await;
+        let nodes = self.nodes()?;
+        let own = nodes.pulse();
+        let answer = nodes
+            .members
+            .change(|detector| detector.answer(&request, own));
+        let reply = to_wire::answer(&answer, arrived_at.elapsed());
+        Ok(Response::new(reply))
     }
+}
+
+impl NodesService {
+    fn nodes(&self) -> Result<Arc<Nodes>, Status> {
+        let nodes = self.nodes.upgrade();
+        nodes.ok_or_else(|| Status::unavailable("this node is shutting down"))
+    }
+}
+
+/// Resolves when there is an urgent report after the cursor, or the node has shut down.
+async fn urgent_news(mut urgent: watch::Receiver<Cursor>, cursor: Option<Cursor>) {
+    let is_wanted = |place: &Cursor| cursor.is_some_and(|cursor| cursor.lacks(*place));
+    // The caller notices the shutdown itself.
+    let _ = urgent.wait_for(is_wanted).await;
 }

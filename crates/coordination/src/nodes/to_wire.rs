@@ -3,10 +3,42 @@ use std::time::Duration;
 use tandem_telemetry::now;
 use tandem_wire::internal as wire;
 
-use super::{Pulse, links};
+use super::links;
+use super::report::{Answer, Cursor, Report, Request};
+
+pub(super) fn request(request: Request) -> wire::PulseRequest {
+    wire::PulseRequest {
+        from: request.from,
+        hold_ms: u32::try_from(request.hold.as_millis()).unwrap_or(u32::MAX),
+        incarnation: request.incarnation.0,
+        news_after: request.news_after.map(cursor),
+    }
+}
 
 /// `held` is the time for which the request has waited at this node.
-pub(super) fn pulse(pulse: &Pulse, held: Duration) -> wire::PulseReply {
+pub(super) fn answer(answer: &Answer, held: Duration) -> wire::PulseReply {
+    let news = answer.news.iter().map(|(node, news)| wire::MemberReport {
+        node: *node,
+        report: Some(report(news)),
+    });
+    wire::PulseReply {
+        news: news.collect(),
+        news_until: answer.news_until.map(cursor),
+        time_us: links::micros(now()),
+        held_us: u32::try_from(held.as_micros()).unwrap_or(u32::MAX),
+        ..report(&answer.own)
+    }
+}
+
+fn cursor(cursor: Cursor) -> wire::NewsCursor {
+    wire::NewsCursor {
+        incarnation: cursor.incarnation.0,
+        position: cursor.position,
+    }
+}
+
+fn report(report: &Report) -> wire::PulseReply {
+    let pulse = &report.pulse;
     let facts = &pulse.facts;
     let millis = |since: Duration| u64::try_from(since.as_millis()).unwrap_or(u64::MAX);
     wire::PulseReply {
@@ -30,7 +62,8 @@ pub(super) fn pulse(pulse: &Pulse, held: Duration) -> wire::PulseReply {
         uptime_s: pulse.uptime.as_secs(),
         disk_free_bytes: pulse.disk.map_or(0, |disk| disk.free_bytes),
         disk_total_bytes: pulse.disk.map_or(0, |disk| disk.total_bytes),
-        time_us: links::micros(now()),
-        held_us: u32::try_from(held.as_micros()).unwrap_or(u32::MAX),
+        report_version: report.version,
+        missed: report.missed.iter().copied().collect(),
+        ..wire::PulseReply::default()
     }
 }

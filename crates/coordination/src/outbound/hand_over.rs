@@ -20,8 +20,9 @@ use tonic::{Status, Streaming};
 
 use super::outcome::RingingCall;
 use super::{NotTaken, OutboundRequest, PlaceError, from_wire, to_wire};
+use crate::nodes::Nodes;
 
-/// The timeout for a gateway's `ready`; then another gateway is tried.
+/// The timeout for a gateway's `ready`, beside the time to connect; then another gateway is tried.
 const READY_TIMEOUT: Duration = Duration::from_secs(2);
 /// The timeout from `go` until the call is placed.
 const PLACED_TIMEOUT: Duration = Duration::from_secs(10);
@@ -38,11 +39,12 @@ struct GatewayStream {
 
 /// Lets another node place a call. The inner error is that of a gateway that did not take it.
 pub(super) async fn hand_over(
-    plane: &ControlPlane,
+    nodes: &Nodes,
     node: NodeId,
     request: &OutboundRequest,
 ) -> Result<Result<RingingCall, NotTaken>, PlaceError> {
-    let ready = timeout(READY_TIMEOUT, offer_to(plane, node, request)).await;
+    let time_limit = READY_TIMEOUT + nodes.links().connect_time(node);
+    let ready = timeout(time_limit, offer_to(nodes.plane(), node, request)).await;
     let timed_out = || gateway_unreachable("it did not answer in time");
     match ready.unwrap_or_else(|_| Err(timed_out())) {
         Err(why) => Ok(Err(why)),

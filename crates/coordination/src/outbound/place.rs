@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use futures::FutureExt as _;
 use futures::future::join_all;
@@ -27,10 +27,14 @@ use super::{
 };
 use crate::nodes::Nodes;
 
-/// The maximum number of gateways that a call is offered to, one after the other.
+/// The number of gateways that a call is offered to, one after the other, unless they refuse within ten seconds.
 pub const MAX_TRIES: usize = 4;
-/// The timeout for asking other nodes whether they have placed a call.
-const REPEAT_TIMEOUT: Duration = Duration::from_millis(500);
+/// For this time further gateways are tried, each once. The failure detector may need most of it to find that a whole
+/// region is gone, whose gateways must not use up the tries.
+const MIN_OFFER_TIME: Duration = Duration::from_secs(10);
+/// The timeout for asking another node whether it has placed a call, beside the time to connect. It outlasts a lost SYN,
+/// because a missing answer may make two calls of one.
+const REPEAT_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// The timeout for another node's reply. A call that is connected enters its room in this time.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -137,8 +141,16 @@ impl Outbound {
             residency: &request.residency,
             call: request.call.as_str(),
         };
+        let began = Instant::now();
         loop {
-            let placed = self.decide_placement(&wanted, &tried);
+            let mut placed = self.decide_placement(&wanted, &tried);
+            let outcome = placed.outcome.as_ref();
+            if preferred.is_none() && outcome.is_err_and(|why| may_try_another_gateway(why.reason))
+            {
+                // A gateway may have become free since its last heartbeat.
+                self.nodes.refresh_heartbeats().await;
+                placed = self.decide_placement(&wanted, &tried);
+            }
             *metric = CallPlaced::of(&placed);
             // The preferred gateway holds the flow of a phone, and is tried once, before the choice of placement.
             let node = match preferred.take() {
@@ -161,11 +173,15 @@ tracing::debug!(call = %request.call, reason = %unplaced.reason, "no gateway for
                 }));
             }
             tried.insert(node, state_of(&not_taken));
-            if tried.len() == MAX_TRIES {
+            if not_taken.reason == ReasonCode::GatewaysAway {
+                self.nodes.doubt(node);
+            }
+            if tried.len() >= MAX_TRIES && began.elapsed() >= MIN_OFFER_TIME {
                 return Err(PlaceError::Unplaced(Unplaced {
                     reason: not_taken.reason,
                     text: format!(
-                        "{MAX_TRIES} gateways did not accept the call; the last error is: {not_taken}"
+                        "{} gateways did not accept the call; the last error is: {not_taken}",
+                        tried.len()
                     ),
                 }));
             }
@@ -179,7 +195,7 @@ tracing::debug!(call = %request.call, reason = %unplaced.reason, "no gateway for
         request: &OutboundRequest,
     ) -> Result<Result<RingingCall, NotTaken>, PlaceError> {
         if node != self.nodes.plane().node_id() {
-            let handed_over = hand_over(self.nodes.plane(), node, request);
+            let handed_over = hand_over(&self.nodes, node, request);
             return handed_over.instrument(spans::call_offer(node)).await;
         }
         if let Err(why) = self.gateway.accepts_call(&request.call) {
@@ -238,7 +254,8 @@ tracing::debug!(call = %request.call, reason = %unplaced.reason, "no gateway for
                 call_id: call.to_string(),
             });
             let mut client = CallsClient::new(channel);
-            let Ok(Ok(reply)) = timeout(REPEAT_TIMEOUT, client.has_placed(request)).await else {
+            let time_limit = REPEAT_TIMEOUT + self.nodes.links().connect_time(one.node);
+            let Ok(Ok(reply)) = timeout(time_limit, client.has_placed(request)).await else {
                 tracing::debug!(%call, node = one.node, "gateway did not say whether it has the call");
                 return None;
             };

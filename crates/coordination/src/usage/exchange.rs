@@ -11,21 +11,22 @@ use tandem_wire::internal::usage_client::UsageClient;
 use tandem_wire::internal::usage_server::{self, UsageServer};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
-use tokio::time::{sleep, timeout};
+use tokio::time::{MissedTickBehavior, interval, sleep, timeout};
 use tonic::{Request, Response, Status};
 
+use super::informed::{Informed, Processes};
 use super::ledger::Report;
 use super::{Budget, Denied, QuotaOwner, Usage, from_wire, now_ms, to_wire};
 use crate::nodes::HEARTBEAT_EXPIRY;
 
-/// How long a node may take to answer. After that its last known counts apply.
+/// How long a node may take to answer, beside the time to connect. After that its last known counts apply.
 const EXCHANGE_TIMEOUT: Duration = Duration::from_millis(500);
 /// The pause after a report, in which further changes gather.
 const REPORT_PAUSE: Duration = Duration::from_millis(5);
 /// How often talk time is counted.
 const TICK: Duration = Duration::from_secs(1);
-/// Unchanged counts are sent again after this many ticks.
-const TICKS_PER_RESEND: u32 = 3;
+/// How often all counts are sent to the nodes that may have missed a report.
+const CATCH_UP_INTERVAL: Duration = Duration::from_secs(3);
 /// How often a call tries again after it has competed with calls at other nodes.
 const MAX_RETRIES: u32 = 4;
 /// The longest pause before such a try, beside two round trips.
@@ -65,27 +66,34 @@ impl UsageOwner {
     }
 }
 
+/// Sends nothing while no count changes and all nodes have the last report.
 async fn send_changes(usage: Arc<Usage>) {
+    let mut informed = Informed::default();
+    let mut catch_ups = interval(CATCH_UP_INTERVAL);
+    catch_ups.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
-        usage.changed.notified().await;
-        let unsent = usage.ledger().take_unsent(now_ms());
-        if let Some(report) = unsent {
-            usage.exchange(report).await;
+        tokio::select! {
+            () = usage.changed.notified() => {
+                let unsent = usage.ledger().take_unsent(now_ms());
+                if let Some(report) = unsent {
+                    informed.note_change(&usage.exchange(report, usage.reachable()).await);
+                }
+                sleep(REPORT_PAUSE).await;
+            }
+            _ = catch_ups.tick() => {
+                let lacking = informed.lacking(usage.reachable());
+                informed.note_catch_up(usage.catch_up(lacking).await);
+            }
         }
-        sleep(REPORT_PAUSE).await;
     }
 }
 
 async fn count_minutes(usage: Arc<Usage>, cut_off: impl Fn(&CallId, ReasonCode)) {
-    for tick in (0..TICKS_PER_RESEND).cycle() {
+    loop {
         sleep(TICK).await;
         for call in usage.count_talk_time() {
             tracing::debug!(%call, "minutes of call are used up");
             cut_off(&call, ReasonCode::MinutesPerDay);
-        }
-        if tick == 0 {
-            usage.ledger().resend();
-            usage.changed.notify_one();
         }
     }
 }
@@ -133,7 +141,7 @@ impl Usage {
     async fn confirm(&self, call: &CallId, budgets: &[Budget]) -> Result<(), Denied> {
         let owners: Vec<_> = budgets.iter().map(|budget| budget.owner.clone()).collect();
         let report = self.ledger().own_report(owners, now_ms());
-        self.exchange(report).await;
+        self.exchange(report, self.reachable()).await;
         self.change(|ledger, now| {
             // The totals already contain this call.
             ledger
@@ -142,44 +150,56 @@ impl Usage {
         })
     }
 
-    async fn exchange(&self, report: Report) {
-        let report = &to_wire::report(report);
-        let mut others: Vec<_> = self
-            .nodes
-            .plane()
-            .status()
-            .members
-            .keys()
-            .copied()
-            .collect();
-        // A node without a recent heartbeat is left out, because each call would wait for its timeout.
-        others.retain(|node| {
-            *node != self.nodes.plane().node_id()
-                && self
-                    .nodes
-                    .pulse_of(*node)
-                    .is_some_and(|(_, age)| age < HEARTBEAT_EXPIRY)
+    /// The other members, without those that lack a recent heartbeat, because each call would wait for their timeout.
+    fn reachable(&self) -> Processes {
+        let plane = self.nodes.plane();
+        let members = plane.status().members.into_keys();
+        let others = members.filter(|node| *node != plane.node_id());
+        let reachable = others.filter_map(|node| {
+            let (pulse, age) = self.nodes.pulse_of(node)?;
+            (age < HEARTBEAT_EXPIRY).then_some((node, pulse.incarnation))
         });
-        join_all(
-            others
-                .into_iter()
-                .map(|node| self.exchange_with(node, report)),
-        )
-        .await;
+        reachable.collect()
     }
 
-    /// A failure needs no handling: the last known counts of the node apply, and all counts are sent again soon.
-    async fn exchange_with(&self, node: NodeId, report: &UsageReport) {
+    /// Sends everything to some nodes. Returns those that have it now.
+    async fn catch_up(&self, nodes: Processes) -> Processes {
+        if nodes.is_empty() {
+            return nodes;
+        }
+        let report = self.ledger().catch_up_report(now_ms());
+        let Some(report) = report else {
+            return nodes;
+        };
+        tracing::debug!(nodes = ?nodes.keys(), "sending all counts of usage");
+        self.exchange(report, nodes).await
+    }
+
+    /// Returns the nodes that have answered. For the others their last known counts apply.
+    async fn exchange(&self, report: Report, nodes: Processes) -> Processes {
+        let report = &to_wire::report(report);
+        let exchanges = nodes.into_iter().map(|(node, incarnation)| async move {
+            let has_answered = self.exchange_with(node, report).await;
+            has_answered.then_some((node, incarnation))
+        });
+        join_all(exchanges).await.into_iter().flatten().collect()
+    }
+
+    /// Returns whether the node has answered.
+    async fn exchange_with(&self, node: NodeId, report: &UsageReport) -> bool {
         let plane = self.nodes.plane();
         let Some(channel) = plane.channel_to(node) else {
-            return;
+            return false;
         };
         let mut client = UsageClient::new(channel);
         let request = plane.to_node(report.clone());
-        if let Ok(Ok(reply)) = timeout(EXCHANGE_TIMEOUT, client.exchange(request)).await {
-            let reply = from_wire::report(reply.into_inner());
-            self.ledger().merge(reply, now_ms());
-        }
+        let time_limit = EXCHANGE_TIMEOUT + self.nodes.links().connect_time(node);
+        let Ok(Ok(reply)) = timeout(time_limit, client.exchange(request)).await else {
+            return false;
+        };
+        let reply = from_wire::report(reply.into_inner());
+        self.ledger().merge(reply, now_ms());
+        true
     }
 
     /// Adds the talk time since the last tick. Returns the calls whose minutes are used up.

@@ -23,6 +23,12 @@ pub(super) struct Report {
     pub(super) destinations: Vec<(String, String)>,
 }
 
+impl Report {
+    fn into_non_empty(self) -> Option<Self> {
+        (!self.counts.is_empty() || !self.destinations.is_empty()).then_some(self)
+    }
+}
+
 /// The counts of all nodes, without I/O and clock. The numbers of trunks, keys, accounts and countries bound its size.
 #[derive(Default)]
 pub(super) struct Ledger {
@@ -200,9 +206,12 @@ impl Ledger {
                 self.changes += 1;
             }
         }
+        // The sender informs the other nodes itself. If each receiver did too, all nodes would send to all.
+        let has_unsent_destinations = self.has_unsent_destinations;
         for (key, destination) in report.destinations {
             self.add_destination(&key, &destination);
         }
+        self.has_unsent_destinations = has_unsent_destinations;
     }
 
     /// This node's counts of some owners.
@@ -241,13 +250,14 @@ impl Ledger {
         if std::mem::take(&mut self.has_unsent_destinations) {
             report.destinations = self.owned_destinations();
         }
-        (!report.counts.is_empty() || !report.destinations.is_empty()).then_some(report)
+        report.into_non_empty()
     }
 
-    /// Marks all counts and destinations as unsent, for nodes that have missed a report.
-    pub(super) fn resend(&mut self) {
-        self.unsent = self.own_owners();
-        self.has_unsent_destinations = true;
+    /// All counts of this node and all destinations, for a node that has missed a report; `None` without any.
+    pub(super) fn catch_up_report(&self, now: u64) -> Option<Report> {
+        let mut report = self.own_report(self.own_owners(), now);
+        report.destinations = self.owned_destinations();
+        report.into_non_empty()
     }
 
     /// The number of changes so far.

@@ -8,6 +8,7 @@ mod count;
 mod exchange;
 mod file;
 mod from_wire;
+mod informed;
 mod ledger;
 #[cfg(test)]
 mod tests;

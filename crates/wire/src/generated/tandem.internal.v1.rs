@@ -5241,8 +5241,31 @@ pub struct PulseRequest {
     /// Milliseconds to wait before the answer. The requester notices the end of this process by the broken request.
     #[prost(uint32, tag = "2")]
     pub hold_ms: u32,
+    /// The requesting process.
+    #[prost(fixed64, tag = "3")]
+    pub incarnation: u64,
+    /// Asks for the reports of other members that the node has learnt after this point. An urgent one ends the wait.
+    #[prost(message, optional, tag = "4")]
+    pub news_after: ::core::option::Option<NewsCursor>,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+/// A point in the sequence of reports that one process has learnt. The cursor of another process stands for the beginning.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct NewsCursor {
+    #[prost(fixed64, tag = "1")]
+    pub incarnation: u64,
+    #[prost(uint64, tag = "2")]
+    pub position: u64,
+}
+/// The heartbeat of a member, as another member passes it on.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct MemberReport {
+    #[prost(uint64, tag = "1")]
+    pub node: u64,
+    /// Without the time and without news.
+    #[prost(message, optional, tag = "2")]
+    pub report: ::core::option::Option<PulseReply>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct PulseReply {
     #[prost(string, tag = "1")]
     pub region: ::prost::alloc::string::String,
@@ -5290,6 +5313,18 @@ pub struct PulseReply {
     /// How long the node has held the request.
     #[prost(uint32, tag = "18")]
     pub held_us: u32,
+    /// Orders the reports of the node, also over its restarts. 0 from releases that pass no reports on.
+    #[prost(uint64, tag = "19")]
+    pub report_version: u64,
+    /// The node's neighbours that do not answer it, or pass no reports on.
+    #[prost(uint64, repeated, tag = "20")]
+    pub missed: ::prost::alloc::vec::Vec<u64>,
+    /// Only if the request has asked for them.
+    #[prost(message, repeated, tag = "21")]
+    pub news: ::prost::alloc::vec::Vec<MemberReport>,
+    /// The cursor for the next request.
+    #[prost(message, optional, tag = "22")]
+    pub news_until: ::core::option::Option<NewsCursor>,
 }
 /// Generated client implementations.
 pub mod nodes_client {
@@ -5382,7 +5417,7 @@ pub mod nodes_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// Returns the node's state. Every other node always has one such request open.
+        /// Returns the node's state. The node's neighbours always have one such request open.
         pub async fn pulse(
             &mut self,
             request: impl tonic::IntoRequest<super::PulseRequest>,
@@ -5419,7 +5454,7 @@ pub mod nodes_server {
     /// Generated trait containing gRPC methods that should be implemented for use with NodesServer.
     #[async_trait]
     pub trait Nodes: std::marker::Send + std::marker::Sync + 'static {
-        /// Returns the node's state. Every other node always has one such request open.
+        /// Returns the node's state. The node's neighbours always have one such request open.
         async fn pulse(
             &self,
             request: tonic::Request<super::PulseRequest>,

@@ -1,0 +1,163 @@
+//! The channels to other nodes, and the decision which of them to close.
+//!
+//! A channel is closed by dropping it. Its connection then ends with its last stream, so closing never breaks a request.
+
+use std::collections::HashMap;
+use std::sync::{Arc, Weak};
+use std::time::{Duration, Instant};
+
+use futures::future::BoxFuture;
+use tonic::transport::Channel;
+
+use crate::peers::Purpose;
+
+/// How long a channel stays after the last request for it.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(10);
+/// The same for [`Purpose::Heartbeat`]. Heartbeats either follow each other within a second or two, or have ended.
+const HEARTBEAT_IDLE_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// One channel for each address and purpose.
+#[derive(Default)]
+pub(super) struct Pool(HashMap<(String, Purpose), Slot>);
+
+#[derive(Default)]
+struct Slot {
+    open: Option<OpenChannel>,
+    /// The tasks of the channel that was closed last. They run for as long as it has streams.
+    closing: Weak<()>,
+}
+
+struct OpenChannel {
+    channel: Channel,
+    tasks: Weak<()>,
+    used_at: Instant,
+}
+
+/// Runs the tasks of one channel. Each holds a reference, so their count tells whether the connection still exists, which
+/// tonic does not show.
+#[derive(Default)]
+pub(super) struct Tasks(Arc<()>);
+
+impl hyper::rt::Executor<BoxFuture<'static, ()>> for Tasks {
+    fn execute(&self, task: BoxFuture<'static, ()>) {
+        let reference = Arc::clone(&self.0);
+        // The task belongs to the channel, and ends with it.
+        tokio::spawn(async move {
+            task.await;
+            drop(reference);
+        });
+    }
+}
+
+impl Pool {
+    /// The channel to an address. If there is none, `open` makes one that runs on the given executor.
+    pub(super) fn channel<E>(
+        &mut self,
+        address: &str,
+        purpose: Purpose,
+        now: Instant,
+        open: impl FnOnce(Tasks) -> Result<Channel, E>,
+    ) -> Result<Channel, E> {
+        let slot = self.0.entry((address.to_owned(), purpose)).or_default();
+        if let Some(open) = &mut slot.open {
+            open.used_at = now;
+            return Ok(open.channel.clone());
+        }
+        let executor = Tasks::default();
+        let tasks = Arc::downgrade(&executor.0);
+        let channel = open(executor)?;
+        slot.open = Some(OpenChannel {
+            channel: channel.clone(),
+            tasks,
+            used_at: now,
+        });
+        Ok(channel)
+    }
+
+    pub(super) fn close_idle(&mut self, now: Instant, is_needed: impl Fn(&str) -> bool) {
+        self.0.retain(|(address, purpose), slot| {
+            // A second channel stays while the first is closing. Otherwise each long stream could end up with a
+            // connection of its own.
+            if slot.is_closing() {
+                return true;
+            }
+            let is_idle = |open: &mut OpenChannel| {
+                now.saturating_duration_since(open.used_at) >= idle_timeout(*purpose)
+                    && !is_needed(address)
+            };
+            if let Some(idle) = slot.open.take_if(is_idle) {
+                tracing::debug!(address, ?purpose, "closing an idle connection");
+                slot.closing = idle.tasks;
+            }
+            slot.open.is_some() || slot.is_closing()
+        });
+    }
+}
+
+impl Slot {
+    fn is_closing(&self) -> bool {
+        self.closing.strong_count() > 0
+    }
+}
+
+fn idle_timeout(purpose: Purpose) -> Duration {
+    if purpose == Purpose::Heartbeat {
+        HEARTBEAT_IDLE_TIMEOUT
+    } else {
+        IDLE_TIMEOUT
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::convert::Infallible;
+
+    use tandem_test_kit::wait_until_async;
+    use tonic::transport::Endpoint;
+
+    use super::*;
+
+    /// Asks for a channel. Also returns whether it had to be opened.
+    fn ask(pool: &mut Pool, address: &str, now: Instant) -> (Channel, bool) {
+        let mut is_new = false;
+        let open = |tasks| {
+            is_new = true;
+            let endpoint = Endpoint::from_static("http://127.0.0.1:1");
+            Ok::<_, Infallible>(endpoint.executor::<Tasks>(tasks).connect_lazy())
+        };
+        let Ok(channel) = pool.channel(address, Purpose::Bulk, now, open);
+        (channel, is_new)
+    }
+
+    #[tokio::test]
+    async fn only_idle_channels_that_are_not_needed_close() {
+        let mut pool = Pool::default();
+        let start = Instant::now();
+        for address in ["idle", "used", "needed"] {
+            ask(&mut pool, address, start);
+        }
+        ask(&mut pool, "used", start + IDLE_TIMEOUT / 2);
+        let later = start + IDLE_TIMEOUT;
+        pool.close_idle(later, |address| address == "needed");
+        let are_new = ["idle", "used", "needed"].map(|address| ask(&mut pool, address, later).1);
+        assert_eq!(are_new, [true, false, false]);
+    }
+
+    #[tokio::test]
+    async fn second_channel_stays_until_the_first_has_ended() {
+        let mut pool = Pool::default();
+        let start = Instant::now();
+        let (in_use, _) = ask(&mut pool, "node", start);
+        pool.close_idle(start + IDLE_TIMEOUT, |_| false);
+        assert!(ask(&mut pool, "node", start + IDLE_TIMEOUT).1);
+        pool.close_idle(start + 2 * IDLE_TIMEOUT, |_| false);
+        assert!(!ask(&mut pool, "node", start + 2 * IDLE_TIMEOUT).1);
+
+        drop(in_use);
+        wait_until_async("both channels have ended", || {
+            pool.close_idle(start + 3 * IDLE_TIMEOUT, |_| false);
+            pool.0.is_empty()
+        })
+        .await;
+    }
+}

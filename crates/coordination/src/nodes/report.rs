@@ -1,0 +1,64 @@
+//! What members ask and tell each other about themselves and about others.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use tandem_consensus::NodeId;
+
+use super::{Incarnation, Pulse};
+
+/// A heartbeat in the form in which other members pass it on. Only its own node changes it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) struct Report {
+    pub(super) pulse: Pulse,
+    /// Grows with each report that is worth passing on, also over restarts. 0 from a release that passes nothing on.
+    pub(super) version: u64,
+    /// The node's neighbours that do not answer it, or pass nothing on.
+    pub(super) missed: BTreeSet<NodeId>,
+}
+
+/// A point in the sequence of reports that one process has learnt. The default is the beginning.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub(super) struct Cursor {
+    pub(super) incarnation: Incarnation,
+    pub(super) position: u64,
+}
+
+impl Cursor {
+    /// Whether a reader with this cursor has not yet read the report at `place`. It has read nothing of a process other
+    /// than the one that gave it the cursor.
+    pub(super) fn lacks(self, place: Self) -> bool {
+        self.incarnation != place.incarnation || self.position < place.position
+    }
+}
+
+/// A request for a member's heartbeat.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct Request {
+    pub(super) from: NodeId,
+    pub(super) incarnation: Incarnation,
+    /// How long the member waits before it answers, unless it has urgent news.
+    pub(super) hold: Duration,
+    /// Asks for the reports that the member has learnt after this point.
+    pub(super) news_after: Option<Cursor>,
+}
+
+/// A member's answer to a [`Request`].
+#[derive(Clone, Debug)]
+pub(super) struct Answer {
+    pub(super) own: Report,
+    pub(super) news: Vec<(NodeId, Arc<Report>)>,
+    /// Where the next request continues; `None` if no news were asked for.
+    pub(super) news_until: Option<Cursor>,
+}
+
+/// The end of a [`Request`].
+#[derive(Debug)]
+pub(super) enum Outcome {
+    Answered(Box<Answer>),
+    /// The member's machine refuses connections to the port.
+    Refused,
+    /// Any other failure. It says nothing about the member, which also closes the connections of a node that was paused.
+    Failed,
+}
