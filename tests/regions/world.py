@@ -125,6 +125,7 @@ class Node(Host):
             listen = "{self.ip}:7883"
             tls = {{ca = "certs/ca.pem", cert = "certs/n{self.number}.pem", key = "certs/n{self.number}.key"}}
             {further_keys}
+            {self.world.sections}
         """)
 
     def spawn(self, arguments, **streams):
@@ -279,8 +280,8 @@ class Node(Host):
         return int(self.status().get("term", 0))
 
     def metric(self, name):
-        """Returns the sum of a metric's series, or None if it has none."""
-        values = re.findall(rf"(?m)^{name}(?:{{.*}})? (\S+)$", self.get("/metrics").text)
+        """Returns the sum of a metric's series, or None if it has none. `name` may have the labels of one series."""
+        values = re.findall(rf"(?m)^{re.escape(name)}(?:{{.*}})? (\S+)$", self.get("/metrics").text)
         return sum(map(float, values)) if values else None
 
     def await_ready(self):
@@ -301,11 +302,13 @@ class World:
     """A running cluster, for a `with` block. After a failure it prints the end of each node's log.
 
     The first node of `layout` creates the cluster. `spares` is a layout of nodes that are configured, but not started.
-    `cluster_settings` are keys for the section [cluster] of every node. KEEP=1 keeps the logs and the data.
+    `cluster_settings` are keys for the section [cluster] of every node, and `sections` is further TOML.
+    KEEP=1 keeps the logs and the data.
     """
 
-    def __init__(self, layout, spares=None, round_trips=DISTANT_MS, **cluster_settings):
+    def __init__(self, layout, spares=None, round_trips=DISTANT_MS, sections="", **cluster_settings):
         self.layout = layout
+        self.sections = sections
         self.cluster_settings = cluster_settings
         self.serials = itertools.count()
         self.folder = Path(tempfile.mkdtemp(prefix="tandem-regions-", dir=data_parent()))

@@ -4,8 +4,11 @@ use std::time::{Duration, Instant};
 
 /// How long the peer may take to accept the re-INVITE: five transmissions over UDP.
 const TIMEOUT: Duration = Duration::from_secs(8);
-/// The same while the former owner may still carry the call. Longer than timer B (RFC 3261 §17.1.1.2), because a
-/// retransmission must not move the peer after this process has given the call back.
+/// How long a re-INVITE without any response is repeated while the former owner may still carry the call: four
+/// transmissions over UDP. A later one could take the call from a region that was only cut off for a while.
+const CONTESTED_RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long its final response may take after a provisional one. Longer than timer B of a proxy (RFC 3261 §17.1.1.2),
+/// because the peer must not move after this process has given the call back.
 const CONTESTED_TIMEOUT: Duration = Duration::from_secs(33);
 /// How long a phone may take to connect again. Browsers and softphones try within seconds, and a person whose call is
 /// silent for longer has hung up.
@@ -15,8 +18,11 @@ const RETRY_PAUSE: Duration = Duration::from_millis(500);
 
 /// The attempts of the re-INVITE that moves the call of a failed process to this one.
 pub struct Resumption {
-    /// `None` while a re-INVITE is pending.
+    /// `None` unless another re-INVITE is planned.
     invites_at: Option<Instant>,
+    /// When the pending re-INVITE of a contested call is recalled.
+    recalls_at: Option<Instant>,
+    is_pending: bool,
     /// No re-INVITE begins later.
     last_attempt_at: Instant,
     gives_up_at: Instant,
@@ -29,6 +35,8 @@ pub struct Resumption {
 pub enum ResumptionStep {
     /// Send the re-INVITE. If it succeeds, drop the resumption.
     Invite,
+    /// Stop repeating the re-INVITE if it has had no response at all, and then call [`Resumption::recalled`].
+    Recall,
     /// The call cannot be continued.
     GiveUp {
         /// Whether the peer may still have the dialog, and needs a BYE.
@@ -42,6 +50,8 @@ impl Resumption {
     pub fn new(is_contested: bool, now: Instant) -> Self {
         Self {
             invites_at: Some(now),
+            recalls_at: None,
+            is_pending: false,
             last_attempt_at: now + TIMEOUT,
             gives_up_at: now + TIMEOUT,
             is_contested,
@@ -78,6 +88,26 @@ impl Resumption {
         self.retry_at(now + RETRY_PAUSE);
     }
 
+    /// The re-INVITE is no longer repeated. The peer may still send its own.
+    pub fn recalled(&mut self) {
+        self.is_pending = false;
+        self.gives_up_at = self.last_attempt_at;
+    }
+
+    /// The former owner has ended, so a failure no longer leaves the call to it.
+    pub fn end_contest(&mut self) {
+        self.is_contested = false;
+        self.gives_up_at = self.gives_up_at.min(self.last_attempt_at);
+    }
+
+    /// The former owner is back. No further re-INVITE begins, but the peer may still accept a pending one.
+    pub fn withdraw(&mut self, now: Instant) {
+        self.last_attempt_at = now;
+        if !self.is_pending {
+            self.gives_up_at = now;
+        }
+    }
+
     /// The action that is due.
     pub fn poll_step(&mut self, now: Instant) -> Option<ResumptionStep> {
         if now >= self.gives_up_at {
@@ -85,8 +115,13 @@ impl Resumption {
                 has_dialog: self.has_dialog,
             });
         }
+        if self.recalls_at.take_if(|at| now >= *at).is_some() {
+            return Some(ResumptionStep::Recall);
+        }
         self.invites_at.take_if(|at| now >= *at)?;
+        self.is_pending = true;
         if self.is_contested {
+            self.recalls_at = Some(now + CONTESTED_RESPONSE_TIMEOUT);
             self.gives_up_at = now + CONTESTED_TIMEOUT;
         }
         Some(ResumptionStep::Invite)
@@ -95,11 +130,13 @@ impl Resumption {
     /// The next instant at which [`Self::poll_step`] must run.
     #[must_use]
     pub fn poll_timeout(&self) -> Instant {
-        self.invites_at
-            .map_or(self.gives_up_at, |at| at.min(self.gives_up_at))
+        let steps = self.invites_at.into_iter().chain(self.recalls_at);
+        steps.fold(self.gives_up_at, Instant::min)
     }
 
     fn retry_at(&mut self, at: Instant) {
+        self.is_pending = false;
+        self.recalls_at = None;
         self.invites_at = Some(at);
         self.gives_up_at = self.last_attempt_at;
     }
@@ -107,7 +144,7 @@ impl Resumption {
 
 #[cfg(test)]
 mod tests {
-    use super::ResumptionStep::{GiveUp, Invite};
+    use super::ResumptionStep::{GiveUp, Invite, Recall};
     use super::*;
 
     #[test]
@@ -144,7 +181,7 @@ mod tests {
                 GiveUp { has_dialog: false },
             ),
             (false, None, TIMEOUT, GiveUp { has_dialog: true }),
-            (true, None, CONTESTED_TIMEOUT, GiveUp { has_dialog: true }),
+            (true, None, CONTESTED_RESPONSE_TIMEOUT, Recall),
         ] {
             let mut resumption = Resumption::new(is_contested, now);
             assert_eq!(resumption.poll_step(now), Some(Invite));
@@ -155,5 +192,21 @@ mod tests {
             assert_eq!(resumption.poll_timeout(), now + wait, "{status:?}");
             assert_eq!(resumption.poll_step(now + wait), Some(step), "{status:?}");
         }
+    }
+
+    #[test]
+    fn contested_call_waits_only_for_a_peer_that_has_responded() {
+        let start = Instant::now();
+        let mut resumption = Resumption::new(true, start);
+        assert_eq!(resumption.poll_step(start), Some(Invite));
+        resumption.withdraw(start);
+        let later = start + CONTESTED_RESPONSE_TIMEOUT;
+        assert_eq!(resumption.poll_step(later), Some(Recall));
+        assert_eq!(resumption.poll_timeout(), start + CONTESTED_TIMEOUT);
+        resumption.recalled();
+        assert_eq!(
+            resumption.poll_step(later),
+            Some(GiveUp { has_dialog: true })
+        );
     }
 }

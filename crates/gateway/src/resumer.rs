@@ -4,17 +4,17 @@ use std::time::Instant;
 
 use tandem_call_log::CallRecord;
 use tandem_coordination::Coordination;
-use tandem_coordination::failover::{Orphan, Resume};
+use tandem_coordination::failover::{Advice, End, LostCall, Orphan, Resume};
 use tandem_model::{CallId, ReasonCode};
 use tandem_sip_io::{CommandSender, Locals};
 use tandem_sip_proto::Flow;
 use tandem_telemetry::instruments;
 
 use crate::command::{FailoverOrder, GatewayCommand, Order};
-use crate::saved_call::{SavedCall, from_wire};
+use crate::saved_call::{SavedCall, from_wire, outline};
 
 /// CSeq numbers that each take-over skips: more requests than an owner sends after it has last saved a call.
-const SKIPPED_REQUESTS: u32 = 1_000;
+pub(crate) const SKIPPED_REQUESTS: u32 = 1_000;
 
 /// Passes the calls of failed processes to this node's gateway.
 pub struct Resumer {
@@ -75,9 +75,31 @@ impl Resume for Resumer {
         }
     }
 
+    fn report_lost(&self, call: LostCall) {
+        let LostCall { id, saved } = call;
+        let record = if saved.facts.is_empty() {
+            outline::record(&id, saved.outline)
+        } else {
+            from_wire::call(&id, saved.facts).map(|saved| saved.record)
+        };
+        instruments::failover_call("lost");
+        match record {
+            Some(record) => record_loss(&self.coordination, record),
+            None => {
+                tracing::error!(call = %id, "the copy of a lost call cannot be read: upgrade this node")
+            }
+        }
+    }
+
+    fn advise(&self, id: CallId, advice: Advice) {
+        let sender = self.command_sender.to_owner_of(id.as_str());
+        // If the queue is full, the attempt ends by its own timeout.
+        post(&sender, Order::Advise(id, advice));
+    }
+
     fn fence(&self, superseded: &[CallId], lease: Instant) {
         for sender in self.command_sender.to_each() {
-            // If the queue is full, the next survey finds the same calls.
+            // If the queue is full, the next lease names the same calls.
             post(&sender, Order::Fence(superseded.to_vec(), lease));
         }
     }
@@ -92,16 +114,19 @@ fn post(sender: &CommandSender<GatewayCommand>, order: Order) -> bool {
 /// Gives up a call whose peer this node cannot even address.
 pub(crate) fn abandon(coordination: &Coordination, id: &CallId, record: Option<CallRecord>) {
     instruments::failover_call("failed");
-    coordination.copies().end(id);
     // The former owner of a contested call may still carry it, so that call is given back and not recorded as lost.
-    match record.filter(|_| !coordination.replication().is_contested(id)) {
-        Some(record) => {
-            let calls = coordination.plane().calls();
-            calls.resume(record);
-            calls.end(id, tandem_telemetry::now(), |record| {
-                record.reason = Some(ReasonCode::NodeLost)
-            });
-        }
-        None => coordination.copies().give_back(id),
+    if coordination.copies().end(id) == End::Report
+        && let Some(record) = record
+    {
+        record_loss(coordination, record);
     }
+}
+
+fn record_loss(coordination: &Coordination, record: CallRecord) {
+    let id = record.id.clone();
+    let calls = coordination.plane().calls();
+    calls.resume(record);
+    calls.end(&id, tandem_telemetry::now(), |record| {
+        record.reason = Some(ReasonCode::NodeLost);
+    });
 }

@@ -124,6 +124,14 @@ impl DialogClient {
         }
     }
 
+    /// Gives up a re-INVITE that has had no response at all, and returns whether there was one. It is not repeated, and
+    /// has no outcome. A re-INVITE with a provisional response stays, because its 2xx would need an ACK.
+    pub fn withdraw_invite(&mut self, endpoint: &mut Endpoint) -> bool {
+        let before = self.open.len();
+        self.open.retain(|open| !endpoint.withdraw(open.tx));
+        self.open.len() < before
+    }
+
     /// Sends a request.
     ///
     /// # Errors

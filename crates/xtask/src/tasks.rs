@@ -127,6 +127,11 @@ const GROUPS: &[Group] = &[
                 "The gaps in 100 calls when gateways die or pause",
             ),
             Task::script(
+                "long lost-hosts",
+                "tests/long/lost-hosts",
+                "The gaps in 100 calls when a host or a region falls silent; needs root or sudo",
+            ),
+            Task::script(
                 "long accounts",
                 "tests/long/accounts",
                 "The time and memory that 100,000 accounts take",

@@ -139,14 +139,16 @@ def two_nodes(nodes, _):
 
 
 def pauses(nodes, _):
-    """A gateway keeps its callers for 5 s. After a longer pause it drops them without BYE."""
+    """A paused gateway keeps a caller that refuses the standby, and drops one that accepts without BYE."""
     first, second, _ = nodes.start(3)
     peer = Peer(nodes).call(first)
     second.expect_copies("standby", 1)
     first.process.send_signal(signal.SIGSTOP)
-    time.sleep(5)
+    peer.respond(488)
+    time.sleep(4)
     first.process.send_signal(signal.SIGCONT)
     time.sleep(4)
+    assert peer.inbox.get_nowait()[0].startswith("ACK")
     assert peer.inbox.empty(), peer.inbox.get()
     paused = time.monotonic()
     first.process.send_signal(signal.SIGSTOP)

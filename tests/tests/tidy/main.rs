@@ -27,6 +27,7 @@ const LAYERS: [(&str, &[&str]); 5] = [
             "room",
             "agents",
             "registrar",
+            "failover",
         ],
     ),
     (

@@ -8,7 +8,10 @@ use tandem_webhooks::Delivery;
 use crate::messages::to_wire::seconds;
 use crate::time::rfc3339_millis;
 
-/// An event without its id and time. Final events are stored in this form, so the names of fields must stay.
+const FNV_OFFSET_BASIS: u128 = 0x6c62_272e_07bb_0142_62b8_2175_6295_c58d;
+const FNV_PRIME: u128 = 0x0100_0000_0000_0000_0000_013b;
+
+/// An event without its time. Final events are stored in this form, so the names of fields must stay.
 #[derive(Serialize, Deserialize)]
 pub struct Event {
     pub format: Format,
@@ -16,6 +19,9 @@ pub struct Event {
     pub room: Option<String>,
     pub call: Option<String>,
     fields: Value,
+    /// Set if several nodes may send the event. Other events get a random id.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    id: Option<String>,
 }
 
 /// The API whose receivers get an event.
@@ -66,6 +72,7 @@ impl Event {
             name: name.to_owned(),
             room: room.map(|room| room.as_str().to_owned()),
             call: None,
+            id: None,
             fields: serde_json::to_value(fields).expect("the fields of an event have a JSON form"),
         }
     }
@@ -86,6 +93,21 @@ impl Event {
         }
     }
 
+    /// Gives the end of a call the same id at every node. If a node fails just as it reports the end, another one may
+    /// report it again, and receivers then know it for a repetition.
+    pub fn with_id_of_end(self, call: &CallId, started: Timestamp) -> Self {
+        // The start is part of it, because a repeated idempotency key gives a later call the same id.
+        let text = format!("{:?}/{call}/{}", self.format, started.unix_nanos);
+        // FNV-1a, because all releases must compute the same.
+        let hash = text.bytes().fold(FNV_OFFSET_BASIS, |hash, octet| {
+            (hash ^ u128::from(octet)).wrapping_mul(FNV_PRIME)
+        });
+        Self {
+            id: Some(event_id(hash)),
+            ..self
+        }
+    }
+
     /// The length of all names and texts in the event's fields.
     pub(crate) fn text_octets(&self) -> usize {
         text_octets(&self.fields)
@@ -93,7 +115,7 @@ impl Event {
 
     /// Gives the event its id and time, and addresses it to each receiver.
     pub fn into_deliveries(self, receivers: Vec<String>, at: Timestamp) -> Vec<Delivery> {
-        let id = format!("EV_{}", IdSuffix::from_random(rand::random()).as_str());
+        let id = self.id.unwrap_or_else(|| event_id(rand::random()));
         // Through a `Value`, which sorts all keys: the bytes of a body do not depend on how its event was made.
         let body = match self.format {
             Format::LiveKit => serde_json::to_value(LiveKitBody {
@@ -128,6 +150,10 @@ impl Event {
             })
             .collect()
     }
+}
+
+fn event_id(bits: u128) -> String {
+    format!("EV_{}", IdSuffix::from_random(bits).as_str())
 }
 
 fn text_octets(value: &Value) -> usize {

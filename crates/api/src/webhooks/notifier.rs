@@ -9,7 +9,7 @@ use tandem_api_base::events::queue::{EventQueue, Input, Queued};
 use tandem_call_log::{CallEvent, CallRecord, CallState};
 use tandem_coordination::Coordination;
 
-use tandem_model::{ACCOUNTS_TRUNK, ReasonCode, Timestamp};
+use tandem_model::{ACCOUNTS_TRUNK, CallId, ReasonCode, Timestamp};
 use tandem_rooms::Rooms;
 use tandem_telemetry::instruments::{self, WebhookOutcome};
 use tandem_webhooks::{Subject, Webhooks, WebhooksOwner};
@@ -104,6 +104,7 @@ impl Notifier {
         // Before all new events, because a new room may have the name of a lost one.
         if !self.webhooks.unfinished().is_empty() {
             self.coordination.plane().recovered(RECOVERY_TIMEOUT).await;
+            self.find_continued_calls().await;
             self.send_final_events();
         }
         let mut intake = Intake::default();
@@ -186,13 +187,7 @@ impl Notifier {
             ..call.clone()
         });
         for format in [Format::LiveKit, Format::VideoSdk] {
-            let convert = |event, call| match format {
-                _ if !self.subscribers.has_any(format) => None,
-                Format::LiveKit => to_wire::call_event(event, call),
-                Format::VideoSdk => {
-                    tandem_api_videosdk::call_event(event, call, self.coordination.plane())
-                }
-            };
+            let convert = |event, call| self.convert_call_event(format, event, call);
             let report = Report {
                 event: convert(event, call),
                 // Each format has its own final event, and so its own subject. `send_final_events` splits this id.
@@ -203,6 +198,35 @@ impl Notifier {
             };
             self.report(report, at);
         }
+    }
+
+    /// `None` if no receiver gets the event in this format.
+    fn convert_call_event(
+        &self,
+        format: Format,
+        event: CallEvent,
+        call: &CallRecord,
+    ) -> Option<Event> {
+        let converted = match format {
+            _ if !self.subscribers.has_any(format) => None,
+            Format::LiveKit => to_wire::call_event(event, call),
+            Format::VideoSdk => {
+                tandem_api_videosdk::call_event(event, call, self.coordination.plane())
+            }
+        }?;
+        if event == CallEvent::Ended {
+            return Some(converted.with_id_of_end(&call.id, call.times.started));
+        }
+        Some(converted)
+    }
+
+    /// After a power failure, the journal of calls may lack calls that other nodes have continued.
+    async fn find_continued_calls(&self) {
+        let subjects = self.webhooks.unfinished().into_iter();
+        let calls =
+            subjects.filter_map(|subject| CallId::try_new(subject.id.split_once('/')?.1).ok());
+        let replication = self.coordination.replication();
+        replication.find_continued(calls.collect()).await;
     }
 
     fn report(&self, report: Report, at: Timestamp) {

@@ -1,132 +1,115 @@
 //! The gateway's interface to failover: it saves and ends copies here, and background tasks carry them on.
 
 use std::collections::HashSet;
-use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Mutex, MutexGuard, OnceLock};
 use std::thread::Thread;
+use std::time::Instant;
 
-use bytes::Bytes;
+use tandem_failover::{Config, End, Process, Protocol, Saved, Standing};
 use tandem_model::CallId;
 use tokio::sync::Notify;
 
-use super::batch::CopyMap;
-use super::held::HeldCopies;
-use super::own::{OwnCopies, Place};
-use super::take_overs::{TakeOver, TakeOvers};
-use super::{Orphan, Process};
+use crate::lock;
 
 /// The maximum size of a call's saved state (its facts), so that each batch fits into a gRPC message.
 const MAX_FACTS_OCTETS: usize = 1 << 20;
 
 /// The copies of this node's calls, and those that it holds for other nodes. No method waits for I/O.
-#[derive(Default)]
 pub struct CallCopies {
-    own: Mutex<OwnCopies>,
-    /// Locked before `own`.
-    standby: Mutex<StandbyState>,
-    /// Wakes the replicator.
+    protocol: Mutex<Protocol>,
+    /// Unset while failover is off. The node is then only a witness.
+    config: OnceLock<Config>,
+    /// Wakes the driver.
     changed: Notify,
     /// The writer of the journal.
     writer: OnceLock<Thread>,
-    pub(super) survey_requested: Notify,
-    /// Calls of this node's last process whose ends another process reports. Unset while failover is off.
-    continued: OnceLock<HashSet<CallId>>,
-}
-
-/// Under one lock, so that a survey finds each call either held or taken over.
-#[derive(Default)]
-pub(super) struct StandbyState {
-    pub(super) held: HeldCopies,
-    pub(super) take_overs: TakeOvers,
+    /// Calls of this node's last process whose ends this process or another node reports.
+    continued: Mutex<HashSet<CallId>>,
 }
 
 impl CallCopies {
+    pub(super) fn new(process: Process) -> Self {
+        Self {
+            protocol: Mutex::new(Protocol::new(process, Config::default())),
+            config: OnceLock::new(),
+            changed: Notify::new(),
+            writer: OnceLock::new(),
+            continued: Mutex::default(),
+        }
+    }
+
     /// Whether [`Failover`](super::Failover) runs. Takes no lock.
     #[must_use]
     pub fn is_enabled(&self) -> bool {
-        self.continued.get().is_some()
+        self.config.get().is_some()
     }
 
-    /// Replaces the facts of a call. They are encrypted before they leave this process. A call with more than 1 MiB
-    /// keeps its earlier facts.
-    pub fn save(&self, id: &CallId, facts: Bytes) {
-        if facts.len() > MAX_FACTS_OCTETS {
+    /// Replaces the state of a call. It is encrypted before it leaves this process, and its facts go only to nodes
+    /// within its residency. A call with more than 1 MiB keeps its earlier state.
+    pub fn save(&self, id: &CallId, saved: Saved) {
+        if saved.facts.len() > MAX_FACTS_OCTETS {
             tracing::warn!(call = %id, "a call is too large to be copied: shorten its attributes");
-        } else if self.own().save(id, facts) {
+        } else if self.protocol().save(id, saved) {
             self.wake();
         }
     }
 
-    /// Removes the copies of a call, so that no process continues it.
-    pub fn end(&self, id: &CallId) {
-        self.own().remove(id);
+    /// Removes the copies of a call, so that no process continues it. A contested orphan is given back instead.
+    pub fn end(&self, id: &CallId) -> End {
+        let end = self.protocol().end(id);
+        self.wake();
+        end
+    }
+
+    /// Notes that the peer of an orphan has accepted this process. The former owner is told to drop the call.
+    pub fn confirm(&self, id: &CallId) {
+        tracing::debug!(call = %id, "take-over confirmed by the peer");
+        self.protocol().confirm(id);
         self.wake();
     }
 
-    /// Notes that the peer of an orphan has responded to this process. The former owner must drop the call.
-    pub fn confirm(&self, id: &CallId) {
-        tracing::debug!(call = %id, "take-over confirmed by the peer");
-        self.standby().take_overs.confirm(id);
-    }
-
-    /// Asks the other nodes soon which calls they have taken over. [`Resume::fence`](super::Resume::fence) follows.
-    pub fn request_survey(&self) {
-        self.survey_requested.notify_one();
+    /// Notes that the peer of an orphan has refused a re-INVITE.
+    pub fn note_refusal(&self, id: &CallId) {
+        self.protocol().note_refusal(id);
     }
 
     /// Leaves an orphan to its former owner.
     pub fn give_back(&self, id: &CallId) {
         tracing::debug!(call = %id, "call left to its former owner");
-        self.standby().take_overs.forget(id);
+        self.protocol().give_back(id);
+        self.wake();
     }
 
-    /// Whether a call of this node's last process was taken over, by this process or by another node.
+    /// Asks the nodes that may have taken a call over. [`Resume::fence`](super::Resume::fence) follows.
+    pub fn question(&self, id: &CallId) {
+        self.protocol().question(id, Instant::now());
+        self.wake();
+    }
+
+    /// Whether a call still belongs to this process.
+    #[must_use]
+    pub fn standing(&self, id: &CallId) -> Standing {
+        self.protocol().standing(id)
+    }
+
+    /// Whether failover reports the end of a call of this node's last process, here or at another node.
     #[must_use]
     pub fn is_continued(&self, id: &str) -> bool {
-        self.continued.get().is_some_and(|calls| calls.contains(id))
+        lock(&self.continued).contains(id)
     }
 
-    pub(super) fn enable(&self, continued: HashSet<CallId>) {
-        self.continued.get_or_init(|| continued);
+    pub(super) fn enable(&self, protocol: Protocol, config: Config) {
+        *self.protocol() = protocol;
+        self.config.get_or_init(|| config);
     }
 
-    /// Makes this process the owner of calls in their next epoch, unless it has taken them over before.
-    pub(super) fn adopt(
-        &self,
-        take_overs: &mut TakeOvers,
-        copies: CopyMap,
-        rival: Option<Process>,
-    ) -> Vec<Orphan> {
-        let mut orphans = Vec::new();
-        for (id, mut copy) in copies {
-            if take_overs.after(&id, copy.epoch).is_some() {
-                continue;
-            }
-            copy.epoch = copy.epoch.saturating_add(1);
-            tracing::debug!(call = %id, epoch = copy.epoch, from = rival.map(|rival| rival.node), "taking over call");
-            take_overs.insert(
-                id.clone(),
-                TakeOver {
-                    epoch: copy.epoch,
-                    rival,
-                },
-            );
-            // Copied before the re-INVITE succeeds, because this process may fail, too.
-            self.own().insert(&id, copy.clone());
-            orphans.push(Orphan {
-                id,
-                facts: copy.facts,
-                take_overs: copy.epoch.saturating_sub(copy.saved_epoch),
-            });
-        }
-        self.wake();
-        orphans
+    pub(super) fn add_continued(&self, calls: impl IntoIterator<Item = CallId>) {
+        lock(&self.continued).extend(calls);
     }
 
-    /// Waits until the standby may lack a change.
+    /// Waits until the protocol has had an input.
     pub(super) async fn changed(&self) {
-        if self.own().is_up_to_date(Place::Standby) {
-            self.changed.notified().await;
-        }
+        self.changed.notified().await;
     }
 
     /// Names the thread that each change unparks.
@@ -134,16 +117,19 @@ impl CallCopies {
         self.writer.get_or_init(|| thread);
     }
 
-    pub(super) fn own(&self) -> MutexGuard<'_, OwnCopies> {
-        self.own.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    pub(super) fn standby(&self) -> MutexGuard<'_, StandbyState> {
-        self.standby.lock().unwrap_or_else(PoisonError::into_inner)
+    pub(super) fn protocol(&self) -> MutexGuard<'_, Protocol> {
+        lock(&self.protocol)
     }
 
     pub(super) fn wake(&self) {
-        self.changed.notify_one();
+        // The changes of a single node concern only its disk.
+        if self.config.get().is_some_and(|config| config.is_clustered) {
+            self.changed.notify_one();
+        }
+        self.wake_writer();
+    }
+
+    pub(super) fn wake_writer(&self) {
         self.writer.get().into_iter().for_each(Thread::unpark);
     }
 }

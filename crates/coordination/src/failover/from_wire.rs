@@ -1,38 +1,69 @@
+//! Reads the messages of other nodes. An invalid id cannot be that of any call, so its entry is skipped.
+
+use std::time::Duration;
+
 use bytes::Bytes;
 use prost::Message as _;
 use tandem_control_plane::{Unopened, Vault};
-use tandem_model::{CallId, Sealed};
+use tandem_failover::{
+    Asker, Batch, CallCopy, Notice, NoticeKind, Process, Report, Request, Saved, Survey,
+};
+use tandem_model::{CallId, Residency, Sealed};
 use tandem_wire::internal as wire;
 
-use super::Process;
-use super::batch::{Batch, CallCopy};
-use super::report::Report;
-use crate::nodes::Incarnation;
+/// The time between the batches of a release that does not name it.
+const FORMER_REFRESH_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Decrypts and decodes a batch.
+/// Decrypts and decodes a batch. One of an earlier release has no owner, and the version 0.
 pub(super) fn batch(sealed: Bytes, vault: &Vault) -> Result<Batch, Unopened> {
     // Decoded from a slice, so that the facts of one long call do not keep the whole batch in memory.
     let octets = vault.open_calls(&Sealed(Vec::from(sealed).into()))?;
     let message = wire::CopyBatch::decode(octets.as_slice()).map_err(|_| Unopened)?;
-    let saved = message.saved.into_iter().filter_map(|(id, copy)| {
-        let wire::CallCopy {
-            epoch,
-            saved_epoch,
-            facts,
-        } = copy;
-        Some((
-            CallId::try_new(id).ok()?,
-            CallCopy {
-                epoch,
-                saved_epoch,
-                facts,
-            },
-        ))
-    });
+    let copies = by_id(message.saved.into_iter().chain(message.outlined));
+    let saved = copies.map(|(id, copy)| Ok((id, call_copy(copy)?)));
+    let origin = message.origin.unwrap_or_default();
     Ok(Batch {
+        owner: Process {
+            node: origin.node,
+            incarnation: origin.incarnation,
+        },
+        version: origin.version,
         is_first: message.is_first,
-        saved: saved.collect(),
-        ended: ids(message.ended),
+        is_complete: origin.is_complete,
+        line: origin.line,
+        saved: saved.collect::<Result<_, Unopened>>()?,
+        ended: ids(message.ended).collect(),
+    })
+}
+
+fn call_copy(copy: wire::CallCopy) -> Result<CallCopy, Unopened> {
+    Ok(CallCopy {
+        epoch: copy.epoch,
+        saved_epoch: copy.saved_epoch,
+        saved: Saved {
+            facts: copy.facts,
+            residency: Residency::from_names(&copy.residency).map_err(|_| Unopened)?,
+            outline: copy.outline,
+        },
+        parties: copy.parties,
+    })
+}
+
+pub(super) fn store(request: wire::StoreCopiesRequest, vault: &Vault) -> Result<Request, Unopened> {
+    let (owner, term) = source(request.source.unwrap_or_default());
+    let mut batch = batch(request.batch, vault)?;
+    batch.owner = owner;
+    let mut refresh_interval = Duration::from_millis(request.refresh_ms.into());
+    if request.refresh_ms == 0 {
+        // An earlier release has one standby at a time, so the one with the latest term knows best.
+        refresh_interval = FORMER_REFRESH_INTERVAL;
+        batch.version = term;
+        batch.is_complete = true;
+    }
+    Ok(Request::Store {
+        term,
+        refresh_interval,
+        batch,
     })
 }
 
@@ -40,31 +71,58 @@ pub(super) fn batch(sealed: Bytes, vault: &Vault) -> Result<Batch, Unopened> {
 pub(super) fn source(source: wire::CopySource) -> (Process, u64) {
     let owner = Process {
         node: source.node,
-        incarnation: Incarnation(source.incarnation),
+        incarnation: source.incarnation,
     };
     (owner, source.term)
 }
 
-pub(super) fn survey(request: wire::SurveyRequest) -> (Process, Vec<(CallId, u32)>) {
+pub(super) fn survey(request: wire::SurveyRequest) -> Survey {
     let (owner, _) = source(request.source.unwrap_or_default());
-    let epochs = request
-        .epochs
-        .into_iter()
-        .filter_map(|(id, epoch)| Some((CallId::try_new(id).ok()?, epoch)));
-    (owner, epochs.collect())
+    Survey {
+        owner,
+        epochs: by_id(request.epochs).collect(),
+        asker: request.asker.map(|asker| Asker {
+            node: asker.node,
+            rank: asker.rank,
+            term: asker.term,
+            version: asker.version,
+            unable: ids(asker.unable).collect(),
+        }),
+        probes: request.probes,
+    }
 }
 
 pub(super) fn report(reply: wire::SurveyReply) -> Report {
     Report {
         is_alive: reply.is_alive,
+        heard: reply.heard,
         term: reply.term,
-        superseded: ids(reply.superseded),
-        claimed: ids(reply.claimed),
+        superseded: ids(reply.superseded).collect(),
+        lost: ids(reply.lost).collect(),
+        claimed: ids(reply.claimed).collect(),
     }
 }
 
-fn ids(ids: Vec<String>) -> Vec<CallId> {
-    ids.into_iter()
-        .filter_map(|id| CallId::try_new(id).ok())
-        .collect()
+pub(super) fn notices(message: wire::TakeOverNotices) -> Request {
+    let mut notices = Vec::new();
+    for (kind, epochs) in [
+        (NoticeKind::Moved, message.moved),
+        (NoticeKind::Lost, message.lost),
+        (NoticeKind::Tried, message.tried),
+    ] {
+        notices.extend(by_id(epochs).map(|(id, epoch)| Notice { id, epoch, kind }));
+    }
+    Request::Tell {
+        from: message.node,
+        notices,
+    }
+}
+
+fn by_id<T>(entries: impl IntoIterator<Item = (String, T)>) -> impl Iterator<Item = (CallId, T)> {
+    let entries = entries.into_iter();
+    entries.filter_map(|(id, value)| Some((CallId::try_new(id).ok()?, value)))
+}
+
+fn ids(ids: Vec<String>) -> impl Iterator<Item = CallId> {
+    ids.into_iter().filter_map(|id| CallId::try_new(id).ok())
 }

@@ -3,13 +3,11 @@
 use std::fs::{self, File};
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
 use bytes::{Buf as _, Bytes};
 use tandem_control_plane::Vault;
+use tandem_failover::{Batch, Recovered};
 
-use super::batch::{Batch, CopyMap};
-use super::own::Place;
 use super::{CallCopies, from_wire, to_wire};
 
 /// The file is compacted when it has grown to twice its length after the last compaction, plus this many octets.
@@ -42,20 +40,20 @@ impl Journal {
     ///
     /// # Errors
     /// Also for a damaged batch, because it may contain the end of any call.
-    pub(super) fn read(path: &Path, vault: &Vault) -> io::Result<(CopyMap, Duration)> {
-        let age = fs::metadata(path)?
+    pub(super) fn read(path: &Path, vault: &Vault) -> io::Result<Recovered> {
+        let mut recovered = Recovered::default();
+        recovered.age = fs::metadata(path)?
             .modified()?
             .elapsed()
             .unwrap_or_default();
         let mut rest = Bytes::from(fs::read(path)?);
-        let mut copies = CopyMap::new();
         while let Ok(length) = rest.try_get_u32()
             && length as usize <= rest.len()
         {
             let batch = from_wire::batch(rest.split_to(length as usize), vault);
-            batch.map_err(io::Error::other)?.apply(&mut copies);
+            recovered.apply(batch.map_err(io::Error::other)?);
         }
-        Ok((copies, age))
+        Ok(recovered)
     }
 
     /// Writes the next batch of changes. Without changes, an empty batch records that the calls still last.
@@ -65,8 +63,8 @@ impl Journal {
     pub(super) fn write(&mut self, copies: &CallCopies) -> io::Result<()> {
         let written = match self.file.as_ref().filter(|_| self.room > 0) {
             Some(file) => {
-                let batch = copies.own().next_batch(Place::Disk);
-                self.append(file, batch.unwrap_or_default())
+                let batch = copies.protocol().next_disk_batch();
+                self.append(file, batch)
                     .map(|octets| self.room = self.room.saturating_sub(octets))
             }
             None => self.replace(copies),
@@ -84,9 +82,10 @@ impl Journal {
     fn replace(&mut self, copies: &CallCopies) -> io::Result<()> {
         // The lock is released before any I/O, because the gateway takes it to save calls.
         let batches: Vec<Batch> = {
-            let mut own = copies.own();
-            own.restart(Place::Disk);
-            std::iter::from_fn(|| own.next_batch(Place::Disk)).collect()
+            let mut protocol = copies.protocol();
+            protocol.restart_disk();
+            let next = || (!protocol.is_disk_up_to_date()).then(|| protocol.next_disk_batch());
+            std::iter::from_fn(next).collect()
         };
         // Not `tandem_atomic_file`, whose sync would delay the ends of calls.
         let file = File::create(self.temporary())?;

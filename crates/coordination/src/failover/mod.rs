@@ -1,45 +1,37 @@
-//! Copies of live calls, from which another process continues them. No step needs the log or a quorum.
+//! Copies of live calls, from which another process continues them. `tandem-failover` decides; this module does its I/O.
 //!
 //! ```text
-//! gateway ─► CallCopies ─┬─► writer ─────► journal on disk ─► recovery, at the next start ─┬─► Resume
-//!    ▲                   └─► replicator ─► standby's memory ─► watchdog, after a failure ──┘
-//!    └── fence: drops the calls that another node has taken over
+//! gateway ─► CallCopies ─► Protocol ─┬─► writer ─► journal on disk ─► the next process of this node
+//!    ▲                        ▲      └─► driver ─► requests to standbys and witnesses
+//!    │                        └── service ◄─ requests of other nodes
+//!    └── Resume ◄─ driver: calls to continue, to drop, and to report as lost
 //! ```
 //!
-//! The *owner* of a call is the process that carries it, and its *standby* is the node that has the copies. Each
-//! take-over increases the *epoch* of a call. Only the gateway reads the facts in a copy.
+//! Only the gateway reads the facts in a copy.
 
-mod batch;
+mod client;
 mod copies;
-mod fence;
+mod driver;
 mod from_wire;
-mod held;
 mod journal;
-mod own;
+mod members;
 mod replication;
-mod replicator;
-mod report;
 mod service;
-mod take_overs;
 mod tasks;
 #[cfg(test)]
 mod tests;
 mod to_wire;
-mod watchdog;
 mod writer;
 
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use bytes::Bytes;
-use tandem_consensus::NodeId;
 use tandem_model::CallId;
-
-use crate::nodes::Incarnation;
 
 pub use copies::CallCopies;
 pub use replication::Replication;
 pub use service::StandbyService;
+pub use tandem_failover::{Advice, End, LostCall, Orphan, Saved, Standing};
 pub use tasks::Failover;
 
 /// Settings of the copies and of take-overs.
@@ -47,20 +39,10 @@ pub use tasks::Failover;
 pub struct FailoverConfig {
     /// The file with the copies of this node's calls.
     pub journal: PathBuf,
-    /// How long a node may be silent before it loses its calls; at least 5 s, and the same on all nodes.
+    /// How long a node may be silent before its standby sends re-INVITEs; at least 1 s, and the same on all nodes.
     pub silence_timeout: Duration,
     /// How long after a failure calls are still continued.
     pub max_outage: Duration,
-}
-
-/// A call that has lost its owner. Not `Debug`, because its facts contain keys.
-pub struct Orphan {
-    /// The call's id, which it keeps.
-    pub id: CallId,
-    /// The last argument of [`CallCopies::save`].
-    pub facts: Bytes,
-    /// Take-overs since the facts were saved, this one included. Each of them may have sent requests.
-    pub take_overs: u32,
 }
 
 /// The gateway of this node. No method blocks for long.
@@ -68,13 +50,12 @@ pub trait Resume: Send + Sync {
     /// Continues a call. [`CallCopies::end`] must follow when the call ends, or cannot be continued.
     fn resume(&self, orphan: Orphan);
 
+    /// Records the end of a call that no process continues.
+    fn report_lost(&self, call: LostCall);
+
+    /// Passes advice to a call, unless it has ended.
+    fn advise(&self, id: CallId, advice: Advice);
+
     /// Drops calls that another node has taken over. No other call can be taken over before `lease`.
     fn fence(&self, superseded: &[CallId], lease: Instant);
-}
-
-/// One run of a node.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-struct Process {
-    node: NodeId,
-    incarnation: Incarnation,
 }

@@ -1,23 +1,23 @@
-//! Surveys: a node asks all others about an owner and its calls, before it takes calls over or keeps its own.
+//! This node's part in failover, and its answers to other nodes.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use futures::future::join_all;
 use tandem_consensus::NodeId;
 use tandem_control_plane::ControlPlane;
+use tandem_failover::{Health, Process, Report, Request, StaleTerm, Survey};
 use tandem_model::CallId;
-use tandem_wire::internal::standby_client::StandbyClient;
-use tokio::time::timeout;
 
-use super::report::Report;
-use super::{CallCopies, Process, from_wire, to_wire};
-use crate::nodes::{Liveness, NodeState, Nodes};
+use super::members::members;
+use super::{CallCopies, client};
+use crate::nodes::{NodeState, Nodes};
 
-/// Enough for a new TLS connection to another continent.
-const SURVEY_TIMEOUT: Duration = Duration::from_secs(1);
-/// The first request after a pause may find its connection closed.
-const ATTEMPTS: usize = 3;
+/// How long a restarted node waits for the other gateways. Enough for a new TLS connection to another continent.
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(2);
+/// The most nodes that one survey can have probed: more than an owner and its standbys.
+const MAX_PROBES: usize = 16;
 
 /// The copies of calls at this node, and the surveys by which nodes find out who has a call.
 pub struct Replication {
@@ -28,8 +28,8 @@ pub struct Replication {
 impl Replication {
     pub(crate) fn new(nodes: Arc<Nodes>) -> Self {
         Self {
+            copies: CallCopies::new(process_of(&nodes)),
             nodes,
-            copies: CallCopies::default(),
         }
     }
 
@@ -46,88 +46,109 @@ impl Replication {
     }
 
     pub(super) fn own_process(&self) -> Process {
-        Process {
-            node: self.plane().node_id(),
-            incarnation: self.nodes.incarnation(),
-        }
+        process_of(&self.nodes)
     }
 
-    /// Whether the former owner of an orphan may still carry the call: it was only silent, and the peer has not
-    /// responded to this process.
+    /// Whether another process may still carry an orphan: its owner was only silent, and the peer has not accepted this
+    /// process.
     #[must_use]
     pub fn is_contested(&self, call: &CallId) -> bool {
-        let rival = self.copies().standby().take_overs.rival(call);
-        rival.is_some_and(|rival| {
-            self.liveness_of_node(rival)
-                .is_some_and(|liveness| !liveness.has_ended(rival.incarnation))
-        })
+        self.copies.protocol().is_contested(call)
     }
 
-    /// The reports of all members that answer in time.
-    pub(super) async fn survey(&self, owner: Process, epochs: &[(CallId, u32)]) -> Vec<Report> {
-        let others = self
-            .plane()
-            .status()
-            .members
-            .into_keys()
-            .filter(|node| *node != self.plane().node_id());
-        let asked =
-            others.map(|node| timeout(SURVEY_TIMEOUT, self.fetch_report(node, owner, epochs)));
-        join_all(asked)
-            .await
-            .into_iter()
-            // A node that does not answer in time has no say.
-            .filter_map(|report| report.ok().flatten())
-            .collect()
+    /// Whether the former owner of an orphan has been heard again, or another process has the call.
+    #[must_use]
+    pub fn is_rival_back(&self, call: &CallId) -> bool {
+        self.copies.protocol().is_withdrawn(call)
     }
 
-    async fn fetch_report(
+    /// Asks all gateways once for calls of this node's last process that its journal lacks, and adds the claimed ones
+    /// to [`CallCopies::is_continued`]. Takes at most 2 s.
+    pub async fn find_continued(&self, calls: BTreeSet<CallId>) {
+        let unknown = calls.into_iter();
+        let unknown = unknown.filter(|id| !self.copies.is_continued(id.as_str()));
+        let survey = Survey {
+            owner: self.own_process(),
+            epochs: unknown.map(|id| (id, 0)).collect(),
+            ..Survey::default()
+        };
+        if survey.epochs.is_empty() {
+            return;
+        }
+        let others = members(&self.nodes).others.into_iter();
+        let gateways =
+            others.filter(|(_, member)| member.is_gateway && member.health != Health::Dead);
+        let asked = gateways.map(|(node, _)| self.ask(node, survey.clone(), RECOVERY_TIMEOUT));
+        for (_, report) in join_all(asked).await.into_iter().flatten() {
+            self.copies.add_continued(report.claimed);
+        }
+    }
+
+    /// Passes the request of another node to the protocol.
+    pub(super) fn handle(&self, request: Request) -> Result<Report, StaleTerm> {
+        let reply = self
+            .copies
+            .protocol()
+            .handle_request(request, Instant::now());
+        self.copies.wake();
+        reply
+    }
+
+    /// Answers a survey, after this node has tried to reach the nodes that it names.
+    pub(super) async fn testify(&self, survey: Survey) -> Result<Report, StaleTerm> {
+        let owner = survey.owner;
+        let replies = self.probe(&survey).await;
+        // A standby of an earlier release requests no probes, and relies on this node's failure detector.
+        let is_heard = survey.asker.is_none() && self.hears(owner);
+        let mut report = self.handle(Request::Survey(survey))?;
+        report.is_alive |= is_heard;
+        for (node, reply) in replies {
+            report.add_probe(owner, node, reply);
+        }
+        Ok(report)
+    }
+
+    /// The replies of the probed nodes that answer in time.
+    async fn probe(&self, survey: &Survey) -> Vec<(NodeId, Report)> {
+        if survey.probes.is_empty() {
+            return Vec::new();
+        }
+        let others = members(&self.nodes).others;
+        let probes = survey.probes.iter().take(MAX_PROBES).filter_map(|&node| {
+            let time_limit = others.get(&node)?.probe_timeout();
+            Some(self.ask(node, survey.probe(node), time_limit))
+        });
+        join_all(probes).await.into_iter().flatten().collect()
+    }
+
+    /// `None` if the node does not answer, whatever the cause.
+    async fn ask(
         &self,
         node: NodeId,
-        owner: Process,
-        epochs: &[(CallId, u32)],
-    ) -> Option<Report> {
-        let mut client = StandbyClient::new(self.plane().channel_to(node)?);
-        for _ in 0..ATTEMPTS {
-            if let Ok(reply) = client
-                .survey(self.plane().to_node(to_wire::survey(owner, epochs)))
-                .await
-            {
-                return Some(from_wire::report(reply.into_inner()));
+        survey: Survey,
+        time_limit: Duration,
+    ) -> Option<(NodeId, Report)> {
+        match client::send(self.plane(), node, Request::Survey(survey), time_limit).await {
+            Ok(report) => Some((node, report)),
+            Err(status) => {
+                tracing::debug!(node, code = ?status.code(), "a node has not answered a survey");
+                None
             }
         }
-        None
     }
 
-    /// This node's reply to a survey.
-    pub(super) fn report_on(&self, owner: Process, epochs: Vec<(CallId, u32)>) -> Report {
-        let is_heard = self.liveness_of_node(owner).is_some_and(|liveness| {
-            liveness.state == NodeState::Alive && liveness.incarnation == owner.incarnation
-        });
-        let standby = self.copies().standby();
-        let mut report = Report {
-            is_alive: is_heard || owner == self.own_process(),
-            term: standby.held.term_of(owner),
-            ..Report::default()
-        };
-        for (id, epoch) in epochs {
-            let take_over = standby.take_overs.after(&id, epoch);
-            // A take-over counts only after the peer has responded, so a standby that is cut off takes nothing away.
-            if take_over.is_some_and(|take_over| take_over.rival.is_none()) {
-                report.superseded.push(id.clone());
-            }
-            if take_over.is_some() || standby.held.contains(&id) {
-                report.claimed.push(id);
-            }
-        }
-        report
+    fn hears(&self, process: Process) -> bool {
+        let verdicts = self.nodes.watch_liveness();
+        let liveness = verdicts.borrow().get(&process.node).copied();
+        liveness.is_some_and(|liveness| {
+            liveness.state == NodeState::Alive && liveness.incarnation.0 == process.incarnation
+        })
     }
+}
 
-    pub(super) fn liveness_of_node(&self, process: Process) -> Option<Liveness> {
-        self.nodes()
-            .watch_liveness()
-            .borrow()
-            .get(&process.node)
-            .copied()
+fn process_of(nodes: &Nodes) -> Process {
+    Process {
+        node: nodes.plane().node_id(),
+        incarnation: nodes.incarnation().0,
     }
 }

@@ -1,8 +1,8 @@
-//! The gRPC service through which other nodes store copies of calls here, release them, and send surveys.
+//! The gRPC service through which other nodes store copies of calls here, release them, ask and tell about calls.
 
 use std::sync::{Arc, Weak};
-use std::time::Instant;
 
+use tandem_failover::{self as failover, StaleTerm};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::standby_server::{Standby, StandbyServer};
 use tonic::{Request, Response, Status};
@@ -26,6 +26,11 @@ impl StandbyService {
             .upgrade()
             .ok_or_else(|| Status::unavailable("this node is shutting down"))
     }
+
+    fn handle(&self, request: failover::Request) -> Result<Response<wire::CopiesReply>, Status> {
+        self.replication()?.handle(request).map_err(stale_term)?;
+        Ok(Response::new(wire::CopiesReply {}))
+    }
 }
 
 #[tonic::async_trait]
@@ -35,22 +40,21 @@ impl Standby for StandbyService {
         request: Request<wire::StoreCopiesRequest>,
     ) -> Result<Response<wire::CopiesReply>, Status> {
         let replication = self.replication()?;
-        let request = request.into_inner();
         if !replication.copies().is_enabled() {
             return Err(Status::unimplemented(
                 "failover.enabled is false at the standby",
             ));
         }
-        let batch = from_wire::batch(request.batch, replication.plane().vault())
+        let request = from_wire::store(request.into_inner(), replication.plane().vault())
             .map_err(|error| Status::invalid_argument(error.to_string()))?;
-        let (owner, term) = from_wire::source(request.source.unwrap_or_default());
-        replication
-            .copies()
-            .standby()
-            .held
-            .store(owner, term, batch, Instant::now())
-            .map_err(|_| Status::failed_precondition("the term is over"))?;
-        Ok(Response::new(wire::CopiesReply {}))
+        self.handle(request)
+    }
+
+    async fn store_behind(
+        &self,
+        request: Request<wire::StoreCopiesRequest>,
+    ) -> Result<Response<wire::CopiesReply>, Status> {
+        self.store(request).await
     }
 
     async fn release(
@@ -58,21 +62,30 @@ impl Standby for StandbyService {
         request: Request<wire::CopySource>,
     ) -> Result<Response<wire::CopiesReply>, Status> {
         let (owner, term) = from_wire::source(request.into_inner());
-        self.replication()?
-            .copies()
-            .standby()
-            .held
-            .release(owner, term);
-        Ok(Response::new(wire::CopiesReply {}))
+        self.handle(failover::Request::Release { owner, term })
     }
 
     async fn survey(
         &self,
         request: Request<wire::SurveyRequest>,
     ) -> Result<Response<wire::SurveyReply>, Status> {
-        let (owner, epochs) = from_wire::survey(request.into_inner());
-        Ok(Response::new(to_wire::report(
-            &self.replication()?.report_on(owner, epochs),
-        )))
+        let survey = from_wire::survey(request.into_inner());
+        let report = self
+            .replication()?
+            .testify(survey)
+            .await
+            .map_err(stale_term)?;
+        Ok(Response::new(to_wire::report(&report)))
     }
+
+    async fn tell(
+        &self,
+        request: Request<wire::TakeOverNotices>,
+    ) -> Result<Response<wire::CopiesReply>, Status> {
+        self.handle(from_wire::notices(request.into_inner()))
+    }
+}
+
+fn stale_term(_: StaleTerm) -> Status {
+    Status::failed_precondition("the term is over")
 }

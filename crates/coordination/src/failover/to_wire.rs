@@ -1,53 +1,83 @@
+use std::time::Duration;
+
 use bytes::Bytes;
 use prost::Message as _;
+use tandem_consensus::NodeId;
 use tandem_control_plane::Vault;
+use tandem_failover::{Batch, CallCopy, Notice, NoticeKind, Process, Report, Survey};
 use tandem_model::CallId;
 use tandem_wire::internal as wire;
 
-use super::Process;
-use super::batch::Batch;
-use super::report::Report;
-
 /// Encodes and encrypts a batch.
 pub(super) fn batch(batch: Batch, vault: &Vault) -> Bytes {
-    let saved = batch.saved.into_iter().map(|(id, copy)| {
-        let copy = wire::CallCopy {
-            epoch: copy.epoch,
-            saved_epoch: copy.saved_epoch,
-            facts: copy.facts,
-        };
-        (id.to_string(), copy)
-    });
-    let message = wire::CopyBatch {
+    let mut message = wire::CopyBatch {
         is_first: batch.is_first,
-        saved: saved.collect(),
         ended: ids(&batch.ended),
+        origin: Some(wire::BatchOrigin {
+            node: batch.owner.node,
+            incarnation: batch.owner.incarnation,
+            version: batch.version,
+            is_complete: batch.is_complete,
+            line: batch.line,
+        }),
+        ..wire::CopyBatch::default()
     };
+    for (id, copy) in batch.saved {
+        let copies = if copy.has_facts() {
+            &mut message.saved
+        } else {
+            &mut message.outlined
+        };
+        copies.insert(id.to_string(), call_copy(copy));
+    }
     Bytes::from_owner(vault.seal_calls(&message.encode_to_vec()).0)
 }
 
-pub(super) fn store(owner: Process, term: u64, batch: Bytes) -> wire::StoreCopiesRequest {
+fn call_copy(copy: CallCopy) -> wire::CallCopy {
+    wire::CallCopy {
+        epoch: copy.epoch,
+        saved_epoch: copy.saved_epoch,
+        facts: copy.saved.facts,
+        residency: copy.saved.residency.names(),
+        outline: copy.saved.outline,
+        parties: copy.parties,
+    }
+}
+
+pub(super) fn store(
+    term: u64,
+    refresh_interval: Duration,
+    changes: Batch,
+    vault: &Vault,
+) -> wire::StoreCopiesRequest {
     wire::StoreCopiesRequest {
-        source: Some(source(owner, term)),
-        batch,
+        source: Some(source(changes.owner, term)),
+        batch: batch(changes, vault),
+        refresh_ms: u32::try_from(refresh_interval.as_millis()).unwrap_or(u32::MAX),
     }
 }
 
 pub(super) fn source(owner: Process, term: u64) -> wire::CopySource {
     wire::CopySource {
         node: owner.node,
-        incarnation: owner.incarnation.0,
+        incarnation: owner.incarnation,
         term,
     }
 }
 
-pub(super) fn survey(owner: Process, epochs: &[(CallId, u32)]) -> wire::SurveyRequest {
+pub(super) fn survey(survey: &Survey) -> wire::SurveyRequest {
+    let epochs = survey.epochs.iter();
     wire::SurveyRequest {
-        source: Some(source(owner, 0)),
-        epochs: epochs
-            .iter()
-            .map(|(id, epoch)| (id.to_string(), *epoch))
-            .collect(),
+        source: Some(source(survey.owner, 0)),
+        epochs: epochs.map(|(id, epoch)| (id.to_string(), *epoch)).collect(),
+        asker: survey.asker.as_ref().map(|asker| wire::SurveyAsker {
+            node: asker.node,
+            rank: asker.rank,
+            term: asker.term,
+            version: asker.version,
+            unable: ids(&asker.unable),
+        }),
+        probes: survey.probes.clone(),
     }
 }
 
@@ -57,9 +87,27 @@ pub(super) fn report(report: &Report) -> wire::SurveyReply {
         term: report.term,
         superseded: ids(&report.superseded),
         claimed: ids(&report.claimed),
+        heard: report.heard.clone(),
+        lost: ids(&report.lost),
     }
 }
 
-fn ids(ids: &[CallId]) -> Vec<String> {
-    ids.iter().map(ToString::to_string).collect()
+pub(super) fn notices(from: NodeId, notices: Vec<Notice>) -> wire::TakeOverNotices {
+    let mut message = wire::TakeOverNotices {
+        node: from,
+        ..wire::TakeOverNotices::default()
+    };
+    for notice in notices {
+        let epochs = match notice.kind {
+            NoticeKind::Moved => &mut message.moved,
+            NoticeKind::Lost => &mut message.lost,
+            NoticeKind::Tried => &mut message.tried,
+        };
+        epochs.insert(notice.id.to_string(), notice.epoch);
+    }
+    message
+}
+
+fn ids<'a>(ids: impl IntoIterator<Item = &'a CallId>) -> Vec<String> {
+    ids.into_iter().map(ToString::to_string).collect()
 }

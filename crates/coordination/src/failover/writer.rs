@@ -8,12 +8,11 @@ use tokio::sync::watch;
 
 use super::CallCopies;
 use super::journal::Journal;
-use super::own::Place;
 
 /// The least time between two batches for a place. Short, because a crash in this time loses the end of a call.
 pub(super) const BATCH_PAUSE: Duration = Duration::from_millis(5);
-/// The most time between two batches while calls last, and the pause after a failure.
-pub(super) const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
+/// The most time between two writes while calls last, and the pause after a failure.
+const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Blocks until `stop` changes or is dropped, and then writes the last changes.
 /// It has a thread of its own, because a task would wake three threads for each batch.
@@ -32,13 +31,13 @@ pub(super) fn run(copies: &CallCopies, mut journal: Journal, stop: &watch::Recei
             tracing::error!(%error, "calls cannot be stored, and would not survive a restart: check the disk of storage.dir");
         }
         has_failed = result.is_err();
-        let calls = copies.own().copies().len();
+        let calls = copies.protocol().own_calls();
         instruments::failover_copies("owner", calls);
         instruments::failover_protected("disk", !has_failed);
-        if is_stopping && (has_failed || copies.own().is_up_to_date(Place::Disk)) {
+        if is_stopping && (has_failed || copies.protocol().is_disk_up_to_date()) {
             return;
         }
-        while !is_stopped() && (has_failed || copies.own().is_up_to_date(Place::Disk)) {
+        while !is_stopped() && (has_failed || copies.protocol().is_disk_up_to_date()) {
             match REFRESH_INTERVAL.checked_sub(written_at.elapsed()) {
                 // Without calls, the age of the file does not matter, and it needs no refresh.
                 _ if !has_failed && calls == 0 => park(),

@@ -93,9 +93,11 @@ impl LiveCall {
         resume::advance(self, cx);
         while !self.is_finished {
             // Outputs come first: the state machine must be drained before it gets the next response of a callee.
-            if let Some(output) = self.state_machine.poll_output() {
+            if let Some(output) = cx.failover.next_output(self, cx.services) {
                 let input = self.carry_out(output, cx);
                 self.handle_inputs(input, cx.now);
+            } else if self.failover.is_suspended() {
+                return;
             } else if let Some(inputs) = responses::next_inputs(self, cx) {
                 self.handle_inputs(inputs, cx.now);
             } else {
@@ -290,7 +292,7 @@ impl LiveCall {
             |entry: &mut _| record::ended(entry, self.final_status, reason, report.as_ref());
         let is_flood = cx.edge.shares().remove(self.slot, Instant::now());
         // A call that was taken over goes on at the other node, so its end is not reported here.
-        if reason == ReasonCode::TakenOver {
+        if reason == ReasonCode::TakenOver || self.failover.is_reported_elsewhere() {
             calls.hand_over(&self.id);
             cx.calls.forget_ended(&self.id);
         } else if is_flood {

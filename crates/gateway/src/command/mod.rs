@@ -6,6 +6,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Instant;
 
+use tandem_coordination::failover::Advice;
 use tandem_coordination::outbound::{Branch, PlaceError, PlacedCall, Settlement};
 use tandem_model::{Attributes, CallId, OutboundTrunk, ReasonCode};
 use tandem_rooms::{RoomEvent, RpcRequest};
@@ -112,6 +113,7 @@ pub struct FailoverOrder(pub(crate) Order);
 #[derive(Debug)]
 pub(crate) enum Order {
     Resume(Box<SavedCall>, Flow),
+    Advise(CallId, Advice),
     /// Calls to drop, and the end of the new lease.
     Fence(Vec<CallId>, Instant),
 }

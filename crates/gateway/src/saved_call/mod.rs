@@ -1,6 +1,7 @@
 //! The copy of a call that lets another process continue it, and its wire format.
 
 pub(crate) mod from_wire;
+pub(crate) mod outline;
 pub(crate) mod to_wire;
 
 use std::fmt;

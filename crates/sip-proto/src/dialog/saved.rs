@@ -36,8 +36,7 @@ pub struct SavedDialog {
 impl SavedDialog {
     /// Skips the CSeq numbers of requests that may have been sent since. Peers must accept gaps (RFC 3261 §12.2.2).
     pub fn skip(&mut self, requests: u32) {
-        self.local_sequence +=
-            requests.min(MAX_SKIPPED_SEQUENCE.saturating_sub(self.local_sequence));
+        self.local_sequence = skipped(self.local_sequence, requests);
     }
 
     /// The host of the first route, else of the peer's Contact. An IPv6 address has no brackets.
@@ -77,7 +76,16 @@ impl SavedDialog {
     }
 }
 
+fn skipped(sequence: u32, requests: u32) -> u32 {
+    sequence + requests.min(MAX_SKIPPED_SEQUENCE.saturating_sub(sequence))
+}
+
 impl Dialog {
+    /// Skips the CSeq numbers of requests that another process has sent in this dialog.
+    pub fn skip(&mut self, requests: u32) {
+        self.local_sequence = skipped(self.local_sequence, requests);
+    }
+
     /// The state from which another process can continue this dialog.
     #[must_use]
     pub fn save(&self) -> SavedDialog {

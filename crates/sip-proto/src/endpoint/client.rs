@@ -285,6 +285,17 @@ impl Endpoint {
         }
     }
 
+    /// Drops an INVITE that has had no response at all, so that it is not repeated. Returns whether it was dropped.
+    pub(crate) fn withdraw(&mut self, tx: ClientTx) -> bool {
+        let is_calling = self.clients.get(&tx.0).is_some_and(|client| {
+            matches!(&client.state_machine, StateMachine::Invite(invite, _) if invite.is_calling())
+        });
+        if is_calling {
+            self.drop_client(tx.0);
+        }
+        is_calling
+    }
+
     /// Stops reporting events of a request, and cancels an INVITE without final response. A 2xx that has not been
     /// acknowledged, or that still arrives, is answered with ACK and BYE (RFC 3261 §13.2.2.4, §15).
     pub fn release(&mut self, tx: ClientTx, now: Instant) {

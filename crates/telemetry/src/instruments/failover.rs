@@ -10,7 +10,7 @@ pub(super) fn describe() {
     describe_gauge!(PROTECTED, "1 while calls are copied to this place");
 }
 
-/// Counts the outcome of a take-over: `resumed` or `failed` at the new node, `fenced` at the former one.
+/// Counts the outcome of a take-over: `resumed`, `failed` or `lost` at the new node, `fenced` at the former one.
 pub fn failover_call(outcome: &'static str) {
     counter!(TAKE_OVERS, "outcome" => outcome).increment(1);
 }
@@ -20,7 +20,7 @@ pub fn failover_copies(holder: &'static str, count: usize) {
     gauge!(COPIES, "holder" => holder).set(super::as_f64(count));
 }
 
-/// Sets whether this node's calls are copied to a place: `disk` or `standby`.
+/// Sets whether this node's calls are copied to a place: `disk`, `standby` or `other-region`.
 pub fn failover_protected(place: &'static str, is_protected: bool) {
     gauge!(PROTECTED, "place" => place).set(u8::from(is_protected));
 }

@@ -3253,6 +3253,9 @@ pub struct StoreCopiesRequest {
     /// An encrypted CopyBatch.
     #[prost(bytes = "bytes", tag = "2")]
     pub batch: ::prost::bytes::Bytes,
+    /// The most time until the next batch. 0 from earlier releases, which take a second.
+    #[prost(uint32, tag = "3")]
+    pub refresh_ms: u32,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CopiesReply {}
@@ -3268,10 +3271,36 @@ pub struct CopyBatch {
     >,
     #[prost(string, repeated, tag = "3")]
     pub ended: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Copies without facts, for a node outside the residency of their calls. Earlier releases must not see these.
+    #[prost(btree_map = "string, message", tag = "4")]
+    pub outlined: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        CallCopy,
+    >,
+    /// Absent from earlier releases.
+    #[prost(message, optional, tag = "5")]
+    pub origin: ::core::option::Option<BatchOrigin>,
+}
+/// The state of the owner when it made a batch.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BatchOrigin {
+    #[prost(uint64, tag = "1")]
+    pub node: u64,
+    #[prost(uint64, tag = "2")]
+    pub incarnation: u64,
+    /// Counts the changes of its calls, and its terms.
+    #[prost(uint64, tag = "3")]
+    pub version: u64,
+    /// Whether the receiver has all changes up to this version after the batch.
+    #[prost(bool, tag = "4")]
+    pub is_complete: bool,
+    /// Its standbys in the order in which they take over, and then former ones that may still have copies.
+    #[prost(uint64, repeated, tag = "5")]
+    pub line: ::prost::alloc::vec::Vec<u64>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CallCopy {
-    /// Take-overs since the call began.
+    /// Increases with each take-over.
     #[prost(uint32, tag = "1")]
     pub epoch: u32,
     /// The epoch in which the facts were saved.
@@ -3280,6 +3309,28 @@ pub struct CallCopy {
     /// A SavedCall.
     #[prost(bytes = "bytes", tag = "3")]
     pub facts: ::prost::bytes::Bytes,
+    /// The regions that may have the facts. Empty for all.
+    #[prost(string, repeated, tag = "4")]
+    pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// A CallOutline. Empty unless the call has a residency.
+    #[prost(bytes = "bytes", tag = "5")]
+    pub outline: ::prost::bytes::Bytes,
+    /// Nodes that may still have the call or a copy of an earlier epoch.
+    #[prost(uint64, repeated, tag = "6")]
+    pub parties: ::prost::alloc::vec::Vec<u64>,
+}
+/// Enough to report the end of a call outside its residency. It must never have personal data.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CallOutline {
+    /// The Call-ID up to its @, because the rest may be the address of a phone.
+    #[prost(string, tag = "1")]
+    pub sip_call_id: ::prost::alloc::string::String,
+    #[prost(bool, tag = "2")]
+    pub is_outbound: bool,
+    #[prost(uint64, tag = "3")]
+    pub started_unix_nanos: u64,
+    #[prost(uint64, optional, tag = "4")]
+    pub answered_unix_nanos: ::core::option::Option<u64>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SurveyRequest {
@@ -3291,21 +3342,72 @@ pub struct SurveyRequest {
         ::prost::alloc::string::String,
         u32,
     >,
+    /// Absent unless the requester considers a take-over.
+    #[prost(message, optional, tag = "3")]
+    pub asker: ::core::option::Option<SurveyAsker>,
+    /// Nodes that the receiver must try to reach before it replies.
+    #[prost(uint64, repeated, tag = "4")]
+    pub probes: ::prost::alloc::vec::Vec<u64>,
+}
+/// A standby, and the quality of its copies.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SurveyAsker {
+    #[prost(uint64, tag = "1")]
+    pub node: u64,
+    /// Its place in the line of the process, from 0.
+    #[prost(uint32, tag = "2")]
+    pub rank: u32,
+    #[prost(uint64, tag = "3")]
+    pub term: u64,
+    /// The version of its last batch.
+    #[prost(uint64, tag = "4")]
+    pub version: u64,
+    /// The calls that it can only report as lost.
+    #[prost(string, repeated, tag = "5")]
+    pub unable: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SurveyReply {
     /// Whether the process answers this node, or is this node.
     #[prost(bool, tag = "1")]
     pub is_alive: bool,
-    /// The last term in which this node was the standby of the process; 0 if it never was.
+    /// The last term in which this node was the first standby of the process; 0 if it never was.
     #[prost(uint64, tag = "2")]
     pub term: u64,
-    /// Calls whose peers have responded to this node in a later epoch.
+    /// Calls of which the requester has an obsolete epoch, or that have ended.
     #[prost(string, repeated, tag = "3")]
     pub superseded: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Calls that this node has a copy of, or has tried to take over.
+    /// Calls that this node continues or ends, or would before the requester.
     #[prost(string, repeated, tag = "4")]
     pub claimed: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The probed nodes that have answered.
+    #[prost(uint64, repeated, tag = "5")]
+    pub heard: ::prost::alloc::vec::Vec<u64>,
+    /// The superseded calls that were reported as lost, and that no peer has followed.
+    #[prost(string, repeated, tag = "6")]
+    pub lost: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Each map has the epoch of a take-over by the id of its call.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct TakeOverNotices {
+    /// The sender.
+    #[prost(uint64, tag = "1")]
+    pub node: u64,
+    /// The peer has accepted the re-INVITE.
+    #[prost(btree_map = "string, uint32", tag = "2")]
+    pub moved: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        u32,
+    >,
+    /// The end of the call was reported, because it could not be continued.
+    #[prost(btree_map = "string, uint32", tag = "3")]
+    pub lost: ::prost::alloc::collections::BTreeMap<::prost::alloc::string::String, u32>,
+    /// The call stays with its owner, but its peer may have seen the CSeq number of the re-INVITE.
+    #[prost(btree_map = "string, uint32", tag = "4")]
+    pub tried: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        u32,
+    >,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SavedCall {
@@ -3591,6 +3693,29 @@ pub mod standby_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Standby", "Store"));
             self.inner.unary(req, path, codec).await
         }
+        /// Like Store, for a standby that is not the first in its line. Earlier releases lack this method, because they would
+        /// take over without waiting for the first.
+        pub async fn store_behind(
+            &mut self,
+            request: impl tonic::IntoRequest<super::StoreCopiesRequest>,
+        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Standby/StoreBehind",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Standby", "StoreBehind"));
+            self.inner.unary(req, path, codec).await
+        }
         /// Drops the copies of earlier terms, because the gateway has another standby.
         pub async fn release(
             &mut self,
@@ -3635,6 +3760,28 @@ pub mod standby_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Standby", "Survey"));
             self.inner.unary(req, path, codec).await
         }
+        /// Tells this node how take-overs have ended.
+        pub async fn tell(
+            &mut self,
+            request: impl tonic::IntoRequest<super::TakeOverNotices>,
+        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Standby/Tell",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Standby", "Tell"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -3656,6 +3803,12 @@ pub mod standby_server {
             &self,
             request: tonic::Request<super::StoreCopiesRequest>,
         ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status>;
+        /// Like Store, for a standby that is not the first in its line. Earlier releases lack this method, because they would
+        /// take over without waiting for the first.
+        async fn store_behind(
+            &self,
+            request: tonic::Request<super::StoreCopiesRequest>,
+        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status>;
         /// Drops the copies of earlier terms, because the gateway has another standby.
         async fn release(
             &self,
@@ -3666,6 +3819,11 @@ pub mod standby_server {
             &self,
             request: tonic::Request<super::SurveyRequest>,
         ) -> std::result::Result<tonic::Response<super::SurveyReply>, tonic::Status>;
+        /// Tells this node how take-overs have ended.
+        async fn tell(
+            &self,
+            request: tonic::Request<super::TakeOverNotices>,
+        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status>;
     }
     #[derive(Debug)]
     pub struct StandbyServer<T> {
@@ -3788,6 +3946,51 @@ pub mod standby_server {
                     };
                     Box::pin(fut)
                 }
+                "/tandem.internal.v1.Standby/StoreBehind" => {
+                    #[allow(non_camel_case_types)]
+                    struct StoreBehindSvc<T: Standby>(pub Arc<T>);
+                    impl<
+                        T: Standby,
+                    > tonic::server::UnaryService<super::StoreCopiesRequest>
+                    for StoreBehindSvc<T> {
+                        type Response = super::CopiesReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::StoreCopiesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Standby>::store_behind(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = StoreBehindSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
                 "/tandem.internal.v1.Standby/Release" => {
                     #[allow(non_camel_case_types)]
                     struct ReleaseSvc<T: Standby>(pub Arc<T>);
@@ -3859,6 +4062,49 @@ pub mod standby_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SurveySvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Standby/Tell" => {
+                    #[allow(non_camel_case_types)]
+                    struct TellSvc<T: Standby>(pub Arc<T>);
+                    impl<T: Standby> tonic::server::UnaryService<super::TakeOverNotices>
+                    for TellSvc<T> {
+                        type Response = super::CopiesReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::TakeOverNotices>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Standby>::tell(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = TellSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

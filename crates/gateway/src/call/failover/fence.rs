@@ -2,6 +2,8 @@
 
 use std::time::Instant;
 
+use tandem_call::Output;
+use tandem_coordination::failover::{Advice, Standing};
 use tandem_model::{CallId, ReasonCode};
 use tandem_rooms::Checkpoint;
 use tandem_telemetry::instruments;
@@ -9,6 +11,7 @@ use tandem_telemetry::instruments;
 use super::Failover;
 use crate::call::room::events;
 use crate::call::{CallContext, LiveCall};
+use crate::resumer::SKIPPED_REQUESTS;
 use crate::services::Services;
 
 impl Failover {
@@ -34,8 +37,53 @@ impl Failover {
             tracing::debug!(call = %call.id, "a call waits for the next lease");
             call.failover.is_suspended = true;
             self.suspended.push(call.slot);
-            services.coordination.copies().request_survey();
+            services.coordination.copies().question(&call.id);
         }
+    }
+
+    /// The next output of a call, unless it is a BYE that must wait. The call is then suspended.
+    ///
+    /// A call whose peer has followed another node looks here like one whose peer has vanished. Its BYE would end the
+    /// call at that node too, and its end would be reported twice.
+    pub(crate) fn next_output(
+        &mut self,
+        call: &mut LiveCall,
+        services: &Services,
+    ) -> Option<Output> {
+        let held = call.failover.held_hangup.take().map(Output::Hangup);
+        let output = held.or_else(|| call.state_machine.poll_output())?;
+        if let Output::Hangup(reason) = output
+            && may_follow_take_over(reason)
+            && call.failover.has_copy
+            && services.coordination.copies().standing(&call.id) != Standing::Certain
+        {
+            tracing::debug!(call = %call.id, %reason, "the end of a call waits for its standby");
+            call.failover.held_hangup = Some(reason);
+            call.failover.is_suspended = true;
+            self.suspended.push(call.slot);
+            return None;
+        }
+        Some(output)
+    }
+}
+
+/// Whether a take-over by another node can cause this end here.
+fn may_follow_take_over(reason: ReasonCode) -> bool {
+    matches!(
+        reason,
+        ReasonCode::MediaTimeout
+            | ReasonCode::SessionExpired
+            | ReasonCode::RoomLost
+            | ReasonCode::DuplicateIdentity
+    )
+}
+
+/// Whether a suspended call must wait for a further lease.
+fn must_wait(call: &LiveCall, services: &Services) -> bool {
+    match services.coordination.copies().standing(&call.id) {
+        Standing::Certain => false,
+        Standing::InDoubt => call.failover.held_hangup.is_some(),
+        Standing::Asking | Standing::Moved => true,
     }
 }
 
@@ -57,6 +105,10 @@ pub(crate) fn room_moved(
 /// Drops the calls that other nodes have taken over, and lets the others go on until `lease`.
 pub(super) fn fence(superseded: &[CallId], lease: Instant, cx: &mut CallContext<'_>) {
     for id in superseded {
+        // The call may have come back while this list was on its way.
+        if cx.services.coordination.copies().standing(id) != Standing::Moved {
+            continue;
+        }
         cx.with_call_by_id(id, |call, cx| {
             instruments::failover_call("fenced");
             drop_call(call, ReasonCode::TakenOver, cx);
@@ -69,6 +121,9 @@ pub(super) fn fence(superseded: &[CallId], lease: Instant, cx: &mut CallContext<
     }
     for slot in std::mem::take(&mut cx.failover.suspended) {
         cx.with_call(slot, |call, cx| {
+            if must_wait(call, cx.services) {
+                return cx.failover.suspended.push(slot);
+            }
             call.failover.is_suspended = false;
             if let Some(checkpoint) = call.failover.room_move.take() {
                 events::follow_room(call, *checkpoint, cx);
@@ -76,6 +131,26 @@ pub(super) fn fence(superseded: &[CallId], lease: Instant, cx: &mut CallContext<
             call.drive(cx);
         });
     }
+}
+
+/// Passes news of a take-over to a call.
+pub(super) fn advise(call: &mut LiveCall, advice: Advice, cx: &mut CallContext<'_>) {
+    let attempts = call
+        .failover
+        .reinvite
+        .as_mut()
+        .map(|reinvite| &mut reinvite.attempts);
+    match (advice, attempts) {
+        (Advice::Withdraw, Some(attempts)) => attempts.withdraw(cx.now),
+        (Advice::Uncontested, Some(attempts)) => attempts.end_contest(),
+        (Advice::Withdraw | Advice::Uncontested, None) => {}
+        (Advice::Skip(epochs), _) => {
+            if let Some(dialog) = call.dialog() {
+                dialog.skip(SKIPPED_REQUESTS.saturating_mul(epochs));
+            }
+        }
+    }
+    call.drive(cx);
 }
 
 /// Removes a call without a BYE. At once, so that no late event reaches its state machine.

@@ -14,6 +14,7 @@ use std::collections::VecDeque;
 use std::time::Instant;
 
 use tandem_dispatch::Entry;
+use tandem_model::ReasonCode;
 use tandem_rooms::Checkpoint;
 
 use self::reconnect::PhoneSearch;
@@ -39,6 +40,10 @@ pub(crate) struct CallFailover {
     has_copy: bool,
     is_unsaved: bool,
     is_suspended: bool,
+    /// The reason of a BYE that waits for the answer of a standby.
+    held_hangup: Option<ReasonCode>,
+    /// Whether another node reports the end of the call.
+    is_reported_elsewhere: bool,
     /// The move of the call's room, while the call is suspended.
     room_move: Option<Box<Checkpoint>>,
     /// Whether the participant has left the room of its rule.
@@ -53,6 +58,14 @@ pub(crate) struct CallFailover {
 impl CallFailover {
     pub(super) fn has_moved(&self) -> bool {
         self.has_moved
+    }
+
+    pub(super) fn is_suspended(&self) -> bool {
+        self.is_suspended
+    }
+
+    pub(super) fn is_reported_elsewhere(&self) -> bool {
+        self.is_reported_elsewhere
     }
 
     /// Notes that the participant has left the room of its rule.
@@ -91,6 +104,9 @@ impl CallFailover {
 pub(crate) fn handle_order(order: FailoverOrder, cx: &mut CallContext<'_>) {
     match order.0 {
         Order::Resume(saved, flow) => restore::restore(*saved, flow, cx),
+        Order::Advise(id, advice) => {
+            cx.with_call_by_id(&id, |call, cx| fence::advise(call, advice, cx));
+        }
         Order::Fence(superseded, lease) => fence::fence(&superseded, lease, cx),
     }
 }

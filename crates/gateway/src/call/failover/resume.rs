@@ -46,6 +46,13 @@ pub(crate) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     let has_dialog = match reinvite.attempts.poll_step(cx.now) {
         None => return,
         Some(ResumptionStep::GiveUp { has_dialog }) => has_dialog,
+        Some(ResumptionStep::Recall) => {
+            if call.requests.withdraw_invite(cx.endpoint) {
+                reinvite.attempts.recalled();
+                call.media.session_mut().withdraw();
+            }
+            return;
+        }
         Some(ResumptionStep::Invite) => {
             if moving_invite(call).is_some_and(|invite| call.ask(invite, cx.endpoint, cx.now)) {
                 return;
@@ -55,6 +62,7 @@ pub(crate) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     };
     tracing::debug!(call = %call.id, has_dialog, "a take-over has failed");
     instruments::failover_call("failed");
+    call.requests.withdraw_invite(cx.endpoint);
     // The former owner is only silent, and may still carry the call. A BYE would end it there too.
     if cx
         .services
@@ -119,8 +127,10 @@ pub(crate) fn handle_response(
     let Some(reinvite) = &mut call.failover.reinvite else {
         return false;
     };
-    // Even after a refusal, the peer takes the former owner's CSeq numbers for out of order.
-    services.coordination.copies().confirm(&call.id);
+    // With these three, a proxy says that it has not reached the peer.
+    if call.media.stream().is_none() && !matches!(response.status(), 408 | 480 | 504) {
+        services.coordination.copies().note_refusal(&call.id);
+    }
     match call.media.stream() {
         Some(_) => call.session = SessionRefresh::of_answer(response, now),
         None => reinvite.attempts.refused(

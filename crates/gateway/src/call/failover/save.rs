@@ -3,6 +3,7 @@
 use std::time::{Duration, Instant};
 
 use tandem_call_log::CallRecord;
+use tandem_coordination::failover::End;
 use tandem_dispatch::Entry;
 use tandem_rtp_proto::Trust;
 
@@ -10,7 +11,7 @@ use super::Failover;
 use crate::call::room::RoomParticipant;
 use crate::call::{CallContext, LiveCall, Side};
 use crate::phone_route::PhoneRoute;
-use crate::saved_call::{SavedCall, to_wire};
+use crate::saved_call::{SavedCall, outline, to_wire};
 use crate::services::Services;
 
 /// A change is saved after one to two times this delay, together with others. Shorter calls are never saved.
@@ -52,7 +53,7 @@ impl Failover {
                 // A BYE has ended the dialog during the take-over, for the former owner too.
                 copies.confirm(&call.id);
             }
-            copies.end(&call.id);
+            call.failover.is_reported_elsewhere = copies.end(&call.id) == End::KeepQuiet;
         }
     }
 }
@@ -66,10 +67,13 @@ pub(crate) fn save_due(cx: &mut CallContext<'_>) {
         cx.with_call(slot, |call, cx| {
             if let Some(saved) = take_unsaved(call, cx) {
                 call.failover.has_copy = true;
-                cx.services
-                    .coordination
-                    .copies()
-                    .save(&call.id, to_wire::call(saved));
+                let saved = outline::around(
+                    to_wire::call(saved),
+                    call.residency(),
+                    &call.id,
+                    cx.services,
+                );
+                cx.services.coordination.copies().save(&call.id, saved);
             }
         });
     }

@@ -13,8 +13,8 @@ use crate::config::duration::{Between, MINUTE, SECOND};
 pub struct Failover {
     /// Whether this node copies its calls, and takes over those of failed gateways.
     pub enabled: bool,
-    /// How long a gateway may be silent before it loses its calls. Set the same value on all nodes.
-    #[serde(with = "Between::<{ 5 * SECOND }, { 10 * MINUTE }>")]
+    /// How long a gateway may be silent before its standby offers to continue its calls. Set the same value on all nodes.
+    #[serde(with = "Between::<SECOND, { 10 * MINUTE }>")]
     pub silence_timeout: Duration,
     /// How long after a failure calls are still continued.
     #[serde(with = "Between::<{ 5 * SECOND }, { 10 * MINUTE }>")]
@@ -25,7 +25,7 @@ impl Default for Failover {
     fn default() -> Self {
         Self {
             enabled: true,
-            silence_timeout: Duration::from_secs(8),
+            silence_timeout: Duration::from_secs(1),
             max_outage: Duration::from_secs(60),
         }
     }

@@ -1,0 +1,135 @@
+//! The copy of a call, and the batches in which changes of copies are stored and sent.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use bytes::Bytes;
+use tandem_model::{CallId, Region, Residency};
+
+use crate::{NodeId, Process};
+
+/// The most nodes that a copy names as its parties: those of about three take-overs.
+const MAX_PARTIES: usize = 8;
+
+/// Copies by the id of their call.
+pub type CopyMap = BTreeMap<CallId, CallCopy>;
+
+/// The state of a call, which only the gateway reads. Not `Debug`, because the facts contain keys.
+#[derive(Clone, PartialEq, Eq, Default)]
+pub struct Saved {
+    /// All that is needed to continue the call. Empty at a node outside the residency.
+    pub facts: Bytes,
+    /// The regions that may have the facts.
+    pub residency: Residency,
+    /// Enough to report the end of a restricted call, without personal data. Empty for other calls.
+    pub outline: Bytes,
+}
+
+/// The last saved state of a call, with its history of owners.
+#[derive(Clone, Default)]
+pub struct CallCopy {
+    /// 0 until the first take-over.
+    pub epoch: u32,
+    /// The epoch in which the state was saved.
+    pub saved_epoch: u32,
+    /// The state.
+    pub saved: Saved,
+    /// Nodes that may still have the call or a copy of an earlier epoch, the latest last.
+    pub parties: Vec<NodeId>,
+}
+
+impl CallCopy {
+    /// Whether the call can be continued from this copy.
+    #[must_use]
+    pub fn has_facts(&self) -> bool {
+        !self.saved.facts.is_empty()
+    }
+
+    /// The part of the copy that a node of this region may have.
+    pub(crate) fn for_region(mut self, region: Option<&Region>) -> Self {
+        if !self.saved.residency.allows(region) {
+            self.saved.facts = Bytes::new();
+        }
+        self
+    }
+
+    pub(crate) fn add_parties(&mut self, nodes: impl IntoIterator<Item = NodeId>) {
+        for node in nodes {
+            self.parties.retain(|party| *party != node);
+            self.parties.push(node);
+        }
+        let excess = self.parties.len().saturating_sub(MAX_PARTIES);
+        self.parties.drain(..excess);
+    }
+}
+
+/// Changes of an owner's calls, for its disk or a standby.
+#[derive(Clone, Default)]
+pub struct Batch {
+    /// The process that has the calls.
+    pub owner: Process,
+    /// Counts the owner's changes. Of two places, that with the later version knows more.
+    pub version: u64,
+    /// Whether the batch replaces all earlier ones.
+    pub is_first: bool,
+    /// Whether the place has all changes up to `version` after this batch.
+    pub is_complete: bool,
+    /// The standbys in the order in which they take over, and then former ones that may still have copies.
+    pub line: Vec<NodeId>,
+    /// New and changed calls.
+    pub saved: Vec<(CallId, CallCopy)>,
+    /// Calls that the owner no longer has.
+    pub ended: Vec<CallId>,
+}
+
+/// The batches that a node's last process has left on its disk.
+#[derive(Clone, Default)]
+pub struct Recovered {
+    /// The sum of the batches.
+    pub(crate) contents: Contents,
+    /// The time since the last batch was written.
+    pub age: Duration,
+}
+
+impl Recovered {
+    /// Adds the next batch.
+    pub fn apply(&mut self, batch: Batch) {
+        self.contents.apply(batch);
+    }
+
+    /// The calls that had not ended.
+    #[must_use]
+    pub fn copies(&self) -> &CopyMap {
+        &self.contents.copies
+    }
+}
+
+/// The sum of the batches that one place has received.
+#[derive(Clone, Default)]
+pub(crate) struct Contents {
+    pub(crate) owner: Process,
+    /// The version of the last batch. No copy here is newer.
+    pub(crate) version: u64,
+    /// The version of the last complete batch. A call of that time that is missing here is over.
+    pub(crate) complete_version: Option<u64>,
+    pub(crate) line: Vec<NodeId>,
+    pub(crate) copies: CopyMap,
+}
+
+impl Contents {
+    pub(crate) fn apply(&mut self, batch: Batch) {
+        if batch.is_first {
+            *self = Self::default();
+        }
+        self.owner = batch.owner;
+        self.version = batch.version;
+        if batch.is_complete {
+            self.complete_version = Some(batch.version);
+        }
+        self.line = batch.line;
+        self.copies.extend(batch.saved);
+        for id in &batch.ended {
+            self.copies.remove(id);
+        }
+    }
+}

@@ -1,0 +1,230 @@
+//! Finds out which calls this process has lost during a pause or a partition, and keeps it from ending them.
+//!
+//! A new owner tells the former one. But after a pause, the timers of calls fire before that message is read, and during
+//! a partition it does not arrive. So the owner asks each standby that has missed its signs of life.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::{Duration, Instant};
+
+use tandem_model::CallId;
+
+use crate::output::Outputs;
+use crate::own::{OwnCall, OwnCalls, State};
+use crate::{Members, NodeId, Outgoing, Output, Process, Request, Survey, Topic};
+
+/// How long a node may take to answer. After a pause, the connection to another continent must be opened again.
+const QUESTION_TIMEOUT: Duration = Duration::from_secs(2);
+/// The least time between two questions to a node, because callers can cause them.
+const QUESTION_PAUSE: Duration = Duration::from_millis(100);
+/// The pause after a question without an answer.
+const RETRY_PAUSE: Duration = Duration::from_millis(500);
+/// How long calls stay in doubt because of one node that does not answer.
+const MAX_DOUBT: Duration = Duration::from_secs(3600);
+
+/// Whether a call still belongs to this process.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Standing {
+    /// No other node can have taken the call over.
+    Certain,
+    /// An answer is on its way. The call must hold back its outputs.
+    Asking,
+    /// A node that may have taken the call over does not answer. The call goes on, but must not end merely because its
+    /// peer has fallen silent: the peer may be talking to that node.
+    InDoubt,
+    /// Another process has the call.
+    Moved,
+}
+
+/// The lease of this process's calls, and its open questions to other nodes.
+#[derive(Default)]
+pub(crate) struct Fence {
+    questions: BTreeMap<NodeId, Question>,
+    /// Increases with each reason to ask. An answer counts only for the rounds that began before its question was sent.
+    round: u64,
+    /// The round that the lease waits for.
+    pause_round: u64,
+    advanced_at: Option<Instant>,
+    lease: Option<Instant>,
+    /// `None` if the gateway needs the next lease at once.
+    renews_at: Option<Instant>,
+}
+
+/// A node that may have taken over calls.
+struct Question {
+    since: Instant,
+    /// The node cannot have calls that were first copied after this version.
+    version: u64,
+    wanted_round: u64,
+    /// The last round whose question has been answered, or has failed.
+    finished_round: u64,
+    pending: Option<Pending>,
+    next_at: Instant,
+    has_failed: bool,
+}
+
+struct Pending {
+    round: u64,
+    epochs: BTreeMap<CallId, u32>,
+}
+
+impl Fence {
+    /// Asks these nodes, and all with open questions. Returns the round to wait for.
+    pub(crate) fn ask(&mut self, nodes: BTreeSet<NodeId>, version: u64, now: Instant) -> u64 {
+        for node in nodes {
+            self.doubt(node, version, now);
+        }
+        self.round += 1;
+        for question in self.questions.values_mut() {
+            question.wanted_round = self.round;
+        }
+        self.renew_soon();
+        self.round
+    }
+
+    /// Asks a node until it answers.
+    pub(crate) fn doubt(&mut self, node: NodeId, version: u64, now: Instant) {
+        let question = self.questions.entry(node).or_insert(Question {
+            since: now,
+            version,
+            wanted_round: self.round,
+            finished_round: self.round,
+            pending: None,
+            next_at: now,
+            has_failed: false,
+        });
+        self.round += 1;
+        question.version = version;
+        question.wanted_round = self.round;
+    }
+
+    /// Whether this process has not run for longer than a lease lasts. Each call of `advance` must follow one of this.
+    pub(crate) fn notice_pause(&mut self, lease: Duration, now: Instant) -> bool {
+        let before = self.advanced_at.replace(now);
+        before.is_some_and(|before| now > before + lease)
+    }
+
+    /// Gives no further lease until a round has finished.
+    pub(crate) fn withhold_lease(&mut self, round: u64) {
+        self.pause_round = round;
+    }
+
+    pub(crate) fn renew_soon(&mut self) {
+        self.renews_at = None;
+    }
+
+    /// Sends the questions that are due.
+    pub(crate) fn send_questions(
+        &mut self,
+        owner: Process,
+        own: &OwnCalls,
+        members: &Members,
+        now: Instant,
+        outputs: &mut Outputs,
+    ) {
+        // The calls of a dead or removed node go to its own standby, which tells this process.
+        self.questions.retain(|node, question| {
+            let matters = members.may_run(*node) && !own.is_empty();
+            question.pending.is_some() || (matters && now < question.since + MAX_DOUBT)
+        });
+        for (&node, question) in &mut self.questions {
+            if question.pending.is_some() || now < question.next_at {
+                continue;
+            }
+            let calls = own.iter();
+            let epochs: Vec<_> = calls
+                .filter(|(_, call)| call.copied_since <= question.version)
+                .map(|(id, call)| (id.clone(), call.copy.epoch))
+                .collect();
+            question.pending = Some(Pending {
+                round: question.wanted_round,
+                epochs: epochs.iter().cloned().collect(),
+            });
+            outputs.push_back(Output::Send(Box::new(Outgoing {
+                node,
+                topic: Topic::Fence,
+                timeout: QUESTION_TIMEOUT,
+                request: Request::Survey(Survey {
+                    owner,
+                    epochs,
+                    ..Survey::default()
+                }),
+            })));
+        }
+    }
+
+    /// Renews the lease four times in its duration.
+    pub(crate) fn renew(
+        &mut self,
+        own: &OwnCalls,
+        duration: Duration,
+        now: Instant,
+        outputs: &mut Outputs,
+    ) {
+        if own.is_empty() {
+            // A pause does not matter without calls, so an idle gateway is not woken.
+            self.advanced_at = None;
+            self.renews_at = None;
+            return;
+        }
+        if self.renews_at.is_some_and(|at| now < at) {
+            return;
+        }
+        self.renews_at = Some(now + duration / 4);
+        if !self.is_asking(self.pause_round) {
+            self.lease = Some(now + duration);
+        }
+        outputs.push_back(Output::Fence {
+            superseded: own.superseded(),
+            lease: self.lease.unwrap_or(now),
+        });
+    }
+
+    /// Handles the outcome of a question. Returns the epochs that it has named.
+    pub(crate) fn handle_reply(
+        &mut self,
+        node: NodeId,
+        is_answered: bool,
+        now: Instant,
+    ) -> BTreeMap<CallId, u32> {
+        self.renew_soon();
+        let Some(question) = self.questions.get_mut(&node) else {
+            return BTreeMap::new();
+        };
+        let Some(pending) = question.pending.take() else {
+            return BTreeMap::new();
+        };
+        question.finished_round = pending.round;
+        question.has_failed = !is_answered;
+        let pause = if is_answered {
+            QUESTION_PAUSE
+        } else {
+            RETRY_PAUSE
+        };
+        question.next_at = now + pause;
+        // A doubt also ends with the last call that the node may have.
+        let is_settled = is_answered || pending.epochs.is_empty();
+        if is_settled && pending.round >= question.wanted_round {
+            self.questions.remove(&node);
+        }
+        pending.epochs
+    }
+
+    pub(crate) fn standing(&self, call: &OwnCall) -> Standing {
+        let mut questions = self.questions.values();
+        if call.state == State::Superseded {
+            Standing::Moved
+        } else if self.is_asking(call.awaited_round) {
+            Standing::Asking
+        } else if questions.any(|question| call.copied_since <= question.version) {
+            Standing::InDoubt
+        } else {
+            Standing::Certain
+        }
+    }
+
+    /// A node that has already failed to answer delays nothing, because a far region must not stall calls.
+    fn is_asking(&self, round: u64) -> bool {
+        let mut questions = self.questions.values();
+        questions.any(|question| !question.has_failed && question.finished_round < round)
+    }
+}

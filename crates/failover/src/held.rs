@@ -1,0 +1,271 @@
+//! The copies that this process holds of the calls of other processes.
+
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use tandem_model::{CallId, Region};
+
+use crate::copy::Contents;
+use crate::{Batch, CallCopy, CopyMap, NodeId, Process, Recovered};
+
+/// The most replicas without copies that are kept. They still show which calls of their owners have ended.
+const MAX_EMPTY_REPLICAS: usize = 256;
+
+/// The replicas of this process. The call limit of each owner bounds them.
+#[derive(Default)]
+pub(crate) struct HeldCopies(BTreeMap<Process, Replica>);
+
+/// The copies of one owner's calls: from that owner, or from this node's disk if the owner was its last process.
+pub(crate) struct Replica {
+    contents: Contents,
+    term: u64,
+    /// This node's place in the owner's line. A restarted owner comes after all of its standbys.
+    rank: usize,
+    refresh_interval: Duration,
+    /// The owner's last sign of life, to this node or to a witness.
+    heard_at: Instant,
+    /// How long the owner had been gone before `heard_at`, when this process began.
+    earlier_outage: Duration,
+    /// The calls whose take-over has failed while their owner was silent.
+    setbacks: BTreeMap<CallId, Setback>,
+}
+
+/// Why a peer has not followed this process.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Setback {
+    Unanswered,
+    Refused,
+}
+
+/// A batch neither begins a later term nor continues the current one.
+#[derive(PartialEq, Eq, Debug)]
+pub struct StaleTerm;
+
+impl HeldCopies {
+    /// Stores a batch at the node `own`.
+    pub(crate) fn store(
+        &mut self,
+        own: NodeId,
+        term: u64,
+        refresh_interval: Duration,
+        batch: Batch,
+        now: Instant,
+    ) -> Result<(), StaleTerm> {
+        let owner = batch.owner;
+        let current = self.0.get(&owner).map(|replica| replica.term);
+        // Only a first batch can begin a term, because the others build on the batches before them.
+        let begins_term = batch.is_first && current < Some(term);
+        if !begins_term && current != Some(term) {
+            return Err(StaleTerm);
+        }
+        let replica = self.0.entry(owner).or_insert_with(|| Replica::new(now));
+        replica.term = term;
+        replica.rank = batch.line.iter().position(|node| *node == own).unwrap_or(0);
+        replica.refresh_interval = refresh_interval;
+        replica.contents.apply(batch);
+        replica.hear_owner(now);
+        if begins_term {
+            self.forget_oldest_empty();
+        }
+        Ok(())
+    }
+
+    /// Adds the calls of the last process of the node `own`, which may have been moved to another region since.
+    pub(crate) fn recover(
+        &mut self,
+        own: NodeId,
+        region: Option<&Region>,
+        recovered: Recovered,
+        now: Instant,
+    ) {
+        let mut contents = recovered.contents;
+        contents.owner.node = own;
+        let copies = contents.copies.into_iter();
+        contents.copies = copies
+            .map(|(id, copy)| (id, copy.for_region(region)))
+            .collect();
+        let replica = Replica {
+            rank: contents.line.len(),
+            contents,
+            earlier_outage: recovered.age,
+            ..Replica::new(now)
+        };
+        self.0.insert(replica.owner(), replica);
+    }
+
+    /// Drops the copies of terms before this one.
+    pub(crate) fn release(&mut self, owner: Process, term: u64) {
+        if self.get(owner).is_some_and(|replica| replica.term < term) {
+            self.0.remove(&owner);
+        }
+    }
+
+    /// Drops the copies of a call from epochs before this one.
+    pub(crate) fn drop_before(&mut self, id: &CallId, epoch: u32) {
+        for replica in self.0.values_mut() {
+            if replica
+                .copies()
+                .get(id)
+                .is_some_and(|copy| copy.epoch < epoch)
+            {
+                replica.remove(id);
+            }
+        }
+    }
+
+    pub(crate) fn get(&self, owner: Process) -> Option<&Replica> {
+        self.0.get(&owner)
+    }
+
+    pub(crate) fn get_mut(&mut self, owner: Process) -> Option<&mut Replica> {
+        self.0.get_mut(&owner)
+    }
+
+    /// The replicas that have copies.
+    pub(crate) fn replicas(&self) -> impl Iterator<Item = &Replica> {
+        let replicas = self.0.values();
+        replicas.filter(|replica| !replica.copies().is_empty())
+    }
+
+    /// The calls of the last process of the node `own`, while any is left.
+    pub(crate) fn recovered(&self, own: NodeId) -> Option<&Replica> {
+        self.replicas().find(|replica| replica.owner().node == own)
+    }
+
+    /// Drops the copies of all nodes but `own`.
+    pub(crate) fn keep_only(&mut self, own: NodeId) {
+        self.0.retain(|owner, _| owner.node == own);
+    }
+
+    /// The copy of a call with the latest epoch, and its replica.
+    pub(crate) fn latest(&self, id: &CallId) -> Option<(&Replica, &CallCopy)> {
+        let replicas = self.0.values();
+        replicas
+            .filter_map(|replica| Some((replica, replica.copies().get(id)?)))
+            .max_by_key(|(_, copy)| copy.epoch)
+    }
+
+    fn forget_oldest_empty(&mut self) {
+        let replicas = self.0.values();
+        let empty = replicas.filter(|replica| replica.copies().is_empty());
+        if empty.clone().count() > MAX_EMPTY_REPLICAS
+            && let Some(oldest) = empty
+                .min_by_key(|replica| replica.heard_at)
+                .map(Replica::owner)
+        {
+            self.0.remove(&oldest);
+        }
+    }
+}
+
+impl Replica {
+    fn new(now: Instant) -> Self {
+        Self {
+            contents: Contents::default(),
+            term: 0,
+            rank: 0,
+            refresh_interval: Duration::ZERO,
+            heard_at: now,
+            earlier_outage: Duration::ZERO,
+            setbacks: BTreeMap::new(),
+        }
+    }
+
+    pub(crate) fn owner(&self) -> Process {
+        self.contents.owner
+    }
+
+    pub(crate) fn copies(&self) -> &CopyMap {
+        &self.contents.copies
+    }
+
+    pub(crate) fn term(&self) -> u64 {
+        self.term
+    }
+
+    pub(crate) fn version(&self) -> u64 {
+        self.contents.version
+    }
+
+    pub(crate) fn rank(&self) -> u32 {
+        u32::try_from(self.rank).unwrap_or(u32::MAX)
+    }
+
+    pub(crate) fn refresh_interval(&self) -> Duration {
+        self.refresh_interval
+    }
+
+    /// All nodes that may have copies of the owner's calls.
+    pub(crate) fn line(&self) -> &[NodeId] {
+        &self.contents.line
+    }
+
+    /// The standbys that take over before this node.
+    pub(crate) fn ahead(&self) -> &[NodeId] {
+        &self.contents.line[..self.rank]
+    }
+
+    /// The time since the owner's last sign of life.
+    pub(crate) fn outage(&self, now: Instant) -> Duration {
+        self.earlier_outage + now.saturating_duration_since(self.heard_at)
+    }
+
+    /// Whether a call that another node had at this version has ended or moved, if it is missing here.
+    pub(crate) fn is_complete_at(&self, version: u64) -> bool {
+        self.contents.complete_version >= Some(version)
+    }
+
+    pub(crate) fn setback(&self, id: &CallId) -> Option<Setback> {
+        self.setbacks.get(id).copied()
+    }
+
+    /// Whether this node can do no more for a call than report its end.
+    pub(crate) fn is_unable(&self, id: &CallId, copy: &CallCopy) -> bool {
+        !copy.has_facts() || self.setback(id) == Some(Setback::Unanswered)
+    }
+
+    pub(crate) fn note_setback(&mut self, id: &CallId, setback: Setback) {
+        if self.copies().contains_key(id) {
+            self.setbacks.insert(id.clone(), setback);
+        }
+    }
+
+    /// Ends the outage. After the next one, every call is tried again.
+    pub(crate) fn hear_owner(&mut self, now: Instant) {
+        self.heard_at = now;
+        self.setbacks.clear();
+    }
+
+    pub(crate) fn remove(&mut self, id: &CallId) {
+        self.contents.copies.remove(id);
+        self.setbacks.remove(id);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn batches_of_other_terms_are_refused() {
+        let id = |term: u64| CallId::from_random(term.into());
+        let mut held = HeldCopies::default();
+        let mut store = |term, is_first| {
+            let batch = Batch {
+                is_first,
+                saved: vec![(id(term), CallCopy::default())],
+                ..Batch::default()
+            };
+            held.store(2, term, Duration::ZERO, batch, Instant::now())
+        };
+        assert_eq!(store(1, false), Err(StaleTerm));
+        assert_eq!(store(1, true), Ok(()));
+        assert_eq!(store(3, true), Ok(()));
+        assert_eq!(store(2, true), Err(StaleTerm));
+        assert_eq!(store(1, false), Err(StaleTerm));
+        held.release(Process::default(), 3);
+        assert!(held.latest(&id(3)).is_some() && held.latest(&id(1)).is_none());
+        held.release(Process::default(), 4);
+        assert!(held.latest(&id(3)).is_none());
+    }
+}

@@ -1,0 +1,388 @@
+//! A standby's questions about an overdue owner: to that owner, to its other standbys, and to a few witnesses.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::{Duration, Instant};
+
+use tandem_model::{CallId, Region};
+
+use crate::held::Replica;
+use crate::members::MAX_PROBE_TIMEOUT;
+use crate::{Asker, Config, Health, Members, NodeId, Outgoing, Report, Request, Survey, Topic};
+
+/// The witnesses that are asked because they are near.
+const NEAR_WITNESSES: usize = 3;
+/// The witnesses that a standby in another region asks in third regions.
+const THIRD_REGION_WITNESSES: usize = 2;
+/// After an outage of this length, a witness in the standby's own region is enough: the third region may be lost too.
+const THIRD_REGION_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long the answers of an inquiry count. Longer than its slowest request takes.
+const LIFETIME: Duration = Duration::from_secs(3);
+
+/// One round of questions.
+pub(crate) struct Inquiry {
+    number: u64,
+    began_at: Instant,
+    answers: BTreeMap<NodeId, Answer>,
+    /// The nodes that must have answered, or have failed to, before any call is taken over.
+    awaited: BTreeSet<NodeId>,
+}
+
+enum Answer {
+    Pending,
+    Missing,
+    Given(Report),
+}
+
+/// The result of an inquiry.
+#[derive(Debug)]
+pub(crate) enum Finding {
+    /// The owner answers this node or a witness.
+    Alive,
+    /// A witness reaches a node that comes before this one, which does not.
+    RivalAlive,
+    Failed(Failure),
+}
+
+/// The circumstances of an owner's failure.
+#[derive(Debug)]
+pub(crate) struct Failure {
+    pub(crate) owner: OwnerState,
+    /// The other standbys that may be running, and that no node reaches.
+    pub(crate) silent: BTreeSet<NodeId>,
+    /// The calls that other nodes take care of.
+    pub(crate) claimed: BTreeSet<CallId>,
+    /// Whether another node has answered, so that this one is not cut off from all.
+    pub(crate) has_witness: bool,
+    /// Whether none has, although some may be running. The peers may then be out of reach too.
+    pub(crate) is_cut_off: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum OwnerState {
+    /// The owner may still carry its calls.
+    Silent,
+    /// The process has ended. The node may restart, and find the calls on its disk.
+    Dead,
+    /// The node has restarted and has answered, or was removed from the cluster.
+    Gone,
+}
+
+impl Inquiry {
+    /// Begins an inquiry at the node `own`, and returns it with its requests.
+    pub(crate) fn begin(
+        number: u64,
+        own: NodeId,
+        replica: &Replica,
+        members: &Members,
+        config: &Config,
+        now: Instant,
+    ) -> (Self, Vec<Outgoing>) {
+        let owner = replica.owner().node;
+        let mut survey = survey(own, replica);
+        // In time, only the standbys ahead can have acted. After a delay, such as a pause of this node, all can.
+        let is_late = replica.outage(now) > config.silence_timeout;
+        let rivals = if is_late {
+            replica.line()
+        } else {
+            replica.ahead()
+        };
+        let suspects = rivals.iter().copied().chain([owner]);
+        let suspects: BTreeSet<NodeId> = suspects
+            .filter(|node| members.get(*node).is_some())
+            .collect();
+        survey
+            .probes
+            .extend(suspects.iter().filter(|node| members.may_run(**node)));
+
+        let witnesses = witnesses(owner, members);
+        let mut awaited = suspects.clone();
+        if owner == own {
+            // The disk of an earlier release does not name the standbys.
+            awaited.extend(&witnesses);
+        } else if !members.may_run(owner) {
+            // No witness is needed. But this node may be a former standby, and the present one is likely to be near.
+            let near = witnesses.iter().filter(|node| members.is_near(**node));
+            awaited.extend(near.filter(|node| members.is_alive(**node)));
+        }
+
+        let line = replica.line().iter().copied();
+        let asked: BTreeSet<NodeId> = line.chain(suspects).chain(witnesses).collect();
+        let requests: Vec<Outgoing> = asked
+            .into_iter()
+            .filter_map(|node| request(number, node, &survey, members))
+            .collect();
+        let pending = requests
+            .iter()
+            .map(|request| (request.node, Answer::Pending));
+        let inquiry = Self {
+            number,
+            began_at: now,
+            answers: pending.collect(),
+            awaited,
+        };
+        (inquiry, requests)
+    }
+
+    pub(crate) fn number(&self) -> u64 {
+        self.number
+    }
+
+    pub(crate) fn has_expired(&self, now: Instant) -> bool {
+        now >= self.began_at + LIFETIME
+    }
+
+    pub(crate) fn has_missed(&self, node: NodeId) -> bool {
+        matches!(self.answers.get(&node), Some(Answer::Missing))
+    }
+
+    pub(crate) fn handle_reply(&mut self, node: NodeId, report: Option<Report>) {
+        self.answers
+            .insert(node, report.map_or(Answer::Missing, Answer::Given));
+    }
+
+    /// `None` while the answers do not suffice.
+    pub(crate) fn conclude(
+        &self,
+        replica: &Replica,
+        members: &Members,
+        config: &Config,
+        now: Instant,
+    ) -> Option<Finding> {
+        if self.reports().any(|(_, report)| report.is_alive) {
+            return Some(Finding::Alive);
+        }
+        if self.awaited.iter().any(|node| self.is_pending(*node)) {
+            return None;
+        }
+        let owner = replica.owner().node;
+        let unanswered = self.awaited.iter().copied();
+        let unanswered = unanswered.filter(|node| self.has_missed(*node) && members.may_run(*node));
+        let mut silent: BTreeSet<NodeId> = unanswered.collect();
+        let mut heard = self.reports().flat_map(|(_, report)| &report.heard);
+        if heard.any(|node| silent.contains(node)) {
+            return Some(Finding::RivalAlive);
+        }
+        let is_owner_silent = silent.remove(&owner);
+        silent.retain(|node| replica.line().contains(node));
+        let has_witness = self.reports().next().is_some();
+
+        if is_owner_silent {
+            let outage = replica.outage(now);
+            // The failure detector counts intervals, so that a pause of this node does not make another one silent.
+            let is_silent = outage >= config.silence_timeout && !members.is_alive(owner);
+            if !is_silent || !self.is_witnessed(owner, members, outage) {
+                return None;
+            }
+        } else if !silent.is_empty()
+            && !has_witness
+            && self.answers.keys().any(|node| self.is_pending(*node))
+        {
+            // A witness may yet reach the silent standby.
+            return None;
+        }
+        let owner = if is_owner_silent {
+            OwnerState::Silent
+        } else if self.has_missed(owner) && members.get(owner).is_some() {
+            OwnerState::Dead
+        } else {
+            OwnerState::Gone
+        };
+        let is_cut_off = !has_witness && self.is_alone(members);
+        let claimed = self.reports().flat_map(|(_, report)| &report.claimed);
+        Some(Finding::Failed(Failure {
+            owner,
+            silent,
+            claimed: claimed.cloned().collect(),
+            has_witness,
+            is_cut_off,
+        }))
+    }
+
+    /// Whether a suitable node has failed to reach the owner too, or the cluster has none.
+    ///
+    /// Without a witness, silence may mean that this node is cut off. Between regions, a witness in this node's own
+    /// region shares its broken link, so one in a third region is preferred. If no witness exists, as in a cluster of
+    /// two, the peers decide alone.
+    fn is_witnessed(&self, owner: NodeId, members: &Members, outage: Duration) -> bool {
+        let mut agreeing = self.reports().map(|(node, _)| node);
+        let mut possible = candidates(owner, members);
+        if members.is_near(owner) {
+            return agreeing.next().is_some() || possible.next().is_none();
+        }
+        // The other nodes of the owner's region may be lost with it.
+        let lost = region_of(owner, members);
+        let possible: Vec<NodeId> = possible
+            .filter(|node| region_of(*node, members) != lost)
+            .collect();
+        let has_third_region = possible.iter().any(|node| !members.is_near(*node));
+        if has_third_region && outage < THIRD_REGION_TIMEOUT {
+            return agreeing.any(|node| !members.is_near(node));
+        }
+        agreeing.next().is_some() || possible.is_empty()
+    }
+
+    /// Whether other nodes were asked that may be running, and the failure detector hears none of them.
+    fn is_alone(&self, members: &Members) -> bool {
+        let mut asked = self.answers.keys().copied();
+        asked.clone().any(|node| members.may_run(node)) && !asked.any(|node| members.is_alive(node))
+    }
+
+    fn is_pending(&self, node: NodeId) -> bool {
+        matches!(self.answers.get(&node), Some(Answer::Pending))
+    }
+
+    fn reports(&self) -> impl Iterator<Item = (NodeId, &Report)> {
+        self.answers
+            .iter()
+            .filter_map(|(node, answer)| match answer {
+                Answer::Given(report) => Some((*node, report)),
+                Answer::Pending | Answer::Missing => None,
+            })
+    }
+}
+
+fn survey(own: NodeId, replica: &Replica) -> Survey {
+    let copies = replica.copies().iter();
+    let unable = copies
+        .clone()
+        .filter(|(id, copy)| replica.is_unable(id, copy));
+    Survey {
+        owner: replica.owner(),
+        epochs: copies.map(|(id, copy)| (id.clone(), copy.epoch)).collect(),
+        asker: Some(Asker {
+            node: own,
+            rank: replica.rank(),
+            term: replica.term(),
+            version: replica.version(),
+            unable: unable.map(|(id, _)| id.clone()).collect(),
+        }),
+        probes: Vec::new(),
+    }
+}
+
+/// `None` unless the node is another member.
+fn request(number: u64, node: NodeId, survey: &Survey, members: &Members) -> Option<Outgoing> {
+    let mut timeout = members.get(node)?.probe_timeout();
+    let mut survey = survey.clone();
+    if node == survey.owner.node {
+        survey.probes.clear();
+    } else {
+        survey.probes.retain(|probed| *probed != node);
+        timeout += MAX_PROBE_TIMEOUT;
+    }
+    Some(Outgoing {
+        node,
+        topic: Topic::Inquiry { number },
+        timeout,
+        request: Request::Survey(survey),
+    })
+}
+
+/// At most six nodes, however large the cluster is.
+fn witnesses(owner: NodeId, members: &Members) -> BTreeSet<NodeId> {
+    let mut candidates: Vec<NodeId> = candidates(owner, members).collect();
+    // Within this region, the nodes that follow the owner come first: one of them is its present standby.
+    candidates.sort_by_key(|node| {
+        let far = members.get(*node).filter(|_| !members.is_near(*node));
+        let distance = far.map(|member| member.round_trip);
+        (!members.is_alive(*node), distance, node.wrapping_sub(owner))
+    });
+    let candidates = candidates.into_iter();
+    let mut witnesses: BTreeSet<NodeId> = candidates.clone().take(NEAR_WITNESSES).collect();
+    if !members.is_near(owner) {
+        let home = region_of(owner, members);
+        let far = candidates.filter(|node| !members.is_near(*node));
+        let at_home = far.clone().filter(|node| region_of(*node, members) == home);
+        witnesses.extend(at_home.min_by_key(|node| node.wrapping_sub(owner)));
+        let third = far.filter(|node| region_of(*node, members) != home);
+        witnesses.extend(third.take(THIRD_REGION_WITNESSES));
+    }
+    witnesses
+}
+
+fn candidates(owner: NodeId, members: &Members) -> impl Iterator<Item = NodeId> {
+    let others = members.others.iter();
+    others
+        .filter(move |(node, member)| **node != owner && member.health != Health::Dead)
+        .map(|(node, _)| *node)
+}
+
+fn region_of(node: NodeId, members: &Members) -> Option<&Region> {
+    members.get(node)?.region.as_ref()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::held::HeldCopies;
+    use crate::members::tests::members;
+    use crate::{Batch, Process};
+
+    const OWNER: Process = Process {
+        node: 11,
+        incarnation: 1,
+    };
+
+    /// The finding of the only standby of a silent owner. Each answer says whether the node has reached the owner.
+    fn finding(own: NodeId, others: &[NodeId], answers: &[(NodeId, bool)]) -> Option<Finding> {
+        let began = Instant::now();
+        let config = Config::default();
+        let mut members = members(own, others);
+        members
+            .others
+            .get_mut(&OWNER.node)
+            .expect("a member")
+            .health = Health::Silent;
+        let batch = Batch {
+            owner: OWNER,
+            is_first: true,
+            line: vec![own],
+            ..Batch::default()
+        };
+        let mut held = HeldCopies::default();
+        held.store(own, 1, Duration::ZERO, batch, began)
+            .expect("stored");
+        let replica = held.get(OWNER).expect("a replica");
+        let (mut inquiry, _) = Inquiry::begin(1, own, replica, &members, &config, began);
+        inquiry.handle_reply(OWNER.node, None);
+        for &(node, is_alive) in answers {
+            let report = Report {
+                is_alive,
+                ..Report::default()
+            };
+            inquiry.handle_reply(node, Some(report));
+        }
+        inquiry.conclude(replica, &members, &config, began + config.silence_timeout)
+    }
+
+    #[test]
+    fn one_witness_is_needed_and_is_enough() {
+        let finding = |answers| finding(12, &[11, 15, 21], answers);
+        assert!(finding(&[]).is_none());
+        assert!(matches!(finding(&[(15, false)]), Some(Finding::Failed(_))));
+        assert!(matches!(
+            finding(&[(15, false), (21, true)]),
+            Some(Finding::Alive)
+        ));
+    }
+
+    #[test]
+    fn cluster_of_two_needs_no_witness() {
+        assert!(matches!(finding(12, &[11], &[]), Some(Finding::Failed(_))));
+    }
+
+    #[test]
+    fn broken_link_needs_the_third_region() {
+        let finding = |answers| finding(21, &[11, 22, 31], answers);
+        assert!(finding(&[(22, false)]).is_none());
+        assert!(matches!(finding(&[(31, false)]), Some(Finding::Failed(_))));
+    }
+
+    #[test]
+    fn witnesses_are_few_and_near_ones_come_first() {
+        let others: Vec<NodeId> = (11..40).filter(|node| *node != 21).collect();
+        let members = members(21, &others);
+        assert_eq!(witnesses(24, &members), [25, 26, 27].into());
+        assert_eq!(witnesses(11, &members), [12, 20, 22, 23, 30, 31].into());
+    }
+}

@@ -1,0 +1,77 @@
+//! Decides which process has a call when gateways fail, without I/O. No step needs the log or a quorum.
+//!
+//! The *owner* of a call is the process that carries it. It sends copies to a *line* of *standbys*: one in its own
+//! region, and one in another. A standby that hears nothing from the owner asks *witnesses*, which try to reach the
+//! owner too. If they cannot, it sends the call's peer a re-INVITE, and the peer decides who has the call. Each
+//! take-over increases the *epoch* of the call, and a process that learns of a later epoch drops the call.
+//!
+//! | Role | Modules |
+//! |---|---|
+//! | Owner | `own` has the calls, `line` chooses the standbys, `standbys` feeds them, and `fence` finds out which calls have moved |
+//! | Standby | `held` has the copies, `inquiry` asks the witnesses, and `verdict` decides on each call |
+//! | New owner | `fates` remembers the take-overs, and `notices` tells the other nodes |
+//!
+//! [`Protocol`] joins them; read it first.
+
+mod copy;
+mod fates;
+mod fence;
+mod held;
+mod inquiry;
+mod leftovers;
+mod line;
+mod members;
+mod message;
+mod notices;
+mod output;
+mod own;
+mod protocol;
+mod report;
+mod standbys;
+mod verdict;
+mod watchdog;
+
+use std::time::Duration;
+
+pub use copy::{Batch, CallCopy, CopyMap, Recovered, Saved};
+pub use fence::Standing;
+pub use held::StaleTerm;
+pub use members::{Health, Member, Members};
+pub use message::{Asker, Notice, NoticeKind, Outgoing, Report, Request, Survey, Topic};
+pub use output::{Advice, Decision, LostCall, Orphan, Output};
+pub use protocol::{End, Protocol};
+pub use standbys::Protection;
+
+/// The id of a member of the cluster.
+pub type NodeId = u64;
+
+/// One run of a node.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Debug)]
+pub struct Process {
+    /// The node.
+    pub node: NodeId,
+    /// Random for each start.
+    pub incarnation: u64,
+}
+
+/// The timeouts of take-overs.
+#[derive(Clone, Copy, Debug)]
+pub struct Config {
+    /// How long an owner may be silent before its standby sends re-INVITEs. At least 1 s, which is the default, and the
+    /// same on all nodes.
+    pub silence_timeout: Duration,
+    /// How long after a failure calls are still continued; by default a minute.
+    pub max_outage: Duration,
+    /// Whether other nodes may exist. A single node needs no lease.
+    pub is_clustered: bool,
+}
+
+impl Default for Config {
+    fn default() -> Self {
+        Self {
+            silence_timeout: Duration::from_secs(1),
+            max_outage: Duration::from_secs(60),
+            is_clustered: true,
+        }
+    }
+}

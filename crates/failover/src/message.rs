@@ -1,0 +1,169 @@
+//! The requests between nodes, and their replies.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use tandem_model::CallId;
+
+use crate::{Batch, NodeId, Process};
+
+/// A request to send. [`Protocol::handle_reply`](crate::Protocol::handle_reply) must follow, also after a failure.
+pub struct Outgoing {
+    /// The receiver.
+    pub node: NodeId,
+    /// Identifies the request when its reply comes.
+    pub topic: Topic,
+    /// How long to wait for the reply.
+    pub timeout: Duration,
+    /// The request.
+    pub request: Request,
+}
+
+/// The reason for a request.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Topic {
+    /// A batch for a standby.
+    Store {
+        /// The term of the batch.
+        term: u64,
+    },
+    /// The dismissal of a former standby.
+    Release {
+        /// The first term that is not dismissed.
+        term: u64,
+    },
+    /// The question whether a node has taken over calls of this process.
+    Fence,
+    /// A standby's question about a silent owner.
+    Inquiry {
+        /// Counts the inquiries of this process.
+        number: u64,
+    },
+    /// News of take-overs.
+    Notices,
+}
+
+/// A request from one node to another.
+#[derive(Clone)]
+pub enum Request {
+    /// Stores changes of an owner's calls.
+    Store {
+        /// Increases each time that the owner begins to send a node all of its calls. Unrelated to Raft's terms.
+        term: u64,
+        /// The most time until the next batch, while the owner has calls.
+        refresh_interval: Duration,
+        /// The changes.
+        batch: Batch,
+    },
+    /// Drops the copies of earlier terms.
+    Release {
+        /// The process that has sent the copies.
+        owner: Process,
+        /// The first term that stays.
+        term: u64,
+    },
+    /// Asks for a node's knowledge of a process and its calls.
+    Survey(Survey),
+    /// Tells a node about take-overs.
+    Tell {
+        /// The sender.
+        from: NodeId,
+        /// One for each call.
+        notices: Vec<Notice>,
+    },
+}
+
+/// A question about a process and its calls.
+#[derive(Clone, Default)]
+pub struct Survey {
+    /// The process.
+    pub owner: Process,
+    /// The calls, each with the epoch that the requester knows.
+    pub epochs: Vec<(CallId, u32)>,
+    /// `None` unless the requester considers a take-over.
+    pub asker: Option<Asker>,
+    /// Nodes that the receiver must try to reach before it replies; see [`Self::probe`].
+    pub probes: Vec<NodeId>,
+}
+
+/// A node that considers a take-over, and the quality of its copies.
+#[derive(Clone, Default)]
+pub struct Asker {
+    /// The node.
+    pub node: NodeId,
+    /// Its place in the owner's line, from 0.
+    pub rank: u32,
+    /// The term of its copies.
+    pub term: u64,
+    /// The version of its last batch.
+    pub version: u64,
+    /// The calls that it can only report as lost.
+    pub unable: BTreeSet<CallId>,
+}
+
+impl Survey {
+    /// The survey that a witness sends to one of [`Self::probes`]. The owner gets the whole question, so that a standby
+    /// behind a broken link still learns which of its copies are obsolete.
+    #[must_use]
+    pub fn probe(&self, node: NodeId) -> Self {
+        let mut probe = Self {
+            owner: self.owner,
+            ..Self::default()
+        };
+        if node == self.owner.node {
+            probe.epochs.clone_from(&self.epochs);
+            probe.asker.clone_from(&self.asker);
+        }
+        probe
+    }
+}
+
+/// The reply to a survey. Other requests get an empty one.
+#[derive(Clone, Default, Debug)]
+pub struct Report {
+    /// Whether the owner has answered the node's probe, or is the node.
+    pub is_alive: bool,
+    /// The probed nodes that have answered.
+    pub heard: Vec<NodeId>,
+    /// The last term in which the node was the owner's first standby; 0 if it never was. Earlier releases decide by it.
+    pub term: u64,
+    /// Calls of which the requester has an obsolete epoch, or that have ended.
+    pub superseded: Vec<CallId>,
+    /// Those of `superseded` that were reported as lost, and that no peer has followed.
+    pub lost: Vec<CallId>,
+    /// Calls that the node continues or ends, or would before the requester.
+    pub claimed: Vec<CallId>,
+}
+
+impl Report {
+    /// Adds the reply of a node that was probed for a survey about `owner`.
+    pub fn add_probe(&mut self, owner: Process, node: NodeId, reply: Self) {
+        self.heard.push(node);
+        if node == owner.node {
+            self.is_alive |= reply.is_alive;
+            self.superseded.extend(reply.superseded);
+        }
+    }
+}
+
+/// The outcome of a take-over.
+#[derive(Clone, Debug)]
+pub struct Notice {
+    /// The call.
+    pub id: CallId,
+    /// The epoch of the take-over.
+    pub epoch: u32,
+    /// The outcome.
+    pub kind: NoticeKind,
+}
+
+/// How a take-over has ended.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum NoticeKind {
+    /// The peer has accepted the re-INVITE.
+    Moved,
+    /// The call's end was reported, because the call could not be continued.
+    Lost,
+    /// The call stays with its owner, but its peer may have seen the CSeq number of the re-INVITE.
+    Tried,
+}

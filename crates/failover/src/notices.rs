@@ -1,0 +1,112 @@
+//! Tells other nodes the outcomes of take-overs, until they have heard them.
+
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use tandem_model::CallId;
+
+use crate::output::Outputs;
+use crate::{Members, NodeId, Notice, Outgoing, Output, Request, Topic};
+
+/// How long a node may take to accept notices.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
+/// The pause after a failed request.
+const RETRY_PAUSE: Duration = Duration::from_millis(200);
+/// The most notices in one request.
+const MAX_IN_REQUEST: usize = 8_192;
+/// The most notices that wait for one node. A node that misses some learns them by its own surveys.
+const MAX_WAITING: usize = 131_072;
+
+/// The notices that other nodes have yet to receive.
+#[derive(Default)]
+pub(crate) struct Notices(BTreeMap<NodeId, Queue>);
+
+#[derive(Default)]
+struct Queue {
+    waiting: BTreeMap<CallId, Waiting>,
+    /// The notices of the request that has no reply yet.
+    pending: Vec<Waiting>,
+    /// Set while the last request has failed.
+    retries_at: Option<Instant>,
+}
+
+struct Waiting {
+    notice: Notice,
+    /// The notice is held until this process's standbys have stored this version.
+    after_version: u64,
+}
+
+impl Notices {
+    /// Replaces an earlier notice about the same call.
+    pub(crate) fn add(&mut self, node: NodeId, notice: Notice, after_version: u64) {
+        let queue = self.0.entry(node).or_default();
+        if queue.waiting.len() < MAX_WAITING {
+            let id = notice.id.clone();
+            let waiting = Waiting {
+                notice,
+                after_version,
+            };
+            queue.waiting.insert(id, waiting);
+        }
+    }
+
+    pub(crate) fn send(
+        &mut self,
+        from: NodeId,
+        stored_version: u64,
+        members: &Members,
+        now: Instant,
+        outputs: &mut Outputs,
+    ) {
+        self.0.retain(|node, queue| {
+            let is_wanted = members.get(*node).is_some() && !queue.waiting.is_empty();
+            is_wanted || !queue.pending.is_empty()
+        });
+        for (&node, queue) in &mut self.0 {
+            // A silent node gets one request, which a paused one reads when it wakes. Then it gets none until it answers
+            // the failure detector.
+            let is_due = queue
+                .retries_at
+                .is_none_or(|at| now >= at && members.is_alive(node));
+            if !is_due || !queue.pending.is_empty() {
+                continue;
+            }
+            let ready = queue
+                .waiting
+                .extract_if(.., |_, waiting| waiting.after_version <= stored_version);
+            let ready = ready.take(MAX_IN_REQUEST);
+            queue.pending = ready.map(|(_, waiting)| waiting).collect();
+            if queue.pending.is_empty() {
+                continue;
+            }
+            let pending = queue.pending.iter();
+            let notices = pending.map(|waiting| waiting.notice.clone()).collect();
+            outputs.push_back(Output::Send(Box::new(Outgoing {
+                node,
+                topic: Topic::Notices,
+                timeout: REQUEST_TIMEOUT,
+                request: Request::Tell { from, notices },
+            })));
+        }
+    }
+
+    pub(crate) fn handle_reply(&mut self, node: NodeId, is_delivered: bool, now: Instant) {
+        let Some(queue) = self.0.get_mut(&node) else {
+            return;
+        };
+        let pending = std::mem::take(&mut queue.pending);
+        queue.retries_at = (!is_delivered).then(|| now + RETRY_PAUSE);
+        if !is_delivered {
+            for waiting in pending {
+                // A newer notice about the call stays.
+                let id = waiting.notice.id.clone();
+                queue.waiting.entry(id).or_insert(waiting);
+            }
+        }
+    }
+
+    /// Whether a node that answers has yet to receive notices.
+    pub(crate) fn is_busy(&self, members: &Members) -> bool {
+        self.0.keys().any(|node| members.is_alive(*node))
+    }
+}

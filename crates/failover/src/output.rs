@@ -1,0 +1,92 @@
+//! What the protocol asks of its adapter.
+
+use std::collections::VecDeque;
+use std::time::Instant;
+
+use bytes::Bytes;
+use tandem_model::CallId;
+
+use crate::{NodeId, Outgoing, Saved};
+
+pub(crate) type Outputs = VecDeque<Output>;
+
+/// An action for the adapter.
+pub enum Output {
+    /// Send a request to another node.
+    Send(Box<Outgoing>),
+    /// Restore a call, and send its re-INVITE.
+    Resume(Orphan),
+    /// Report the end of a call that no process continues.
+    ReportLost(LostCall),
+    /// Pass advice to a call.
+    Advise(CallId, Advice),
+    /// Drop calls without BYE, and let the others act.
+    Fence {
+        /// The calls that have moved. Each is repeated until it has ended here.
+        superseded: Vec<CallId>,
+        /// After this instant, calls must hold back their outputs until the next lease.
+        lease: Instant,
+    },
+    /// Write a decision to the log.
+    Log(Decision),
+}
+
+/// A call that has lost its owner. Not `Debug`, because its facts contain keys.
+pub struct Orphan {
+    /// The call's id, which it keeps.
+    pub id: CallId,
+    /// The facts that were saved last.
+    pub facts: Bytes,
+    /// Epochs since the facts were saved, this one included. Each of them may have sent requests.
+    pub take_overs: u32,
+}
+
+/// A call that is over, and whose owner could not say so.
+pub struct LostCall {
+    /// The call's id.
+    pub id: CallId,
+    /// Its last state; only the outline at a node outside its residency.
+    pub saved: Saved,
+}
+
+/// News for a call at this node.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Advice {
+    /// Another process has the call after all. Send no further re-INVITE, and give the call back unless the peer
+    /// accepts one that is on its way.
+    Withdraw,
+    /// No other process can have the call any more. End it if its peer does not accept the re-INVITE.
+    Uncontested,
+    /// Another node has tried to take the call over. Skip the CSeq numbers of this many epochs, because the peer refuses
+    /// lower ones than it has seen (RFC 3261 §12.2.2).
+    Skip(u32),
+}
+
+/// A decision that has no other output.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Decision {
+    /// A standby gets all calls.
+    TermBegun {
+        /// The standby.
+        node: NodeId,
+        /// The new term.
+        term: u64,
+    },
+    /// A standby has failed to store a batch, for the first time in a row.
+    StandbyFailed(NodeId),
+    /// An owner is overdue, and witnesses are asked.
+    Suspected(NodeId),
+    /// The owner, or a standby ahead of this one, still answers some node.
+    Postponed(NodeId),
+    /// This node takes over calls of a failed owner, or reports them as lost.
+    Replaced {
+        /// The owner's node.
+        node: NodeId,
+        /// The number of calls.
+        calls: usize,
+    },
+    /// Another process has taken over a call of this one.
+    Superseded(CallId),
+    /// Another node has reported the end of a call that this process still carries.
+    ReportedElsewhere(CallId),
+}

@@ -1,0 +1,344 @@
+//! The state of failover in one process.
+
+mod take_over;
+
+use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
+
+use tandem_model::CallId;
+
+use crate::fates::Fates;
+use crate::fence::Fence;
+use crate::held::HeldCopies;
+use crate::leftovers::Leftovers;
+use crate::notices::Notices;
+use crate::output::Outputs;
+use crate::own::{OwnCall, OwnCalls, Place};
+use crate::report::Knowledge;
+use crate::standbys::Standbys;
+use crate::watchdog::Watchdog;
+use crate::{
+    Batch, Config, Members, NodeId, Output, Process, Protection, Recovered, Report, Request, Saved,
+    StaleTerm, Standing, Survey, Topic,
+};
+
+pub use take_over::End;
+
+/// The precision of all timeouts.
+const TICK: Duration = Duration::from_millis(50);
+
+/// One process's part in failover: as the owner of its calls, as the standby of other owners, and as a witness.
+///
+/// [`Self::advance`] must follow soon after each other input, and at [`Self::poll_timeout`].
+pub struct Protocol {
+    process: Process,
+    config: Config,
+    members: Members,
+    own: OwnCalls,
+    standbys: Standbys,
+    fence: Fence,
+    held: HeldCopies,
+    leftovers: Leftovers,
+    watchdog: Watchdog,
+    fates: Fates,
+    notices: Notices,
+    /// Cleared when the process shuts down.
+    takes_over: bool,
+    outputs: Outputs,
+}
+
+/// Time, members, and the requests between nodes.
+impl Protocol {
+    /// A process without calls, copies or other members.
+    #[must_use]
+    pub fn new(process: Process, config: Config) -> Self {
+        Self {
+            process,
+            config,
+            members: Members::default(),
+            own: OwnCalls::default(),
+            standbys: Standbys::default(),
+            fence: Fence::default(),
+            held: HeldCopies::default(),
+            leftovers: Leftovers::default(),
+            watchdog: Watchdog::default(),
+            fates: Fates::default(),
+            notices: Notices::default(),
+            takes_over: true,
+            outputs: Outputs::new(),
+        }
+    }
+
+    /// Replaces the view of the cluster.
+    pub fn set_members(&mut self, members: Members) {
+        self.watchdog.follow_members(&self.members, &members);
+        self.members = members;
+    }
+
+    /// Adds the calls of this node's last process, after [`Self::set_members`]. This process stands by for them, behind
+    /// their other standbys: it continues or ends those that no other node does.
+    pub fn recover(&mut self, recovered: Recovered, now: Instant) {
+        let region = self.members.region.as_ref();
+        self.held.recover(self.process.node, region, recovered, now);
+    }
+
+    /// Does all that is due.
+    pub fn advance(&mut self, now: Instant) {
+        if self.takes_over {
+            self.watch_owners(now);
+        }
+        if !self.config.is_clustered {
+            return;
+        }
+        let outputs = &mut self.outputs;
+        self.standbys
+            .advance(self.process, &mut self.own, &self.members, now, outputs);
+        let stored_version = self.standbys.stored_version();
+        self.notices.send(
+            self.process.node,
+            stored_version,
+            &self.members,
+            now,
+            outputs,
+        );
+        self.advance_fence(now);
+    }
+
+    /// When [`Self::advance`] is due without further input. `None` for an idle gateway.
+    #[must_use]
+    pub fn poll_timeout(&self, now: Instant) -> Option<Instant> {
+        let has_copies = self.held.replicas().next().is_some();
+        let is_busy =
+            !self.own.is_empty() || !self.standbys.is_idle() || self.notices.is_busy(&self.members);
+        (has_copies || (is_busy && self.config.is_clustered)).then(|| now + TICK)
+    }
+
+    /// The next action for the adapter.
+    pub fn poll_output(&mut self) -> Option<Output> {
+        self.outputs.pop_front()
+    }
+
+    /// Handles the request of another node. For a survey, the adapter first sends its probes, and then adds their replies
+    /// to the report.
+    ///
+    /// # Errors
+    /// [`StaleTerm`] for a batch that has been overtaken.
+    pub fn handle_request(&mut self, request: Request, now: Instant) -> Result<Report, StaleTerm> {
+        match request {
+            Request::Store {
+                term,
+                refresh_interval,
+                batch,
+            } => self.store(term, refresh_interval, batch, now)?,
+            Request::Release { owner, term } => self.held.release(owner, term),
+            Request::Survey(survey) => return Ok(self.report(&survey)),
+            Request::Tell { from, notices } => {
+                for notice in &notices {
+                    self.handle_notice(from, notice);
+                }
+            }
+        }
+        Ok(Report::default())
+    }
+
+    /// Handles the outcome of a request; `None` if it has failed or timed out.
+    pub fn handle_reply(
+        &mut self,
+        node: NodeId,
+        topic: Topic,
+        reply: Option<Report>,
+        now: Instant,
+    ) {
+        let is_answered = reply.is_some();
+        match topic {
+            Topic::Store { term } if is_answered => {
+                self.standbys
+                    .handle_stored(node, term, self.config.silence_timeout, now);
+            }
+            Topic::Store { term } => {
+                self.standbys
+                    .handle_unstored(node, term, &mut self.own, now, &mut self.outputs);
+            }
+            Topic::Release { term } => self.standbys.handle_release(node, term, is_answered, now),
+            Topic::Notices => self.notices.handle_reply(node, is_answered, now),
+            Topic::Fence => {
+                let epochs = self.fence.handle_reply(node, is_answered, now);
+                self.apply_report(&epochs, reply.unwrap_or_default());
+            }
+            Topic::Inquiry { number } => self.handle_testimony(number, node, reply),
+        }
+        // At once, because a call may ask for its standing before the next `advance`.
+        self.doubt_missed_standbys(now);
+    }
+
+    /// The members whose silence must be noticed within a second: those that this process shares copies with.
+    #[must_use]
+    pub fn watched(&self) -> BTreeSet<NodeId> {
+        let mut watched: BTreeSet<NodeId> = self.standbys.fed().collect();
+        for replica in self.held.replicas() {
+            watched.insert(replica.owner().node);
+            // They may have failed together with the owner.
+            if self.watchdog.is_suspect(replica.owner()) {
+                watched.extend(replica.ahead());
+            }
+        }
+        watched.retain(|node| self.members.get(*node).is_some());
+        watched
+    }
+
+    /// Begins no further take-over, because this process is about to end. It drops its copies of other nodes' calls.
+    pub fn stop_taking_over(&mut self) {
+        self.takes_over = false;
+        self.held.keep_only(self.process.node);
+    }
+
+    /// Whether the standbys have all changes, and all running nodes their notices.
+    #[must_use]
+    pub fn is_flushed(&self) -> bool {
+        self.standbys.stored_version() >= self.own.version() && !self.notices.is_busy(&self.members)
+    }
+
+    /// Where this process's calls are copied.
+    #[must_use]
+    pub fn protection(&self) -> Protection {
+        self.standbys.protection(&self.members)
+    }
+
+    /// The number of copies of other processes' calls.
+    #[must_use]
+    pub fn held_calls(&self) -> usize {
+        let replicas = self.held.replicas();
+        replicas.map(|replica| replica.copies().len()).sum()
+    }
+
+    fn store(
+        &mut self,
+        term: u64,
+        refresh_interval: Duration,
+        mut batch: Batch,
+        now: Instant,
+    ) -> Result<(), StaleTerm> {
+        if !self.takes_over {
+            return Err(StaleTerm);
+        }
+        let owner = batch.owner;
+        let region = self.members.region.as_ref();
+        let saved = batch.saved.into_iter();
+        batch.saved = saved
+            // An owner that has just woken up still sends calls that have moved.
+            .filter(|(id, copy)| self.fates.after(id, copy.epoch).is_none())
+            // The owner may not know yet that this node has restarted in another region.
+            .map(|(id, copy)| (id, copy.for_region(region)))
+            .collect();
+        self.held
+            .store(self.process.node, term, refresh_interval, batch, now)?;
+        if self.watchdog.is_suspect(owner) {
+            self.watchdog.acquit(owner);
+            self.withdraw_from(owner);
+        }
+        Ok(())
+    }
+
+    fn report(&self, survey: &Survey) -> Report {
+        let knowledge = Knowledge {
+            process: self.process,
+            own: &self.own,
+            standbys: &self.standbys,
+            held: &self.held,
+            fates: &self.fates,
+        };
+        knowledge.report(survey)
+    }
+
+    fn advance_fence(&mut self, now: Instant) {
+        self.doubt_missed_standbys(now);
+        // The lease lapses well before a standby acts on a pause.
+        let lease = self.config.silence_timeout / 2;
+        if self.fence.notice_pause(lease, now) {
+            let overdue = self.standbys.overdue(self.config.silence_timeout, now);
+            let round = self.fence.ask(overdue, self.own.version(), now);
+            self.fence.withhold_lease(round);
+        }
+        let outputs = &mut self.outputs;
+        self.fence
+            .send_questions(self.process, &self.own, &self.members, now, outputs);
+        self.fence.renew(&self.own, lease, now, outputs);
+    }
+
+    fn doubt_missed_standbys(&mut self, now: Instant) {
+        for node in self.standbys.take_missed() {
+            self.fence.doubt(node, self.own.version(), now);
+        }
+    }
+}
+
+/// The calls of this process, and their copies on its disk.
+impl Protocol {
+    /// Replaces the state of a call. Returns whether it differs.
+    pub fn save(&mut self, id: &CallId, saved: Saved) -> bool {
+        self.own.save(id, saved)
+    }
+
+    /// Moves a call past the epochs that its standbys can give to its present state, so that a take-over of that state
+    /// does not supersede it. [`Self::save`] must follow.
+    pub fn begin_epoch(&mut self, id: &CallId) {
+        // The last in the line is this node after a restart, and a repeated attempt takes one epoch more.
+        let epochs = u32::try_from(self.standbys.line().len() + 3).unwrap_or(u32::MAX);
+        self.own.change(id, |call| {
+            call.copy.epoch = call.copy.epoch.saturating_add(epochs)
+        });
+    }
+
+    /// Whether a call of this process is copied.
+    #[must_use]
+    pub fn has_own(&self, id: &CallId) -> bool {
+        self.own.get(id).is_some_and(OwnCall::is_copied)
+    }
+
+    /// Asks the nodes that may have taken a call over. Until they have answered, it is [`Standing::Asking`].
+    /// [`Output::Fence`] follows in any case.
+    pub fn question(&mut self, id: &CallId, now: Instant) {
+        // A standby that has heard this process lately cannot have acted, so usually nobody is asked.
+        let mut nodes = self.standbys.overdue(self.config.silence_timeout, now);
+        nodes.extend(self.own.get(id).and_then(|call| call.offered_to));
+        let round = self.fence.ask(nodes, self.own.version(), now);
+        self.own.await_round(id, round);
+    }
+
+    /// Whether a call still belongs to this process.
+    #[must_use]
+    pub fn standing(&self, id: &CallId) -> Standing {
+        let call = self.own.get(id);
+        call.map_or(Standing::Certain, |call| self.fence.standing(call))
+    }
+
+    /// The number of this process's calls that are copied.
+    #[must_use]
+    pub fn own_calls(&self) -> usize {
+        self.own.copied()
+    }
+
+    /// The next changes for the disk. A batch without any records that the calls still last.
+    pub fn next_disk_batch(&mut self) -> Batch {
+        let mut batch = Batch {
+            owner: self.process,
+            line: self.standbys.line(),
+            ..self.own.next_batch(Place::Disk)
+        };
+        let recovered = self.held.recovered(self.process.node);
+        self.leftovers.add_to(&mut batch, recovered, &self.own);
+        batch
+    }
+
+    /// Makes the next batches for the disk contain all calls.
+    pub fn restart_disk(&mut self) {
+        self.own.restart(Place::Disk);
+    }
+
+    /// Whether the disk has been given all changes.
+    #[must_use]
+    pub fn is_disk_up_to_date(&self) -> bool {
+        let recovered = self.held.recovered(self.process.node);
+        self.own.is_up_to_date(Place::Disk) && self.leftovers.is_up_to_date(recovered)
+    }
+}

@@ -1,0 +1,447 @@
+//! The steps of a take-over, at the new owner and at the former one.
+
+use std::cmp::Ordering;
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Instant;
+
+use tandem_model::CallId;
+
+use super::Protocol;
+use crate::fates::Fate;
+use crate::held::Setback;
+use crate::inquiry::{Failure, Finding};
+use crate::own::{Attempt, OwnCall, State};
+use crate::verdict::{Case, Verdict};
+use crate::{
+    Advice, CallCopy, Decision, LostCall, NodeId, Notice, NoticeKind, Orphan, Output, Process,
+    Report,
+};
+
+/// Whether the end of a call is news.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum End {
+    /// This process reports the end.
+    Report,
+    /// Another node has reported it, or will.
+    KeepQuiet,
+}
+
+/// The outcomes of re-INVITEs, and planned hand-overs.
+impl Protocol {
+    /// Whether another process may still carry a call whose peer has not accepted this one's re-INVITE.
+    #[must_use]
+    pub fn is_contested(&self, id: &CallId) -> bool {
+        self.own.get(id).is_some_and(|call| {
+            let is_contested = call.attempt().is_some_and(|attempt| attempt.is_contested);
+            is_contested || call.state == State::Superseded
+        })
+    }
+
+    /// Notes that the peer of an orphan has accepted this process. The former owner must drop the call.
+    pub fn confirm(&mut self, id: &CallId) {
+        let Some(attempt) = self.own.get(id).and_then(OwnCall::attempt) else {
+            return;
+        };
+        self.own.change(id, |call| call.state = State::Carried);
+        if let Some(copy) = self.own.get(id).map(|call| call.copy.clone()) {
+            self.announce(id, &copy, NoticeKind::Moved, attempt.former.node);
+        }
+    }
+
+    /// Whether the former owner of an orphan has been heard again, or another process has the call.
+    #[must_use]
+    pub fn is_withdrawn(&self, id: &CallId) -> bool {
+        self.own.get(id).is_some_and(|call| {
+            let is_withdrawn = call.attempt().is_some_and(|attempt| attempt.is_withdrawn);
+            is_withdrawn || call.state == State::Superseded
+        })
+    }
+
+    /// Notes that the peer of an orphan has refused a re-INVITE, and so can be reached from here.
+    pub fn note_refusal(&mut self, id: &CallId) {
+        if let Some(mut attempt) = self.own.get(id).and_then(OwnCall::attempt) {
+            attempt.is_refused = true;
+            self.own
+                .change(id, |call| call.state = State::Trying(attempt));
+        }
+    }
+
+    /// Leaves an orphan to its former owner. Its copy stays here, until that owner returns or is given up.
+    pub fn give_back(&mut self, id: &CallId) {
+        let Some(call) = self.own.remove(id) else {
+            return;
+        };
+        let Some(attempt) = call.attempt() else {
+            return;
+        };
+        if !attempt.is_withdrawn
+            && !attempt.is_planned
+            && let Some(replica) = self.held.get_mut(attempt.former)
+        {
+            let setback = if attempt.is_refused {
+                Setback::Refused
+            } else {
+                Setback::Unanswered
+            };
+            replica.note_setback(id, setback);
+        }
+        let notice = Notice {
+            id: id.clone(),
+            epoch: call.copy.epoch,
+            kind: NoticeKind::Tried,
+        };
+        self.notices.add(attempt.former.node, notice, 0);
+    }
+
+    /// Removes the copies of a call, so that no process continues it. A contested orphan is given back instead.
+    pub fn end(&mut self, id: &CallId) -> End {
+        if self.is_contested(id) {
+            self.give_back(id);
+            return End::KeepQuiet;
+        }
+        let Some(call) = self.own.remove(id) else {
+            return End::Report;
+        };
+        if let Some(attempt) = call.attempt() {
+            self.announce(id, &call.copy, NoticeKind::Lost, attempt.former.node);
+        }
+        if call.state == State::Reported {
+            End::KeepQuiet
+        } else {
+            End::Report
+        }
+    }
+
+    /// The copy of a call for a planned hand-over. `None` unless this process carries the call, and its residency
+    /// allows the target's region.
+    pub fn offer(&mut self, id: &CallId, target: NodeId) -> Option<CallCopy> {
+        let call = self
+            .own
+            .get(id)
+            .filter(|call| call.state == State::Carried)?;
+        let region = self.members.get(target)?.region.as_ref();
+        if !call.copy.saved.residency.allows(region) {
+            return None;
+        }
+        let mut offered = call.copy.clone();
+        offered.add_parties(self.standbys.line());
+        // If this process fails meanwhile, its standby must know whom to ask and to tell.
+        self.own.change(id, |call| {
+            call.offered_to = Some(target);
+            call.copy.add_parties([target]);
+        });
+        Some(offered)
+    }
+
+    /// Takes over a call that its owner has offered. The call stays there unless its peer accepts the re-INVITE.
+    ///
+    /// `None` if this process has the call already, knows of a later epoch, or is outside the call's residency.
+    pub fn adopt(&mut self, id: &CallId, copy: CallCopy, owner: Process) -> Option<Orphan> {
+        let is_known = self.own.get(id).is_some() || self.fates.after(id, copy.epoch).is_some();
+        if is_known || !copy.saved.residency.allows(self.members.region.as_ref()) {
+            return None;
+        }
+        Some(self.begin_attempt(id, copy, 1, Attempt::planned(owner)))
+    }
+}
+
+/// The standby's side.
+impl Protocol {
+    pub(super) fn watch_owners(&mut self, now: Instant) {
+        let own = self.process.node;
+        let outputs = &mut self.outputs;
+        let findings =
+            self.watchdog
+                .advance(own, &self.held, &self.members, &self.config, now, outputs);
+        for (owner, finding) in findings {
+            if let Finding::Failed(failure) = &finding {
+                self.replace_owner(owner, failure, now);
+                continue;
+            }
+            self.outputs
+                .push_back(Output::Log(Decision::Postponed(owner.node)));
+            if let (Finding::Alive, Some(replica)) = (finding, self.held.get_mut(owner)) {
+                replica.hear_owner(now);
+                self.withdraw_from(owner);
+            }
+        }
+    }
+
+    pub(super) fn handle_testimony(&mut self, number: u64, node: NodeId, report: Option<Report>) {
+        let Some((owner, inquiry)) = self.watchdog.inquiry(number) else {
+            return;
+        };
+        let superseded = report.as_ref().map(|report| report.superseded.clone());
+        inquiry.handle_reply(node, report);
+        for id in &superseded.unwrap_or_default() {
+            if let Some(replica) = self.held.get_mut(owner) {
+                replica.remove(id);
+            }
+            // The copy from which this process is trying has turned out to be obsolete.
+            let attempt = self.own.get(id).and_then(OwnCall::attempt);
+            if attempt.is_some_and(|attempt| {
+                attempt.former == owner && attempt.is_contested && !attempt.is_planned
+            }) {
+                self.withdraw(id);
+            }
+        }
+    }
+
+    /// Stops the re-INVITEs for the calls of an owner that has been heard again.
+    pub(super) fn withdraw_from(&mut self, owner: Process) {
+        let is_meant = |attempt: Attempt| attempt.former == owner && !attempt.is_planned;
+        let calls = self.own.iter();
+        let trying = calls.filter(|(_, call)| call.attempt().is_some_and(is_meant));
+        for id in trying.map(|(id, _)| id.clone()).collect::<Vec<_>>() {
+            self.withdraw(&id);
+        }
+    }
+
+    fn withdraw(&mut self, id: &CallId) {
+        let attempt = self.own.get(id).and_then(OwnCall::attempt);
+        let Some(mut attempt) = attempt.filter(|attempt| !attempt.is_withdrawn) else {
+            return;
+        };
+        attempt.is_withdrawn = true;
+        attempt.is_contested = true;
+        self.own
+            .change(id, |call| call.state = State::Trying(attempt));
+        self.outputs
+            .push_back(Output::Advise(id.clone(), Advice::Withdraw));
+    }
+
+    fn replace_owner(&mut self, owner: Process, failure: &Failure, now: Instant) {
+        let Some(replica) = self.held.get(owner) else {
+            return;
+        };
+        let case = Case {
+            replica,
+            failure,
+            members: &self.members,
+            config: &self.config,
+            now,
+        };
+        let copies = replica.copies().iter();
+        let verdicts: Vec<_> = copies
+            .map(|(id, copy)| (id.clone(), case.verdict(id, copy)))
+            .filter(|(_, verdict)| *verdict != Verdict::Wait)
+            .collect();
+        let mut calls = 0;
+        for (id, verdict) in verdicts {
+            calls += usize::from(self.carry_out(owner, &id, verdict));
+        }
+        if calls > 0 {
+            let node = owner.node;
+            self.outputs
+                .push_back(Output::Log(Decision::Replaced { node, calls }));
+        }
+    }
+
+    /// Returns whether a take-over has begun, or the call was reported as lost.
+    fn carry_out(&mut self, owner: Process, id: &CallId, verdict: Verdict) -> bool {
+        let Some(replica) = self.held.get(owner) else {
+            return false;
+        };
+        let Some(mut copy) = replica.copies().get(id).cloned() else {
+            return false;
+        };
+        // This process may stand by for two owners of one call.
+        if self
+            .held
+            .latest(id)
+            .is_some_and(|(_, latest)| latest.epoch > copy.epoch)
+        {
+            self.held.drop_before(id, copy.epoch.saturating_add(1));
+            return false;
+        }
+        // Each standby skips the epochs of those ahead of it, which may have sent re-INVITEs before they failed.
+        let is_repeated = replica.setback(id).is_some();
+        let epochs = replica.rank().saturating_add(1 + u32::from(is_repeated));
+        copy.add_parties(replica.line().iter().copied());
+
+        if let Some(call) = self.own.get(id)
+            && (call.copy.epoch >= copy.epoch || call.state == State::Superseded)
+        {
+            if verdict != Verdict::Contest {
+                self.end_contest(owner, id);
+            }
+            return false;
+        }
+        if verdict == Verdict::Lose {
+            copy.epoch = copy.epoch.saturating_add(epochs);
+            copy.add_parties([owner.node]);
+            self.announce(id, &copy, NoticeKind::Lost, owner.node);
+            // A call of an earlier epoch that is still here has moved long ago.
+            self.supersede(id);
+            self.outputs.push_back(Output::ReportLost(LostCall {
+                id: id.clone(),
+                saved: copy.saved,
+            }));
+            return true;
+        }
+        let attempt = Attempt::after_failure(owner, verdict == Verdict::Contest);
+        let orphan = self.begin_attempt(id, copy, epochs, attempt);
+        self.outputs.push_back(Output::Resume(orphan));
+        true
+    }
+
+    fn end_contest(&mut self, owner: Process, id: &CallId) {
+        let Some(mut attempt) = self.own.get(id).and_then(OwnCall::attempt) else {
+            return;
+        };
+        if attempt.former == owner && attempt.is_contested && !attempt.is_withdrawn {
+            attempt.is_contested = false;
+            self.own
+                .change(id, |call| call.state = State::Trying(attempt));
+            self.outputs
+                .push_back(Output::Advise(id.clone(), Advice::Uncontested));
+        }
+    }
+
+    fn begin_attempt(
+        &mut self,
+        id: &CallId,
+        mut copy: CallCopy,
+        epochs: u32,
+        attempt: Attempt,
+    ) -> Orphan {
+        copy.epoch = copy.epoch.saturating_add(epochs);
+        copy.add_parties([attempt.former.node]);
+        let orphan = Orphan {
+            id: id.clone(),
+            facts: copy.saved.facts.clone(),
+            take_overs: copy.epoch.saturating_sub(copy.saved_epoch),
+        };
+        let call = OwnCall {
+            copy,
+            state: State::Trying(attempt),
+            ..OwnCall::default()
+        };
+        self.own.insert(id, call);
+        orphan
+    }
+
+    /// Records the outcome of this process's take-over, and tells the call's parties.
+    fn announce(&mut self, id: &CallId, copy: &CallCopy, kind: NoticeKind, former: NodeId) {
+        let epoch = copy.epoch;
+        self.record(id, Fate { epoch, kind });
+        for &node in &copy.parties {
+            // The other standbys keep their copies until this process's standbys have the call.
+            let is_urgent = node == former || kind == NoticeKind::Lost;
+            let after_version = if is_urgent { 0 } else { self.own.version() };
+            let id = id.clone();
+            self.notices
+                .add(node, Notice { id, epoch, kind }, after_version);
+        }
+    }
+
+    fn record(&mut self, id: &CallId, fate: Fate) {
+        self.fates.record(id, fate);
+        self.held.drop_before(id, fate.epoch);
+    }
+}
+
+/// The former owner's side.
+impl Protocol {
+    pub(super) fn handle_notice(&mut self, from: NodeId, notice: &Notice) {
+        let Notice { id, epoch, kind } = notice;
+        let fate = Fate {
+            epoch: *epoch,
+            kind: *kind,
+        };
+        let Some(call) = self.own.get(id) else {
+            if *kind != NoticeKind::Tried {
+                self.correct(from, id, *epoch);
+                self.record(id, fate);
+            }
+            return;
+        };
+        if *kind == NoticeKind::Tried {
+            let epochs = epoch
+                .saturating_sub(call.copy.saved_epoch)
+                .saturating_add(1);
+            return self
+                .outputs
+                .push_back(Output::Advise(id.clone(), Advice::Skip(epochs)));
+        }
+        match epoch.cmp(&call.copy.epoch) {
+            Ordering::Greater => self.yield_to(id, *kind),
+            // This process's re-INVITE may still win. Otherwise the call is the sender's.
+            Ordering::Less | Ordering::Equal if call.attempt().is_some() => self.withdraw(id),
+            Ordering::Less => self.correct(from, id, *epoch),
+            Ordering::Equal if *kind == NoticeKind::Moved && call.state == State::Carried => {
+                self.break_tie(from, notice);
+            }
+            Ordering::Equal => {}
+        }
+        self.record(id, fate);
+    }
+
+    /// Applies the answer to a question about the calls in `epochs`.
+    pub(super) fn apply_report(&mut self, epochs: &BTreeMap<CallId, u32>, report: Report) {
+        let lost: BTreeSet<CallId> = report.lost.into_iter().collect();
+        for id in &report.superseded {
+            // The call may have come back since the question was sent.
+            let epoch = self.own.get(id).map(|call| call.copy.epoch);
+            if epoch.is_some() && epoch == epochs.get(id).copied() {
+                let kind = if lost.contains(id) {
+                    NoticeKind::Lost
+                } else {
+                    NoticeKind::Moved
+                };
+                self.yield_to(id, kind);
+            }
+        }
+    }
+
+    /// A call that was only reported as lost goes on, because its peer may still be talking to this process.
+    fn yield_to(&mut self, id: &CallId, kind: NoticeKind) {
+        let state = self.own.get(id).map(|call| call.state);
+        if kind == NoticeKind::Moved || matches!(state, Some(State::Trying(_))) {
+            self.supersede(id);
+        } else if state == Some(State::Carried) {
+            self.own.change(id, |call| call.state = State::Reported);
+            self.outputs
+                .push_back(Output::Log(Decision::ReportedElsewhere(id.clone())));
+        }
+    }
+
+    fn supersede(&mut self, id: &CallId) {
+        if self
+            .own
+            .get(id)
+            .is_some_and(|call| call.state != State::Superseded)
+        {
+            self.own.change(id, |call| call.state = State::Superseded);
+            self.fence.renew_soon();
+            self.outputs
+                .push_back(Output::Log(Decision::Superseded(id.clone())));
+        }
+    }
+
+    /// Tells a node of a later take-over than the one that it has announced.
+    fn correct(&mut self, node: NodeId, id: &CallId, epoch: u32) {
+        if let Some(Fate { epoch, kind }) = self.fates.after(id, epoch) {
+            let id = id.clone();
+            self.notices.add(node, Notice { id, epoch, kind }, 0);
+        }
+    }
+
+    /// The peer has accepted two nodes in one epoch, and nobody knows which it has followed last. The node with the
+    /// lower id asks it again.
+    fn break_tie(&mut self, other: NodeId, notice: &Notice) {
+        if other < self.process.node {
+            return self.notices.add(other, notice.clone(), 0);
+        }
+        let Some(mut copy) = self.own.get(&notice.id).map(|call| call.copy.clone()) else {
+            return;
+        };
+        copy.add_parties([other]);
+        let attempt = Attempt::planned(Process {
+            node: other,
+            ..Process::default()
+        });
+        let orphan = self.begin_attempt(&notice.id, copy, 1, attempt);
+        self.outputs.push_back(Output::Resume(orphan));
+    }
+}

@@ -1,0 +1,120 @@
+//! Answers the surveys of other nodes.
+
+use std::cmp::Reverse;
+
+use tandem_model::CallId;
+
+use crate::fates::Fates;
+use crate::held::HeldCopies;
+use crate::own::{OwnCalls, State};
+use crate::standbys::Standbys;
+use crate::{Asker, NoticeKind, Process, Report, Survey};
+
+/// All that this process knows about calls.
+pub(crate) struct Knowledge<'a> {
+    pub(crate) process: Process,
+    pub(crate) own: &'a OwnCalls,
+    pub(crate) standbys: &'a Standbys,
+    pub(crate) held: &'a HeldCopies,
+    pub(crate) fates: &'a Fates,
+}
+
+/// The answer about one call.
+enum Answer {
+    Unknown,
+    Claimed,
+    Superseded,
+    Lost,
+}
+
+impl Knowledge<'_> {
+    pub(crate) fn report(&self, survey: &Survey) -> Report {
+        let replica = self.held.get(survey.owner);
+        let as_first = replica.filter(|replica| replica.rank() == 0);
+        let mut report = Report {
+            is_alive: survey.owner == self.process,
+            term: as_first.map_or(0, |replica| replica.term()),
+            ..Report::default()
+        };
+        for (id, epoch) in &survey.epochs {
+            let answer = match &survey.asker {
+                Some(asker) => self.answer_standby(survey.owner, asker, id, *epoch),
+                None => self.answer_owner(id, *epoch),
+            };
+            if matches!(answer, Answer::Lost) {
+                report.lost.push(id.clone());
+            }
+            if matches!(answer, Answer::Lost | Answer::Superseded) {
+                report.superseded.push(id.clone());
+            }
+            if !matches!(answer, Answer::Unknown) {
+                report.claimed.push(id.clone());
+            }
+        }
+        report
+    }
+
+    /// Only an accepted re-INVITE supersedes an owner, so a standby that is cut off takes nothing away.
+    fn answer_owner(&self, id: &CallId, epoch: u32) -> Answer {
+        match self.fates.after(id, epoch) {
+            Some(fate) if fate.kind == NoticeKind::Lost => Answer::Lost,
+            Some(_) => Answer::Superseded,
+            None if self.own.get(id).is_some() || self.held.latest(id).is_some() => Answer::Claimed,
+            None => Answer::Unknown,
+        }
+    }
+
+    fn answer_standby(&self, owner: Process, asker: &Asker, id: &CallId, epoch: u32) -> Answer {
+        let call = self.own.get(id);
+        let call = call.filter(|call| call.copy.epoch >= epoch && call.state != State::Superseded);
+        if owner == self.process {
+            let is_needed = call.is_some_and(|call| call.is_copied())
+                && !self.standbys.is_dismissed(asker.node, self.own);
+            return if is_needed {
+                Answer::Claimed
+            } else {
+                Answer::Superseded
+            };
+        }
+        if let Some(call) = call {
+            // The requester keeps its copy until this process's standbys have theirs, because this process may fail too.
+            let is_safe =
+                call.state == State::Carried && call.copied_since <= self.standbys.stored_version();
+            return if is_safe {
+                Answer::Superseded
+            } else {
+                Answer::Claimed
+            };
+        }
+        if self.fates.after(id, epoch).is_some() {
+            return Answer::Superseded;
+        }
+        match self.held.latest(id) {
+            Some((_, copy)) if copy.epoch > epoch => Answer::Superseded,
+            Some((replica, copy)) if copy.epoch == epoch => {
+                // The order is total, so that two standbys never wait for each other.
+                let here = (
+                    replica.is_unable(id, copy),
+                    replica.rank(),
+                    Reverse(replica.term()),
+                );
+                let there = (asker.unable.contains(id), asker.rank, Reverse(asker.term));
+                if here < there {
+                    Answer::Claimed
+                } else {
+                    Answer::Unknown
+                }
+            }
+            Some(_) | None => {
+                let replica = self.held.get(owner);
+                let has_ended =
+                    replica.is_some_and(|replica| replica.is_complete_at(asker.version));
+                if has_ended {
+                    Answer::Superseded
+                } else {
+                    Answer::Unknown
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,339 @@
+//! Keeps the standbys of this process up to date, and dismisses former ones.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::{Duration, Instant};
+
+use crate::line::Choice;
+use crate::output::Outputs;
+use crate::own::{OwnCalls, Place};
+use crate::{Decision, Members, NodeId, Outgoing, Output, Process, Request, Topic};
+
+/// The most time between two batches while calls last. A standby suspects the owner after two missing ones.
+const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
+/// How long a standby may take for one request.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
+/// How long other gateways are preferred to one that has failed to store a batch.
+const AVOIDANCE: Duration = Duration::from_secs(30);
+/// The pause after a failed request. It doubles with each further failure.
+const FIRST_RETRY_PAUSE: Duration = Duration::from_millis(200);
+/// The longest such pause.
+const MAX_RETRY_PAUSE: Duration = Duration::from_secs(5);
+
+/// Where the calls of this process are copied, or would be if it had any.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub struct Protection {
+    /// At some other gateway.
+    pub has_standby: bool,
+    /// At a gateway in another region.
+    pub has_far_standby: bool,
+}
+
+/// The nodes that have copies of this process's calls.
+#[derive(Default)]
+pub(crate) struct Standbys {
+    /// The chosen standbys. Without calls, they get nothing.
+    chosen: Vec<NodeId>,
+    feeds: BTreeMap<NodeId, Feed>,
+    /// Nodes without a feed that may still have copies, each with whether its release is on its way.
+    former: BTreeMap<NodeId, bool>,
+    /// The version at which a feed was last closed.
+    closed_at: u64,
+    failures: BTreeMap<NodeId, Failure>,
+    /// Nodes that may have taken over calls, because they have not heard this process for a while.
+    missed: Vec<NodeId>,
+}
+
+/// One term of a standby.
+struct Feed {
+    term: u64,
+    /// When the last batch was sent.
+    sent_at: Instant,
+    /// The batch that has no reply yet. There is only one, so that batches cannot overtake each other.
+    pending: Option<Sent>,
+    /// The last batch that was stored.
+    stored: Option<Sent>,
+    /// The version of the last complete batch that was stored.
+    complete_version: u64,
+}
+
+#[derive(Clone, Copy)]
+struct Sent {
+    at: Instant,
+    version: u64,
+    is_complete: bool,
+}
+
+struct Failure {
+    at: Instant,
+    pause: Duration,
+}
+
+impl Standbys {
+    /// Follows changes of the members and the calls, and sends the batches that are due.
+    pub(crate) fn advance(
+        &mut self,
+        owner: Process,
+        own: &mut OwnCalls,
+        members: &Members,
+        now: Instant,
+        outputs: &mut Outputs,
+    ) {
+        // A node that has been away since its failure begins anew.
+        self.failures
+            .retain(|node, failure| members.is_alive(*node) && now < failure.at + AVOIDANCE);
+        let choice = Choice {
+            own: owner.node,
+            members,
+            current: self.feeds.keys().copied().collect(),
+            avoided: self.failures.keys().copied().collect(),
+        };
+        self.chosen = choice.line(own.residencies());
+        self.close_needless_feeds(own);
+        self.open_feeds(own, now, outputs);
+        self.send_batches(owner, own, members, now, outputs);
+        // A dead node has lost its copies, and a removed one cannot be reached.
+        self.former.retain(|node, _| members.may_run(*node));
+        if self.replaces_former(own) {
+            self.release_former(owner, own, members, now, outputs);
+        }
+    }
+
+    /// Notes that a standby has stored its batch. After a gap of `gap_limit`, it may have taken over calls meanwhile.
+    pub(crate) fn handle_stored(
+        &mut self,
+        node: NodeId,
+        term: u64,
+        gap_limit: Duration,
+        now: Instant,
+    ) {
+        let Some(feed) = self.feeds.get_mut(&node).filter(|feed| feed.term == term) else {
+            return;
+        };
+        let Some(sent) = feed.pending.take() else {
+            return;
+        };
+        let before = feed.stored.replace(sent).unwrap_or(sent);
+        if now >= before.at + gap_limit {
+            self.missed.push(node);
+        }
+        if sent.is_complete {
+            feed.complete_version = sent.version;
+        }
+        self.failures.remove(&node);
+    }
+
+    /// Ends the term, because the batch may still arrive and must not overwrite later ones.
+    pub(crate) fn handle_unstored(
+        &mut self,
+        node: NodeId,
+        term: u64,
+        own: &mut OwnCalls,
+        now: Instant,
+        outputs: &mut Outputs,
+    ) {
+        if self.feeds.get(&node).is_some_and(|feed| feed.term == term) {
+            if !self.failures.contains_key(&node) {
+                outputs.push_back(Output::Log(Decision::StandbyFailed(node)));
+            }
+            self.note_failure(node, now);
+            self.dismiss(node, own);
+        }
+    }
+
+    pub(crate) fn handle_release(&mut self, node: NodeId, term: u64, is_done: bool, now: Instant) {
+        // The node may have had another term since the release was sent.
+        let Some(is_pending) = self.former.get_mut(&node) else {
+            return;
+        };
+        *is_pending = false;
+        if !is_done {
+            self.note_failure(node, now);
+        } else if term >= self.closed_at {
+            self.former.remove(&node);
+        }
+    }
+
+    /// The standbys in their order, and then the former ones.
+    pub(crate) fn line(&self) -> Vec<NodeId> {
+        let chosen = self.chosen.iter();
+        let fed = chosen.filter(|node| self.feeds.contains_key(node));
+        fed.chain(self.former.keys()).copied().collect()
+    }
+
+    pub(crate) fn fed(&self) -> impl Iterator<Item = NodeId> {
+        self.feeds.keys().copied()
+    }
+
+    /// The standbys that may have heard nothing from this process for `gap_limit`.
+    pub(crate) fn overdue(&self, gap_limit: Duration, now: Instant) -> BTreeSet<NodeId> {
+        let is_overdue = |feed: &Feed| {
+            let heard = feed.stored.or(feed.pending);
+            heard.is_some_and(|sent| now >= sent.at + gap_limit)
+        };
+        let feeds = self.feeds.iter();
+        let overdue = feeds.filter(|(_, feed)| is_overdue(feed));
+        overdue.map(|(node, _)| *node).collect()
+    }
+
+    pub(crate) fn take_missed(&mut self) -> Vec<NodeId> {
+        std::mem::take(&mut self.missed)
+    }
+
+    /// The version up to which every working standby has all changes. Without any, there is nothing to wait for.
+    pub(crate) fn stored_version(&self) -> u64 {
+        let versions = self.working().map(|feed| feed.complete_version);
+        versions.min().unwrap_or(u64::MAX)
+    }
+
+    /// Whether a node's copies are obsolete, because other standbys have all calls.
+    pub(crate) fn is_dismissed(&self, node: NodeId, own: &OwnCalls) -> bool {
+        !self.feeds.contains_key(&node) && self.replaces_former(own)
+    }
+
+    pub(crate) fn is_idle(&self) -> bool {
+        self.feeds.is_empty() && self.former.is_empty()
+    }
+
+    pub(crate) fn protection(&self, members: &Members) -> Protection {
+        let chosen = self.chosen.iter();
+        let mut working = chosen.filter(|node| !self.failures.contains_key(node));
+        Protection {
+            has_standby: working.clone().next().is_some(),
+            has_far_standby: working.any(|node| !members.is_near(*node)),
+        }
+    }
+
+    fn working(&self) -> impl Iterator<Item = &Feed> {
+        let feeds = self.feeds.iter();
+        let working = feeds.filter(|(node, _)| !self.failures.contains_key(node));
+        working.map(|(_, feed)| feed)
+    }
+
+    /// The new standbys must have all calls before the former ones drop theirs.
+    fn replaces_former(&self, own: &OwnCalls) -> bool {
+        let has_successor = self.working().next().is_some();
+        own.copied() == 0 || (has_successor && self.stored_version() >= self.closed_at)
+    }
+
+    fn close_needless_feeds(&mut self, own: &mut OwnCalls) {
+        for node in self.fed().collect::<Vec<_>>() {
+            let place = Place::Standby(node);
+            let is_stored = self.feeds[&node].pending.is_none() && own.is_up_to_date(place);
+            if own.copied() == 0 && is_stored {
+                // The standby has no copy left, so an idle gateway sends it nothing.
+                self.feeds.remove(&node);
+                own.restart(place);
+            } else if !self.chosen.contains(&node) {
+                self.dismiss(node, own);
+            }
+        }
+    }
+
+    fn dismiss(&mut self, node: NodeId, own: &mut OwnCalls) {
+        self.feeds.remove(&node);
+        own.restart(Place::Standby(node));
+        self.former.insert(node, false);
+        self.closed_at = own.next_version();
+        self.missed.push(node);
+    }
+
+    fn open_feeds(&mut self, own: &mut OwnCalls, now: Instant, outputs: &mut Outputs) {
+        for &node in &self.chosen {
+            if own.copied() == 0 || self.feeds.contains_key(&node) || self.must_wait(node, now) {
+                continue;
+            }
+            // The first batch of the new term replaces the node's former copies.
+            self.former.remove(&node);
+            let term = own.next_version();
+            let feed = Feed {
+                term,
+                sent_at: now,
+                pending: None,
+                stored: None,
+                complete_version: 0,
+            };
+            self.feeds.insert(node, feed);
+            outputs.push_back(Output::Log(Decision::TermBegun { node, term }));
+        }
+    }
+
+    /// A batch without changes is the owner's sign of life.
+    fn send_batches(
+        &mut self,
+        owner: Process,
+        own: &mut OwnCalls,
+        members: &Members,
+        now: Instant,
+        outputs: &mut Outputs,
+    ) {
+        let line = self.line();
+        for (&node, feed) in &mut self.feeds {
+            let place = Place::Standby(node);
+            let is_due = !own.is_up_to_date(place) || now >= feed.sent_at + REFRESH_INTERVAL;
+            if !is_due || feed.pending.is_some() {
+                continue;
+            }
+            let region = members.get(node).and_then(|member| member.region.as_ref());
+            let mut batch = own.next_batch(place);
+            batch.owner = owner;
+            batch.line.clone_from(&line);
+            let saved = batch.saved.into_iter();
+            batch.saved = saved
+                .map(|(id, copy)| (id, copy.for_region(region)))
+                .collect();
+            feed.sent_at = now;
+            feed.pending = Some(Sent {
+                at: now,
+                version: batch.version,
+                is_complete: batch.is_complete,
+            });
+            let term = feed.term;
+            outputs.push_back(Output::Send(Box::new(Outgoing {
+                node,
+                topic: Topic::Store { term },
+                timeout: REQUEST_TIMEOUT,
+                request: Request::Store {
+                    term,
+                    refresh_interval: REFRESH_INTERVAL,
+                    batch,
+                },
+            })));
+        }
+    }
+
+    fn release_former(
+        &mut self,
+        owner: Process,
+        own: &OwnCalls,
+        members: &Members,
+        now: Instant,
+        outputs: &mut Outputs,
+    ) {
+        let term = own.version();
+        for node in self.former.keys().copied().collect::<Vec<_>>() {
+            if self.former[&node] || !members.is_alive(node) || self.must_wait(node, now) {
+                continue;
+            }
+            self.former.insert(node, true);
+            outputs.push_back(Output::Send(Box::new(Outgoing {
+                node,
+                topic: Topic::Release { term },
+                timeout: REQUEST_TIMEOUT,
+                request: Request::Release { owner, term },
+            })));
+        }
+    }
+
+    fn must_wait(&self, node: NodeId, now: Instant) -> bool {
+        let failure = self.failures.get(&node);
+        failure.is_some_and(|failure| now < failure.at + failure.pause)
+    }
+
+    fn note_failure(&mut self, node: NodeId, now: Instant) {
+        let before = self.failures.get(&node);
+        let pause = before.map_or(FIRST_RETRY_PAUSE, |before| {
+            MAX_RETRY_PAUSE.min(before.pause * 2)
+        });
+        self.failures.insert(node, Failure { at: now, pause });
+    }
+}

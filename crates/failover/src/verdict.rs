@@ -1,0 +1,182 @@
+//! Decides what a standby does with one call of a failed owner.
+
+use std::time::{Duration, Instant};
+
+use tandem_model::CallId;
+
+use crate::held::{Replica, Setback};
+use crate::inquiry::{Failure, OwnerState};
+use crate::{CallCopy, Config, Members, NodeId};
+
+/// After an outage of this length, calls are reported as lost although their owner may only be cut off.
+const MAX_UNKNOWN_OUTAGE: Duration = Duration::from_secs(24 * 3600);
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Verdict {
+    /// Keep the copy until more is known.
+    Wait,
+    /// Send a re-INVITE, and leave the call to another process if the peer does not accept it.
+    Contest,
+    /// Send a re-INVITE, and end the call if the peer does not accept it.
+    TakeOver,
+    /// Report the end of the call.
+    Lose,
+}
+
+/// A failed owner, as one of its standbys sees it.
+pub(crate) struct Case<'a> {
+    pub(crate) replica: &'a Replica,
+    pub(crate) failure: &'a Failure,
+    pub(crate) members: &'a Members,
+    pub(crate) config: &'a Config,
+    pub(crate) now: Instant,
+}
+
+impl Case<'_> {
+    pub(crate) fn verdict(&self, id: &CallId, copy: &CallCopy) -> Verdict {
+        if self.failure.claimed.contains(id) {
+            return Verdict::Wait;
+        }
+        let is_contested = self.may_go_on_elsewhere(id, copy) && !self.is_given_up(id);
+        let setback = self.replica.setback(id);
+        let can_begin = copy.has_facts() && setback.is_none() && !self.is_too_old();
+        if is_contested {
+            return if can_begin {
+                Verdict::Contest
+            } else {
+                Verdict::Wait
+            };
+        }
+        // A peer that has refused is asked once more, because it needs a BYE if it refuses again.
+        if can_begin || setback == Some(Setback::Refused) {
+            return Verdict::TakeOver;
+        }
+        // The owner's node may restart in time, and can then do more than this one.
+        if self.failure.owner == OwnerState::Dead && !self.is_too_old() {
+            return Verdict::Wait;
+        }
+        Verdict::Lose
+    }
+
+    /// Whether a silent node may carry the call: its owner, a standby that comes before this one, or any if this
+    /// node hears none.
+    fn may_go_on_elsewhere(&self, id: &CallId, copy: &CallCopy) -> bool {
+        let is_unable = self.replica.is_unable(id, copy);
+        let comes_before = |node: &NodeId| {
+            let region = self
+                .members
+                .get(*node)
+                .and_then(|member| member.region.as_ref());
+            let is_able = copy.saved.residency.allows(region);
+            let is_ahead = self.replica.ahead().contains(node);
+            if is_unable {
+                is_able || is_ahead
+            } else {
+                is_able && is_ahead
+            }
+        };
+        self.failure.owner == OwnerState::Silent
+            || self.failure.is_cut_off
+            || self.failure.silent.iter().any(comes_before)
+    }
+
+    /// Whether the call counts as lost although a silent node may carry it.
+    ///
+    /// A region without power looks like one that is cut off together with its callers, so only its return or its
+    /// removal decides. A host that is silent in its own region is different, and so is a peer that has answered.
+    fn is_given_up(&self, id: &CallId) -> bool {
+        let mut ahead = self.replica.ahead().iter();
+        let is_host_lost = self.members.is_near(self.replica.owner().node)
+            && !ahead.any(|node| self.failure.silent.contains(node));
+        let is_refused = self.replica.setback(id) == Some(Setback::Refused);
+        let has_evidence = self.failure.has_witness && (is_host_lost || is_refused);
+        (has_evidence && self.is_too_old()) || self.replica.outage(self.now) > MAX_UNKNOWN_OUTAGE
+    }
+
+    fn is_too_old(&self) -> bool {
+        self.replica.outage(self.now) > self.config.silence_timeout + self.config.max_outage
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::OwnerState::{Dead, Gone, Silent};
+    use super::Setback::{Refused, Unanswered};
+    use super::Verdict::{Contest, Lose, TakeOver, Wait};
+    use super::*;
+    use crate::held::HeldCopies;
+    use crate::members::tests::members;
+    use crate::{Batch, Process};
+
+    const NEAR: NodeId = 12;
+    const FAR: NodeId = 21;
+
+    fn verdict(own: NodeId, state: OwnerState, setback: Option<Setback>, seconds: u64) -> Verdict {
+        let began = Instant::now();
+        let id = CallId::from_random(1);
+        let owner = Process {
+            node: 11,
+            incarnation: 1,
+        };
+        let mut copy = CallCopy::default();
+        copy.saved.facts = "facts".into();
+        let batch = Batch {
+            owner,
+            is_first: true,
+            line: vec![own],
+            saved: vec![(id.clone(), copy.clone())],
+            ..Batch::default()
+        };
+        let mut held = HeldCopies::default();
+        held.store(own, 1, Duration::ZERO, batch, began)
+            .expect("stored");
+        let replica = held.get_mut(owner).expect("a replica");
+        if let Some(setback) = setback {
+            replica.note_setback(&id, setback);
+        }
+        let case = Case {
+            replica,
+            failure: &Failure {
+                owner: state,
+                silent: BTreeSet::new(),
+                claimed: BTreeSet::new(),
+                has_witness: true,
+                is_cut_off: false,
+            },
+            members: &members(own, &[11, 35]),
+            config: &Config::default(),
+            now: began + Duration::from_secs(seconds),
+        };
+        case.verdict(&id, &copy)
+    }
+
+    #[test]
+    fn only_an_ended_owner_makes_the_first_attempt_final() {
+        assert_eq!(verdict(NEAR, Silent, None, 2), Contest);
+        assert_eq!(verdict(NEAR, Dead, None, 0), TakeOver);
+        assert_eq!(verdict(NEAR, Gone, None, 100), Lose);
+    }
+
+    #[test]
+    fn silent_region_is_not_given_up_like_a_silent_host() {
+        assert_eq!(verdict(NEAR, Silent, Some(Unanswered), 40), Wait);
+        assert_eq!(verdict(NEAR, Silent, Some(Unanswered), 100), Lose);
+        assert_eq!(verdict(FAR, Silent, Some(Unanswered), 100), Wait);
+        assert_eq!(verdict(FAR, Gone, Some(Unanswered), 40), Lose);
+        assert_eq!(verdict(FAR, Silent, Some(Unanswered), 100_000), Lose);
+    }
+
+    #[test]
+    fn refused_call_stays_until_its_owner_is_given_up() {
+        assert_eq!(verdict(FAR, Silent, Some(Refused), 40), Wait);
+        assert_eq!(verdict(FAR, Silent, Some(Refused), 100), TakeOver);
+    }
+
+    #[test]
+    fn dead_owner_may_restart_in_time() {
+        assert_eq!(verdict(NEAR, Dead, Some(Unanswered), 40), Wait);
+        assert_eq!(verdict(NEAR, Dead, Some(Unanswered), 100), Lose);
+    }
+}

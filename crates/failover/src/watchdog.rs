@@ -1,0 +1,129 @@
+//! Decides when a standby inquires about an owner.
+
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use crate::held::{HeldCopies, Replica};
+use crate::inquiry::{Finding, Inquiry};
+use crate::output::Outputs;
+use crate::{Config, Decision, Member, Members, NodeId, Output, Process};
+
+/// How long before the end of `silence_timeout` the witnesses are asked, so that their answers are there in time.
+const HEAD_START: Duration = Duration::from_millis(600);
+/// The least pause between two inquiries about one owner. It grows to a quarter of the outage.
+const MIN_PAUSE: Duration = Duration::from_millis(250);
+/// The longest such pause. A change of any member ends it.
+const MAX_PAUSE: Duration = Duration::from_secs(5);
+
+/// The owners that are overdue.
+#[derive(Default)]
+pub(crate) struct Watchdog {
+    suspects: BTreeMap<Process, Suspect>,
+    inquiries_begun: u64,
+}
+
+enum Suspect {
+    Asked(Inquiry),
+    RestsUntil(Instant),
+}
+
+impl Watchdog {
+    /// Begins the inquiries that are due at the node `own`, and returns the findings of those that have ended.
+    pub(crate) fn advance(
+        &mut self,
+        own: NodeId,
+        held: &HeldCopies,
+        members: &Members,
+        config: &Config,
+        now: Instant,
+        outputs: &mut Outputs,
+    ) -> Vec<(Process, Finding)> {
+        let mut before = std::mem::take(&mut self.suspects);
+        let mut findings = Vec::new();
+        for replica in held.replicas() {
+            let owner = replica.owner();
+            let inquiry = match before.remove(&owner) {
+                Some(Suspect::Asked(inquiry)) if !inquiry.has_expired(now) => inquiry,
+                Some(Suspect::RestsUntil(until)) if now < until => {
+                    self.suspects.insert(owner, Suspect::RestsUntil(until));
+                    continue;
+                }
+                _ if !is_overdue(own, replica, members, config, now) => continue,
+                Some(_) | None => {
+                    self.inquiries_begun += 1;
+                    let (inquiry, requests) =
+                        Inquiry::begin(self.inquiries_begun, own, replica, members, config, now);
+                    outputs.push_back(Output::Log(Decision::Suspected(owner.node)));
+                    outputs.extend(requests.into_iter().map(Box::new).map(Output::Send));
+                    inquiry
+                }
+            };
+            let suspect = match inquiry.conclude(replica, members, config, now) {
+                Some(finding) => {
+                    findings.push((owner, finding));
+                    let pause = (replica.outage(now) / 4).clamp(MIN_PAUSE, MAX_PAUSE);
+                    Suspect::RestsUntil(now + pause)
+                }
+                None => Suspect::Asked(inquiry),
+            };
+            self.suspects.insert(owner, suspect);
+        }
+        findings
+    }
+
+    /// The open inquiry with this number, and the owner that it is about.
+    pub(crate) fn inquiry(&mut self, number: u64) -> Option<(Process, &mut Inquiry)> {
+        let mut suspects = self.suspects.iter_mut();
+        suspects.find_map(|(owner, suspect)| match suspect {
+            Suspect::Asked(inquiry) if inquiry.number() == number => Some((*owner, inquiry)),
+            Suspect::Asked(_) | Suspect::RestsUntil(_) => None,
+        })
+    }
+
+    pub(crate) fn is_suspect(&self, owner: Process) -> bool {
+        self.suspects.contains_key(&owner)
+    }
+
+    /// Drops the questions about an owner, because their answers are out of date.
+    pub(crate) fn acquit(&mut self, owner: Process) {
+        self.suspects.remove(&owner);
+    }
+
+    /// Asks again at once if a member has failed, returned or left.
+    pub(crate) fn follow_members(&mut self, before: &Members, after: &Members) {
+        let state = |member: &Member| (member.health, member.incarnation);
+        for &node in before.others.keys() {
+            if before.get(node).map(state) == after.get(node).map(state) {
+                continue;
+            }
+            let has_returned = after.is_alive(node);
+            let has_left = after.get(node).is_none();
+            self.suspects.retain(|_, suspect| match suspect {
+                Suspect::Asked(inquiry) => !has_left && !(has_returned && inquiry.has_missed(node)),
+                Suspect::RestsUntil(_) => false,
+            });
+        }
+    }
+}
+
+fn is_overdue(
+    own: NodeId,
+    replica: &Replica,
+    members: &Members,
+    config: &Config,
+    now: Instant,
+) -> bool {
+    let owner = replica.owner();
+    if owner.node == own || members.has_ended(owner) {
+        return true;
+    }
+    let limit = match members.get(owner.node) {
+        Some(member) => {
+            let two_batches = 2 * replica.refresh_interval() + member.round_trip;
+            two_batches.max(config.silence_timeout.saturating_sub(HEAD_START))
+        }
+        // A removed node that still runs keeps its calls, and nobody can ask it. So only its batches count.
+        None => config.silence_timeout + 2 * replica.refresh_interval(),
+    };
+    replica.outage(now) >= limit
+}

@@ -1,0 +1,90 @@
+//! The peers of the calls, and the reports of their ends.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use tandem_failover::{NodeId, Process};
+use tandem_model::{CallId, Residency};
+
+/// How a peer treats a re-INVITE from another node.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Manner {
+    Accepts,
+    Refuses,
+    /// Behind a NAT: only the node that it has called reaches it.
+    Deaf,
+}
+
+#[derive(Debug)]
+pub(crate) struct Call {
+    pub(crate) host: NodeId,
+    pub(crate) residency: Residency,
+    pub(crate) manner: Manner,
+    /// The process to which the peer sends.
+    pub(crate) follows: Process,
+    /// The highest CSeq number that the peer has seen.
+    pub(crate) sequence: u32,
+    pub(crate) is_over: bool,
+    /// The processes that have reported the end.
+    pub(crate) reporters: Vec<Process>,
+    /// The processes that have had the call.
+    pub(crate) carriers: BTreeSet<Process>,
+}
+
+impl Call {
+    /// Returns whether the peer accepts; `None` without a response.
+    pub(crate) fn reinvite(&mut self, from: Process, sequence: u32) -> Option<bool> {
+        let is_known_node = from.node == self.follows.node;
+        if self.manner == Manner::Deaf && !is_known_node {
+            return None;
+        }
+        // Some peers accept a repeated number, which RFC 3261 §12.2.2 does not forbid.
+        let is_in_order = sequence >= self.sequence;
+        self.sequence = self.sequence.max(sequence);
+        let accepts =
+            is_in_order && !self.is_over && (self.manner == Manner::Accepts || is_known_node);
+        if accepts {
+            self.follows = from;
+        }
+        Some(accepts)
+    }
+
+    pub(crate) fn bye(&mut self, sequence: u32) {
+        self.is_over |= sequence >= self.sequence;
+    }
+}
+
+/// All calls, in the order of their start.
+#[derive(Default)]
+pub(crate) struct Calls {
+    order: Vec<CallId>,
+    by_id: BTreeMap<CallId, Call>,
+}
+
+impl Calls {
+    pub(crate) fn add(&mut self, call: Call) -> CallId {
+        let id = CallId::from_random(self.order.len() as u128);
+        self.order.push(id.clone());
+        self.by_id.insert(id.clone(), call);
+        id
+    }
+
+    pub(crate) fn get(&mut self, id: &CallId) -> &mut Call {
+        self.by_id.get_mut(id).expect("a call")
+    }
+
+    pub(crate) fn ids(&self) -> Vec<CallId> {
+        self.order.clone()
+    }
+
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (&CallId, &Call)> {
+        self.order.iter().map(|id| (id, &self.by_id[id]))
+    }
+
+    pub(crate) fn followed_nodes(&self) -> Vec<NodeId> {
+        self.iter().map(|(_, call)| call.follows.node).collect()
+    }
+
+    pub(crate) fn ends(&self) -> Vec<usize> {
+        self.iter().map(|(_, call)| call.reporters.len()).collect()
+    }
+}

@@ -1,0 +1,129 @@
+//! The faults, and their random schedule.
+
+use std::time::Duration;
+
+use rand::Rng as _;
+use rand::seq::IndexedRandom as _;
+use tandem_failover::NodeId;
+
+use crate::calls::Manner;
+use crate::network::{RegionId, peers_of, region_of};
+use crate::world::{World, is_gateway};
+
+/// The faults of one schedule take about 30 s, which is less than `max_outage`.
+const STEPS: usize = 30;
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Fault {
+    /// `kill -9`: the machine refuses connections.
+    Kill(NodeId),
+    PowerOff(NodeId),
+    Restart(NodeId),
+    Pause(NodeId, Duration),
+    /// `cluster remove`, for a node that is down.
+    Remove(NodeId),
+    LoseRegion(RegionId),
+    /// A region is cut off together with its peers.
+    CutRegion(RegionId),
+    CutLink(RegionId, RegionId),
+    /// A node reaches neither other nodes nor peers.
+    Isolate(NodeId),
+    CutOneWay(NodeId, NodeId),
+    Loss,
+    Heal,
+    HandOver(NodeId, NodeId),
+}
+
+impl Fault {
+    pub(crate) fn inject(self, world: &mut World) {
+        world.trace(format_args!("{self:?}"));
+        match self {
+            Self::Kill(node) => world.stop(node, true),
+            Self::PowerOff(node) => world.stop(node, false),
+            Self::Restart(node) => world.start(node),
+            Self::Pause(node, duration) => world.pause(node, duration),
+            Self::Remove(node) => world.remove(node),
+            Self::LoseRegion(region) => {
+                for node in world.members() {
+                    if region_of(node) == region {
+                        world.stop(node, false);
+                    }
+                }
+            }
+            Self::CutRegion(region) => cut(world, |one, other| {
+                region_of(one) == region && region_of(other) != region
+            }),
+            Self::CutLink(first, second) => cut(world, |one, other| {
+                region_of(one) == first && region_of(other) == second
+            }),
+            Self::Isolate(node) => cut(world, |one, _| one == node),
+            Self::CutOneWay(from, to) => world.network.cut(from, to),
+            Self::Loss => world.network.set_loss(0.1),
+            Self::Heal => world.network.heal(),
+            Self::HandOver(from, to) => world.hand_over(from, to),
+        }
+    }
+
+    fn random(world: &mut World) -> Self {
+        let members = world.members();
+        let [one, other] = [(); 2].map(|()| *members.choose(&mut world.random).expect("a member"));
+        let pause = Duration::from_millis(world.random.random_range(300..20_000));
+        match world.random.random_range(0..20) {
+            0 | 1 => Self::Kill(one),
+            2 => Self::PowerOff(one),
+            3..=6 => Self::Restart(one),
+            7 | 8 => Self::Pause(one, pause),
+            9 => Self::Remove(one),
+            10 => Self::LoseRegion(region_of(one)),
+            11 => Self::CutRegion(region_of(one)),
+            12 => Self::CutLink(region_of(one), region_of(other)),
+            13 => Self::Isolate(one),
+            14 => Self::CutOneWay(one, other),
+            15 => Self::Loss,
+            16 | 17 => Self::Heal,
+            _ => Self::HandOver(one, other),
+        }
+    }
+}
+
+/// Cuts both directions between all pairs of hosts that `is_meant`.
+fn cut(world: &mut World, is_meant: impl Fn(NodeId, NodeId) -> bool) {
+    let mut hosts = world.members();
+    hosts.extend([1, 2, 3].map(peers_of));
+    for &one in &hosts {
+        for &other in hosts.iter().filter(|other| is_meant(one, **other)) {
+            world.network.cut(one, other);
+            world.network.cut(other, one);
+        }
+    }
+}
+
+/// Starts and ends calls, and injects faults between them.
+pub(crate) fn run_schedule(world: &mut World) {
+    for step in 0..STEPS {
+        let node = *world.members().choose(&mut world.random).expect("a member");
+        if is_gateway(node) && world.is_awake(node) {
+            let home = region_of(node);
+            let residencies = [vec![], vec![], vec![home], vec![home, home % 3 + 1]];
+            let regions = residencies.choose(&mut world.random).expect("a residency");
+            let manners = [
+                Manner::Accepts,
+                Manner::Accepts,
+                Manner::Refuses,
+                Manner::Deaf,
+            ];
+            let manner = *manners.choose(&mut world.random).expect("a manner");
+            world.start_call(node, regions, manner);
+        }
+        if world.random.random_bool(0.3)
+            && let Some(id) = world.calls.ids().choose(&mut world.random)
+        {
+            world.hang_up(id);
+        }
+        let pause = Duration::from_millis(world.random.random_range(10..2000));
+        world.run_for(pause);
+        if step >= 4 && world.random.random_bool(0.4) {
+            Fault::random(world).inject(world);
+        }
+    }
+}

@@ -1,0 +1,126 @@
+//! Runs the protocol of failover in a simulated world with faults. See `docs/simulation.md`.
+//!
+//! `SIM_SEED` runs one seed, `SIM_SEEDS` sets their number, and `SIM_TRACE` prints the events.
+
+mod calls;
+mod detector;
+mod faults;
+mod gateway;
+mod network;
+mod world;
+
+use std::time::Duration;
+
+use faults::Fault;
+use tandem_failover::NodeId;
+use world::World;
+
+/// The seeds of CI.
+const SEEDS: u64 = 24;
+/// The tens of a node's id give its region. Node 15 is no gateway, and so only a witness.
+const PAIRS: &[NodeId] = &[11, 12, 15, 21, 22, 31, 32];
+const LAYOUTS: [&[NodeId]; 5] = [
+    PAIRS,
+    &[11, 21, 31],
+    &[11, 12, 13],
+    &[11, 12],
+    &[11, 12, 21, 31],
+];
+
+fn seconds(seconds: u64) -> Duration {
+    Duration::from_secs(seconds)
+}
+
+fn setting(name: &str) -> Option<u64> {
+    let value = std::env::var(name).ok()?;
+    Some(value.parse().expect("a number"))
+}
+
+/// A world whose gateway 31 has calls with every kind of residency, with peers that accept a re-INVITE.
+fn world_with_calls() -> World {
+    let mut world = World::new(1, PAIRS);
+    for regions in [&[][..], &[3], &[1, 3]] {
+        world.start_call(31, regions, calls::Manner::Accepts);
+    }
+    world.run_for(seconds(2));
+    world
+}
+
+#[test]
+fn random_faults() {
+    let seeds = match setting("SIM_SEED") {
+        Some(seed) => seed..seed + 1,
+        None => 0..setting("SIM_SEEDS").unwrap_or(SEEDS),
+    };
+    for seed in seeds {
+        let layout = LAYOUTS[usize::try_from(seed).expect("a small seed") % LAYOUTS.len()];
+        let mut world = World::new(seed, layout);
+        faults::run_schedule(&mut world);
+        world.heal_and_check();
+    }
+}
+
+#[test]
+fn silent_host_is_replaced_within_two_seconds() {
+    let mut world = world_with_calls();
+    Fault::PowerOff(31).inject(&mut world);
+    world.run_for(seconds(2));
+    assert_eq!(world.calls.followed_nodes(), [32, 32, 32]);
+    world.heal_and_check();
+}
+
+#[test]
+fn lost_region_is_replaced_within_the_residency() {
+    let mut world = world_with_calls();
+    Fault::LoseRegion(3).inject(&mut world);
+    world.run_for(seconds(5));
+    assert_eq!(world.calls.followed_nodes(), [21, 31, 11]);
+    world.run_for(seconds(10));
+    assert_eq!(world.calls.ends(), [0, 0, 0]);
+    for node in [31, 32] {
+        Fault::Remove(node).inject(&mut world);
+    }
+    world.run_for(seconds(3));
+    assert_eq!(world.calls.ends(), [0, 1, 0]);
+    world.heal_and_check();
+}
+
+#[test]
+fn broken_link_and_isolated_region_take_nothing_away() {
+    for fault in [Fault::CutLink(2, 3), Fault::CutRegion(3)] {
+        let mut world = world_with_calls();
+        fault.inject(&mut world);
+        world.run_for(seconds(70));
+        world.network.heal();
+        world.run_for(seconds(10));
+        assert_eq!(world.calls.followed_nodes(), [31, 31, 31], "{fault:?}");
+        assert_eq!(world.calls.ends(), [0, 0, 0], "{fault:?}");
+        world.heal_and_check();
+    }
+}
+
+#[test]
+fn paused_node_keeps_the_calls_that_do_not_move() {
+    for pause in [1, 5, 30] {
+        let mut world = World::new(pause, PAIRS);
+        world.start_call(11, &[], calls::Manner::Refuses);
+        world.start_call(11, &[], calls::Manner::Deaf);
+        world.run_for(seconds(1));
+        Fault::Pause(11, seconds(pause)).inject(&mut world);
+        world.run_for(seconds(pause + 10));
+        assert_eq!(world.carriers_of_calls(), [[11], [11]]);
+        assert_eq!(world.calls.ends(), [0, 0]);
+        world.heal_and_check();
+    }
+}
+
+#[test]
+fn idle_gateways_send_nothing() {
+    let mut world = world_with_calls();
+    world.hang_up_all();
+    world.run_for(seconds(2));
+    let sent = world.network.sent();
+    world.run_for(seconds(30));
+    assert_eq!(world.network.sent(), sent);
+    assert!(world.is_idle());
+}

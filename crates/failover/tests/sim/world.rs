@@ -1,0 +1,648 @@
+//! Nodes that run the real protocol in simulated time, and the checks of the invariants.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::time::{Duration, Instant};
+
+use rand::SeedableRng as _;
+use rand::rngs::StdRng;
+use tandem_failover::{
+    Config, Members, NodeId, Outgoing, Output, Process, Protocol, Recovered, Report, Request,
+    Survey, Topic,
+};
+use tandem_model::{CallId, Residency};
+
+use crate::calls::{Call, Calls, Manner};
+use crate::detector::{Detector, PROBE_INTERVAL, Probe};
+use crate::gateway::{Context, Gateway};
+use crate::network::{Network, RegionId, peers_of, region_name, region_of, round_trip};
+
+const TICK: Duration = Duration::from_millis(50);
+/// Enough for the longest pause, an inquiry, two attempts and a media timeout.
+const SETTLE_TIME: Duration = Duration::from_secs(60);
+
+pub(crate) fn is_gateway(node: NodeId) -> bool {
+    node % 10 != 5
+}
+
+pub(crate) struct World {
+    pub(crate) random: StdRng,
+    pub(crate) network: Network,
+    pub(crate) calls: Calls,
+    seed: u64,
+    is_traced: bool,
+    began_at: Instant,
+    now: Instant,
+    hosts: BTreeMap<NodeId, Host>,
+    /// By their time, and then in the order in which they were scheduled.
+    events: BTreeMap<(Instant, u64), (Process, Event)>,
+    /// Numbers events, requests and incarnations.
+    serial: u64,
+    /// The calls that were on the disk of a removed node.
+    removed_calls: BTreeSet<CallId>,
+}
+
+#[derive(Default)]
+struct Host {
+    node: Option<Node>,
+    refuses_connections: bool,
+    disk: Recovered,
+    stopped_at: Option<Instant>,
+}
+
+struct Node {
+    process: Process,
+    protocol: Protocol,
+    gateway: Gateway,
+    detectors: BTreeMap<NodeId, Detector>,
+    probes_at: Instant,
+    wakes_at: Instant,
+    /// The requests without an outcome, by their numbers.
+    requests: BTreeMap<u64, (NodeId, Purpose)>,
+    /// The surveys that wait for their probes, by the numbers of their requests.
+    testimonies: BTreeMap<u64, Testimony>,
+}
+
+enum Purpose {
+    Protocol(Topic),
+    Probe { testimony: u64 },
+}
+
+struct Testimony {
+    requester: Process,
+    survey: Survey,
+    open_probes: usize,
+    replies: Vec<(NodeId, Report)>,
+}
+
+enum Event {
+    Tick,
+    Request {
+        from: Process,
+        number: u64,
+        request: Box<Request>,
+    },
+    /// A reply, an error or a timeout. Only the first outcome of a request counts.
+    Outcome {
+        number: u64,
+        report: Option<Report>,
+    },
+    Bye(CallId),
+}
+
+/// The life of nodes and calls.
+impl World {
+    pub(crate) fn new(seed: u64, layout: &[NodeId]) -> Self {
+        let now = Instant::now();
+        let mut world = Self {
+            random: StdRng::seed_from_u64(seed),
+            network: Network::default(),
+            calls: Calls::default(),
+            seed,
+            is_traced: std::env::var_os("SIM_TRACE").is_some(),
+            began_at: now,
+            now,
+            hosts: layout.iter().map(|node| (*node, Host::default())).collect(),
+            events: BTreeMap::new(),
+            serial: 0,
+            removed_calls: BTreeSet::new(),
+        };
+        for &node in layout {
+            world.start(node);
+        }
+        world.run_for(2 * PROBE_INTERVAL);
+        world
+    }
+
+    pub(crate) fn members(&self) -> Vec<NodeId> {
+        self.hosts.keys().copied().collect()
+    }
+
+    pub(crate) fn is_awake(&self, id: NodeId) -> bool {
+        self.running(id)
+            .is_some_and(|node| node.wakes_at <= self.now)
+    }
+
+    /// Starts a node with its disk, unless it runs.
+    pub(crate) fn start(&mut self, id: NodeId) {
+        if self.running(id).is_some() {
+            return;
+        }
+        let process = Process {
+            node: id,
+            incarnation: self.next_serial(),
+        };
+        let others = self.members().into_iter().filter(|other| *other != id);
+        let mut node = Node {
+            process,
+            protocol: Protocol::new(process, Config::default()),
+            gateway: Gateway::new(process, self.now),
+            detectors: others
+                .map(|other| (other, Detector::new(id, other)))
+                .collect(),
+            probes_at: self.now,
+            wakes_at: self.now,
+            requests: BTreeMap::new(),
+            testimonies: BTreeMap::new(),
+        };
+        node.pass_members();
+        let host = self.hosts.get_mut(&id).expect("a member");
+        let mut recovered = host.disk.clone();
+        recovered.age = host.stopped_at.map_or(Duration::ZERO, |at| self.now - at);
+        node.protocol.recover(recovered, self.now);
+        host.node = Some(node);
+        self.schedule(Duration::ZERO, process, Event::Tick);
+    }
+
+    pub(crate) fn stop(&mut self, id: NodeId, refuses_connections: bool) {
+        let host = self.hosts.get_mut(&id).expect("a member");
+        if host.node.take().is_some() {
+            host.refuses_connections = refuses_connections;
+            host.stopped_at = Some(self.now);
+        }
+    }
+
+    pub(crate) fn pause(&mut self, id: NodeId, duration: Duration) {
+        let now = self.now;
+        if let Some(node) = self.running_mut(id) {
+            node.wakes_at = node.wakes_at.max(now + duration);
+        }
+    }
+
+    /// Removes a node for good, unless it runs or is the last one.
+    pub(crate) fn remove(&mut self, id: NodeId) {
+        if self.running(id).is_some() || self.hosts.len() == 1 {
+            return;
+        }
+        let host = self.hosts.remove(&id).expect("a member");
+        self.removed_calls
+            .extend(host.disk.copies().keys().cloned());
+        for node in self
+            .hosts
+            .values_mut()
+            .filter_map(|host| host.node.as_mut())
+        {
+            node.detectors.remove(&id);
+            node.pass_members();
+        }
+    }
+
+    pub(crate) fn start_call(&mut self, node: NodeId, regions: &[RegionId], manner: Manner) {
+        let id = self.calls.add(Call {
+            host: peers_of(region_of(node)),
+            residency: Residency::within(regions.iter().copied().map(region_name)),
+            manner,
+            follows: self.running(node).expect("a running node").process,
+            sequence: 1,
+            is_over: false,
+            reporters: Vec::new(),
+            carriers: BTreeSet::new(),
+        });
+        self.trace(format_args!(
+            "{id} starts at {node}, within {regions:?}: {manner:?}"
+        ));
+        self.with_gateway(node, |gateway, cx| gateway.answer(&id, cx));
+        self.advance(node);
+    }
+
+    pub(crate) fn hang_up(&mut self, id: &CallId) {
+        self.trace(format_args!("the peer of {id} hangs up"));
+        let call = self.calls.get(id);
+        let was_over = std::mem::replace(&mut call.is_over, true);
+        let gateway = call.follows;
+        if !was_over && self.network.connects(call.host, gateway.node) {
+            self.schedule(Duration::ZERO, gateway, Event::Bye(id.clone()));
+        }
+    }
+
+    pub(crate) fn hang_up_all(&mut self) {
+        for id in self.calls.ids() {
+            self.hang_up(&id);
+        }
+    }
+
+    /// Offers all calls of a node to another gateway. The protocol alone must tell the former owner the outcome.
+    pub(crate) fn hand_over(&mut self, from: NodeId, to: NodeId) {
+        let are_ready = self.is_awake(from) && self.is_awake(to) && self.network.connects(from, to);
+        if !are_ready || !is_gateway(to) {
+            return;
+        }
+        for id in self.calls.ids() {
+            let owner = self.running_mut(from).expect("a running node");
+            let process = owner.process;
+            let Some(copy) = owner.protocol.offer(&id, to) else {
+                continue;
+            };
+            self.with_gateway(to, |gateway, cx| {
+                if let Some(orphan) = cx.protocol.adopt(&id, copy, process) {
+                    gateway.resume(&orphan, cx);
+                }
+            });
+        }
+    }
+
+    #[expect(
+        clippy::print_stdout,
+        reason = "the trace is for the reader of a failed seed"
+    )]
+    pub(crate) fn trace(&self, text: fmt::Arguments<'_>) {
+        if self.is_traced {
+            println!("{:7.3} {text}", (self.now - self.began_at).as_secs_f64());
+        }
+    }
+}
+
+/// The invariants. Those of the residency are checked where copies and calls arrive.
+impl World {
+    pub(crate) fn heal_and_check(&mut self) {
+        self.trace(format_args!("all heals"));
+        self.network.heal();
+        for node in self.members() {
+            self.start(node);
+        }
+        self.run_for(SETTLE_TIME);
+        let seed = self.seed;
+        for ((id, call), carriers) in self.calls.iter().zip(self.carriers_of_calls()) {
+            let context = format!("seed {seed}, {id} at {carriers:?}: {call:?}");
+            assert!(carriers.len() <= 1, "several owners: {context}");
+            if let [carrier] = carriers[..] {
+                assert_eq!(
+                    carrier, call.follows.node,
+                    "the peer is elsewhere: {context}"
+                );
+                assert!(
+                    call.reporters.is_empty() || self.has_lost_witness(call),
+                    "a false end: {context}"
+                );
+            }
+        }
+        self.hang_up_all();
+        self.run_for(Duration::from_secs(3));
+        for (id, call) in self.calls.iter() {
+            let context = format!("seed {seed}, {id}: {call:?}");
+            // A removal takes a disk away, and a crash of the standbys their memory.
+            let may_be_lost = self.removed_calls.contains(id);
+            assert!(
+                !call.reporters.is_empty() || may_be_lost,
+                "no end: {context}"
+            );
+            assert!(
+                call.reporters.len() <= 1 || self.has_lost_witness(call),
+                "several ends: {context}"
+            );
+        }
+        assert!(self.is_idle(), "seed {seed}: copies or requests remain");
+    }
+
+    /// Whether the knowledge of a call's end can have died with a process: the one that reported it, or the second of two
+    /// that had the call. The end may then be reported again, under the same id.
+    fn has_lost_witness(&self, call: &Call) -> bool {
+        let has_failed = |process: &&Process| {
+            self.running(process.node)
+                .is_none_or(|node| node.process != **process)
+        };
+        let failed_reporters = call.reporters.iter().filter(has_failed).count();
+        failed_reporters > 0 || call.carriers.iter().filter(has_failed).count() > 1
+    }
+
+    pub(crate) fn carriers_of_calls(&self) -> Vec<Vec<NodeId>> {
+        let carriers = |id| {
+            let nodes = self.members().into_iter();
+            nodes
+                .filter(|node| self.running(*node).is_some_and(|node| node.gateway.has(id)))
+                .collect()
+        };
+        self.calls.iter().map(|(id, _)| carriers(id)).collect()
+    }
+
+    pub(crate) fn is_idle(&self) -> bool {
+        let mut nodes = self.hosts.values().filter_map(|host| host.node.as_ref());
+        nodes.all(|node| {
+            node.protocol.poll_timeout(self.now).is_none() && node.protocol.watched().is_empty()
+        })
+    }
+}
+
+/// The events, and the adapter of the protocol.
+impl World {
+    pub(crate) fn run_for(&mut self, duration: Duration) {
+        let end = self.now + duration;
+        while let Some(entry) = self
+            .events
+            .first_entry()
+            .filter(|entry| entry.key().0 <= end)
+        {
+            self.now = entry.key().0;
+            let (process, event) = entry.remove();
+            let Some(node) = self
+                .running(process.node)
+                .filter(|node| node.process == process)
+            else {
+                continue;
+            };
+            if node.wakes_at > self.now {
+                self.schedule(node.wakes_at - self.now, process, event);
+            } else {
+                self.handle(process, event);
+            }
+        }
+        self.now = end;
+    }
+
+    fn handle(&mut self, process: Process, event: Event) {
+        let id = process.node;
+        match event {
+            Event::Tick => {
+                self.schedule(TICK, process, Event::Tick);
+                let has_news = self.detect_failures(id);
+                let now = self.now;
+                if !has_news && self.node(id).protocol.poll_timeout(now).is_none() {
+                    return;
+                }
+                // The gateway comes first, because after a pause its timers may fire before any message is read.
+                self.with_gateway(id, Gateway::advance);
+            }
+            Event::Request {
+                from,
+                number,
+                request,
+            } => self.handle_request(id, from, number, *request),
+            Event::Outcome { number, report } => {
+                let Some((other, purpose)) = self.node(id).requests.remove(&number) else {
+                    return;
+                };
+                self.handle_outcome(id, other, &purpose, report);
+            }
+            Event::Bye(call) => self.with_gateway(id, |gateway, cx| gateway.handle_bye(&call, cx)),
+        }
+        self.advance(id);
+    }
+
+    fn detect_failures(&mut self, id: NodeId) -> bool {
+        let now = self.now;
+        if now < self.node(id).probes_at {
+            return false;
+        }
+        self.node(id).probes_at = now + PROBE_INTERVAL;
+        let mut has_changed = false;
+        for other in self.members().into_iter().filter(|other| *other != id) {
+            let is_connected = self.network.connects(id, other);
+            let probe = match self.running(other) {
+                Some(node) if is_connected && self.is_awake(other) => Probe::Answered {
+                    incarnation: node.process.incarnation,
+                },
+                None if is_connected && self.hosts[&other].refuses_connections => Probe::Refused,
+                Some(_) | None => Probe::Unanswered,
+            };
+            has_changed |= self
+                .node(id)
+                .detectors
+                .get_mut(&other)
+                .expect("a member")
+                .handle(&probe);
+        }
+        if has_changed {
+            self.node(id).pass_members();
+        }
+        has_changed
+    }
+
+    fn advance(&mut self, id: NodeId) {
+        let now = self.now;
+        self.node(id).protocol.advance(now);
+        while let Some(output) = self.node(id).protocol.poll_output() {
+            self.carry_out(id, output);
+        }
+        let host = self.hosts.get_mut(&id).expect("a member");
+        let protocol = &mut host.node.as_mut().expect("a running node").protocol;
+        if !protocol.is_disk_up_to_date() || protocol.own_calls() > 0 {
+            host.disk.apply(protocol.next_disk_batch());
+        }
+    }
+
+    fn carry_out(&mut self, id: NodeId, output: Output) {
+        match output {
+            Output::Send(outgoing) => {
+                let Outgoing {
+                    node,
+                    topic,
+                    timeout,
+                    request,
+                } = *outgoing;
+                self.send(id, node, request, timeout, Purpose::Protocol(topic));
+            }
+            Output::Resume(orphan) => {
+                self.trace(format_args!(
+                    "{id} tries {}, {} epochs on",
+                    orphan.id, orphan.take_overs
+                ));
+                self.with_gateway(id, |gateway, cx| gateway.resume(&orphan, cx));
+            }
+            Output::ReportLost(call) => {
+                self.trace(format_args!("{id} reports {} as lost", call.id));
+                let process = self.node(id).process;
+                self.calls.get(&call.id).reporters.push(process);
+            }
+            Output::Advise(call, advice) => {
+                self.trace(format_args!("{id} advises {call}: {advice:?}"));
+                self.with_gateway(id, |gateway, cx| gateway.advise(&call, advice, cx));
+            }
+            Output::Fence { superseded, lease } => {
+                self.with_gateway(id, |gateway, cx| gateway.fence(&superseded, lease, cx));
+            }
+            Output::Log(decision) => self.trace(format_args!("{id}: {decision:?}")),
+        }
+    }
+
+    fn send(
+        &mut self,
+        id: NodeId,
+        to: NodeId,
+        request: Request,
+        timeout: Duration,
+        purpose: Purpose,
+    ) {
+        if let Request::Store { batch, .. } = &request {
+            for (call, copy) in &batch.saved {
+                let is_allowed = self
+                    .calls
+                    .get(call)
+                    .residency
+                    .allows(Some(&region_name(region_of(to))));
+                assert!(
+                    is_allowed || !copy.has_facts(),
+                    "seed {}: {call} is copied to {to}",
+                    self.seed
+                );
+            }
+        }
+        let number = self.next_serial();
+        let from = self.node(id).process;
+        self.node(id).requests.insert(number, (to, purpose));
+        self.schedule(
+            timeout,
+            from,
+            Event::Outcome {
+                number,
+                report: None,
+            },
+        );
+        let Some(delay) = self.network.carry(id, to, &mut self.random) else {
+            return;
+        };
+        if let Some(receiver) = self.running(to).map(|node| node.process) {
+            let request = Box::new(request);
+            self.schedule(
+                delay,
+                receiver,
+                Event::Request {
+                    from,
+                    number,
+                    request,
+                },
+            );
+        } else if self
+            .hosts
+            .get(&to)
+            .is_none_or(|host| host.refuses_connections)
+        {
+            self.schedule(
+                round_trip(id, to),
+                from,
+                Event::Outcome {
+                    number,
+                    report: None,
+                },
+            );
+        }
+    }
+
+    fn handle_request(&mut self, id: NodeId, from: Process, number: u64, request: Request) {
+        let now = self.now;
+        let Request::Survey(survey) = request else {
+            let report = self.node(id).protocol.handle_request(request, now).ok();
+            return self.reply(id, from, number, report);
+        };
+        let mut open_probes = 0;
+        for &probed in &survey.probes {
+            if let Some(detector) = self.node(id).detectors.get(&probed) {
+                let timeout = detector.member.probe_timeout();
+                let probe = Request::Survey(survey.probe(probed));
+                self.send(
+                    id,
+                    probed,
+                    probe,
+                    timeout,
+                    Purpose::Probe { testimony: number },
+                );
+                open_probes += 1;
+            }
+        }
+        let testimony = Testimony {
+            requester: from,
+            survey,
+            open_probes,
+            replies: Vec::new(),
+        };
+        self.node(id).testimonies.insert(number, testimony);
+        self.testify_if_ready(id, number);
+    }
+
+    fn handle_outcome(
+        &mut self,
+        id: NodeId,
+        other: NodeId,
+        purpose: &Purpose,
+        report: Option<Report>,
+    ) {
+        let now = self.now;
+        match *purpose {
+            Purpose::Protocol(topic) => self
+                .node(id)
+                .protocol
+                .handle_reply(other, topic, report, now),
+            Purpose::Probe { testimony: number } => {
+                let testimony = self
+                    .node(id)
+                    .testimonies
+                    .get_mut(&number)
+                    .expect("a testimony");
+                testimony.open_probes -= 1;
+                testimony
+                    .replies
+                    .extend(report.map(|report| (other, report)));
+                self.testify_if_ready(id, number);
+            }
+        }
+    }
+
+    fn testify_if_ready(&mut self, id: NodeId, number: u64) {
+        let now = self.now;
+        let node = self.node(id);
+        if node.testimonies[&number].open_probes > 0 {
+            return;
+        }
+        let testimony = node.testimonies.remove(&number).expect("a testimony");
+        let owner = testimony.survey.owner;
+        let report = node
+            .protocol
+            .handle_request(Request::Survey(testimony.survey), now);
+        let mut report = report.expect("a report");
+        for (probed, reply) in testimony.replies {
+            report.add_probe(owner, probed, reply);
+        }
+        self.reply(id, testimony.requester, number, Some(report));
+    }
+
+    fn reply(&mut self, id: NodeId, to: Process, number: u64, report: Option<Report>) {
+        if let Some(delay) = self.network.carry(id, to.node, &mut self.random) {
+            self.schedule(delay, to, Event::Outcome { number, report });
+        }
+    }
+
+    fn with_gateway(&mut self, id: NodeId, work: impl FnOnce(&mut Gateway, &mut Context<'_>)) {
+        let host = self.hosts.get_mut(&id).expect("a member");
+        let node = host.node.as_mut().expect("a running node");
+        let mut cx = Context {
+            protocol: &mut node.protocol,
+            calls: &mut self.calls,
+            network: &self.network,
+            now: self.now,
+        };
+        work(&mut node.gateway, &mut cx);
+    }
+
+    fn schedule(&mut self, delay: Duration, process: Process, event: Event) {
+        let key = (self.now + delay, self.next_serial());
+        self.events.insert(key, (process, event));
+    }
+
+    fn next_serial(&mut self) -> u64 {
+        self.serial += 1;
+        self.serial
+    }
+
+    fn running(&self, id: NodeId) -> Option<&Node> {
+        self.hosts.get(&id)?.node.as_ref()
+    }
+
+    fn running_mut(&mut self, id: NodeId) -> Option<&mut Node> {
+        self.hosts.get_mut(&id)?.node.as_mut()
+    }
+
+    fn node(&mut self, id: NodeId) -> &mut Node {
+        self.running_mut(id).expect("a running node")
+    }
+}
+
+impl Node {
+    fn pass_members(&mut self) {
+        let detectors = self.detectors.iter();
+        self.protocol.set_members(Members {
+            region: Some(region_name(region_of(self.process.node))),
+            others: detectors
+                .map(|(node, detector)| (*node, detector.member.clone()))
+                .collect(),
+        });
+    }
+}

@@ -1,0 +1,100 @@
+//! The outline of a restricted call: all that a node outside its residency keeps, so that it can report the call's end.
+
+use std::net::Ipv4Addr;
+
+use bytes::Bytes;
+use prost::Message as _;
+use tandem_call_log::{CallRecord, Direction, Parties, Times};
+use tandem_coordination::failover::Saved;
+use tandem_model::{CallId, PhoneNumber, Residency, Timestamp};
+use tandem_wire::internal as wire;
+
+use crate::record;
+use crate::services::Services;
+
+/// The state to copy: the facts of a live call, and its outline if some regions must not have them.
+pub(crate) fn around(
+    facts: Bytes,
+    residency: Residency,
+    id: &CallId,
+    services: &Services,
+) -> Saved {
+    let mut outline = Bytes::new();
+    if residency.is_restricted()
+        && let Some(record) = services.plane.calls().get(id)
+    {
+        outline = encode(&record);
+    }
+    Saved {
+        facts,
+        residency,
+        outline,
+    }
+}
+
+fn encode(record: &CallRecord) -> Bytes {
+    // The part after the @ is often the address of the phone (RFC 3261 §8.1.1.4).
+    let local_id = record.sip_call_id.split('@').next().unwrap_or_default();
+    let outline = wire::CallOutline {
+        sip_call_id: local_id.to_owned(),
+        is_outbound: record.direction == Direction::Outbound,
+        started_unix_nanos: record.times.started.unix_nanos,
+        answered_unix_nanos: record.times.answered.map(|at| at.unix_nanos),
+    };
+    outline.encode_to_vec().into()
+}
+
+/// A record without parties, room and verdict. `None` if the outline is damaged.
+pub(crate) fn record(id: &CallId, outline: Bytes) -> Option<CallRecord> {
+    let outline = wire::CallOutline::decode(outline).ok()?;
+    let direction = if outline.is_outbound {
+        Direction::Outbound
+    } else {
+        Direction::Inbound
+    };
+    let parties = Parties {
+        from: PhoneNumber::new(""),
+        to: PhoneNumber::new(""),
+        source: (Ipv4Addr::UNSPECIFIED, 0).into(),
+        transport: "",
+    };
+    let at = |unix_nanos| Timestamp { unix_nanos };
+    Some(CallRecord {
+        sip_call_id: outline.sip_call_id.into(),
+        times: Times {
+            started: at(outline.started_unix_nanos),
+            answered: outline.answered_unix_nanos.map(at),
+            ended: None,
+        },
+        final_status: outline.answered_unix_nanos.map(|_| 200),
+        ..record::begun(id, direction, parties)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn outline_has_no_number_and_no_address() {
+        let id = CallId::from_random(1);
+        let parties = Parties {
+            from: PhoneNumber::new("+4930111"),
+            to: PhoneNumber::new("+4930222"),
+            source: (Ipv4Addr::new(192, 0, 2, 7), 5060).into(),
+            transport: "UDP",
+        };
+        let call = CallRecord {
+            sip_call_id: "a84b4c76@192.0.2.7".into(),
+            identity: Some("sip_+4930111".into()),
+            ..record::begun(&id, Direction::Outbound, parties)
+        };
+        let outline = encode(&call);
+        let text = String::from_utf8_lossy(&outline).into_owned();
+        assert!(!text.contains("4930") && !text.contains("192.0"), "{text}");
+        let read = record(&id, outline).expect("a record");
+        assert_eq!(&*read.sip_call_id, "a84b4c76");
+        assert_eq!(read.direction, call.direction);
+        assert_eq!(read.times, call.times);
+    }
+}

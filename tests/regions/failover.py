@@ -1,0 +1,84 @@
+"""Calls outlive their host and their region, and each of them ends once."""
+import signal
+import time
+
+from callers import WEBHOOKS, CallEnds, Callers
+from world import ALL_ROLES, GATEWAY, World, until
+
+LAYOUT = {11: ALL_ROLES, 21: GATEWAY, 31: GATEWAY, 32: GATEWAY}
+
+
+def await_copies(node, count):
+    series = 'tandem_failover_copies{holder="standby"}'
+    until(f"{node} has {count} copies", lambda: node.metric(series) == count)
+
+
+def await_failed_take_overs(node, count):
+    series = 'tandem_failover_calls_total{outcome="failed"}'
+    until(f"{node} has tried {count} calls in vain", lambda: (node.metric(series) or 0) >= count)
+
+
+def power_off(world, *nodes):
+    """Ends nodes at the same moment, and returns that."""
+    world.network.cut(*nodes)
+    lost_at = time.monotonic()
+    for node in nodes:
+        node.kill()
+    return lost_at
+
+
+def paused_host():
+    """Calls whose peers accept move to the standby, and the others stay. The former owner ends none of them."""
+    with (
+        World(LAYOUT, sections=WEBHOOKS) as world,
+        CallEnds(world) as ends,
+        Callers(world, "ap") as moving,
+        Callers(world, "ap") as staying,
+    ):
+        owner = world[31]
+        standby = world[32]
+        moving.dial_pairs(owner, 1)
+        staying.dial_pairs(owner, 1)
+        staying.status = 488
+        await_copies(standby, 4)
+
+        owner.process.send_signal(signal.SIGSTOP)
+        moving.gaps([owner], since=time.monotonic())
+        await_failed_take_overs(standby, 2)
+        owner.process.send_signal(signal.SIGCONT)
+        until("the owner drops the calls that have moved", lambda: owner.metric('tandem_failover_copies{holder="owner"}') == 2)
+        assert (moving.gateways(), staying.gateways()) == ({standby.ip}, {owner.ip})
+
+        for callers in moving, staying:
+            callers.hang_up()
+            ends.expect(callers, "caller-hangup")
+
+
+def lost_region():
+    """Another region continues the calls. Those whose peers do not answer end when their nodes are removed, not earlier."""
+    with (
+        World(LAYOUT, sections=WEBHOOKS) as world,
+        CallEnds(world) as ends,
+        Callers(world, "ap") as moving,
+        Callers(world, "ap") as deaf,
+    ):
+        lost = [world[31], world[32]]
+        far_standby = world[21]
+        moving.dial_pairs(world[31], 1)
+        deaf.dial_pairs(world[32], 1)
+        deaf.status = None
+        await_copies(far_standby, 4)
+
+        moving.gaps(lost, since=power_off(world, *lost))
+        assert moving.gateways() == {far_standby.ip}
+        await_failed_take_overs(far_standby, 2)
+        assert not ends.events, "the region may only be cut off, together with its callers"
+
+        for node in lost:
+            world[11].cluster("remove", node.number)
+        ends.expect(deaf, "node-lost")
+        moving.hang_up()
+        ends.expect(moving, "caller-hangup")
+
+
+TESTS = [lost_region, paused_host]
