@@ -11,7 +11,7 @@ x-node: &node
     dockerfile: cluster/Dockerfile
   network_mode: host
   restart: unless-stopped
-  # Must be longer than sip.drain_deadline.
+  # A minute longer than sip.drain_deadline, for calls that cannot move to another node.
   stop_grace_period: 11m
   ulimits:
     nofile: 1048576

@@ -14,7 +14,7 @@ region: local
 # The IPv4 address that nodes listen on; "$POD_IP" stands for that of the host. Nodes use the host's network, because RTP
 # needs thousands of ports, so the host's firewall decides who reaches them.
 bind: 0.0.0.0
-# How long calls may continue when a pod stops.
+# How long calls that cannot move to another pod may continue when a pod stops.
 drainSeconds: 600
 
 # Settings by section, as `tandem config show` lists them. Texts may contain $POD_IP and the variables of `env`.

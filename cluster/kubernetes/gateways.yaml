@@ -67,7 +67,7 @@ spec:
     spec:
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
-      # Must be longer than sip.drain_deadline, because the node lets calls continue after SIGTERM.
+      # A minute longer than sip.drain_deadline. The node waits that long only for calls that cannot move to another one.
       terminationGracePeriodSeconds: 660
       nodeSelector: {topology.kubernetes.io/region: eu}
       affinity:

@@ -75,7 +75,7 @@ spec:
     metadata:
       labels: {app: tandem, role: voter}
     spec:
-      # Must be longer than sip.drain_deadline.
+      # A minute longer than sip.drain_deadline.
       terminationGracePeriodSeconds: 660
       affinity:
         podAntiAffinity:

@@ -158,6 +158,8 @@ async def main(folder, restarts, calls):
         for stop in itertools.islice(itertools.cycle([signal.SIGKILL, signal.SIGTERM]), restarts):
             await stop_under_load(node, load, receiver, calls, stop)
             node = await start()
+        # The last process has left calls, whose callers have gone. They end when their re-INVITEs have failed.
+        await until("the calls have ended", lambda: all(events[-1:] == CALL_EVENTS[-1:] for name, events in receiver.events.items() if name.startswith("call-")))
         pending = {"filter": {"state": "pending"}, "limit": 1}
         await until("all are delivered", lambda: not node.api("ListWebhookEvents", pending, "tandem.admin.v1.Admin")["events"])
         check(load, receiver)

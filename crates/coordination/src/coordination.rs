@@ -6,7 +6,7 @@ use std::sync::Arc;
 use tandem_call_log::trunks::TrunkStates;
 use tandem_control_plane::ControlPlane;
 
-use crate::failover::{CallCopies, Replication};
+use crate::failover::{CallCopies, HandOver, Replication};
 use crate::nodes::Nodes;
 use crate::outbound::{LocalGateway, Outbound, PlacementMetrics, Ringer};
 use crate::phones::{PhoneRegistry, PhoneWriter};
@@ -29,6 +29,7 @@ struct Handles {
     outbound: Arc<Outbound>,
     ringer: Arc<Ringer>,
     replication: Arc<Replication>,
+    hand_over: Arc<HandOver>,
     trunk_states: TrunkStates,
 }
 
@@ -60,6 +61,10 @@ impl Coordination {
         ));
         let ringer = Arc::new(Ringer::new(Arc::clone(&outbound), Arc::clone(&phones)));
         let replication = Arc::new(Replication::new(Arc::clone(&nodes)));
+        let hand_over = Arc::new(HandOver::new(
+            Arc::clone(&replication),
+            Arc::clone(&gateway),
+        ));
 
         let cut_off = {
             let gateway = Arc::clone(&gateway);
@@ -84,6 +89,7 @@ impl Coordination {
             outbound,
             ringer,
             replication,
+            hand_over,
             trunk_states: TrunkStates::default(),
         };
         (Self(Arc::new(handles)), owner)
@@ -141,6 +147,12 @@ impl Coordination {
     #[must_use]
     pub fn replication(&self) -> &Arc<Replication> {
         &self.0.replication
+    }
+
+    /// Moves calls between running gateways.
+    #[must_use]
+    pub fn hand_over(&self) -> &Arc<HandOver> {
+        &self.0.hand_over
     }
 
     /// The copies from which calls are continued after a failure.

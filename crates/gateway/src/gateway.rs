@@ -14,7 +14,7 @@ use tandem_sip_proto::{
 
 use crate::auth::guessing::DelayedRequests;
 use crate::auth::{Authenticator, SharedAuth, StaleCredentials};
-use crate::call::failover::{Failover, fence, save};
+use crate::call::failover::{Failover, fence, hand_over, save, unanswered};
 use crate::call::inbound::intake;
 use crate::call::outbound::placing;
 use crate::call::ringing::revocation::Revocations;
@@ -455,10 +455,10 @@ impl TransactionUser for Gateway {
             GatewayCommand::CutOff(id, reason) => {
                 cx.with_call_by_id(&id, |call, cx| call.end(reason, cx))
             }
-            GatewayCommand::HangUpAll => {
-                for slot in cx.calls.slots() {
-                    cx.with_call(slot, |call, cx| call.end(ReasonCode::Draining, cx));
-                }
+            GatewayCommand::HangUpAll => hand_over::hang_up_all(cx),
+            GatewayCommand::LeaveAll(ending, requester) => {
+                // The shutdown may have given up waiting.
+                let _ = requester.send(hand_over::leave_all(&ending, cx));
             }
             GatewayCommand::Ring(command) => ringing::handle_command(*command, cx),
             GatewayCommand::Move(order) => route::move_order(*order, cx),
@@ -535,6 +535,7 @@ impl TransactionUser for Gateway {
         let cx = &mut self.context(endpoint, now);
         revocation::end_revoked(cx);
         save::save_due(cx);
+        unanswered::handle_timeout(cx);
         cx.siprec.handle_timeout(cx.endpoint, now);
         while let Some(slot) = cx.calls.pop_due(now) {
             cx.with_call(slot, LiveCall::handle_timeout);

@@ -17,6 +17,7 @@ mod facts;
 mod forwarders;
 mod gateway;
 mod login;
+mod mover;
 mod originator;
 mod owner;
 mod pending_byes;
@@ -43,6 +44,7 @@ pub use config::{
 };
 pub use forwarders::MediaEventForwarder;
 pub use gateway::Gateway;
+pub use mover::Mover;
 pub use originator::Originator;
 pub use resumer::Resumer;
 pub use services::Services;

@@ -7,14 +7,10 @@ use tandem_coordination::Coordination;
 use tandem_coordination::failover::{Advice, End, LostCall, Orphan, Resume};
 use tandem_model::{CallId, ReasonCode};
 use tandem_sip_io::{CommandSender, Locals};
-use tandem_sip_proto::Flow;
 use tandem_telemetry::instruments;
 
 use crate::command::{FailoverOrder, GatewayCommand, Order};
-use crate::saved_call::{SavedCall, from_wire, outline};
-
-/// CSeq numbers that each take-over skips: more requests than an owner sends after it has last saved a call.
-pub(crate) const SKIPPED_REQUESTS: u32 = 1_000;
+use crate::saved_call::{RingingCall, SKIPPED_REQUESTS, from_wire, outline};
 
 /// Passes the calls of failed processes to this node's gateway.
 pub struct Resumer {
@@ -38,13 +34,19 @@ impl Resumer {
         }
     }
 
-    /// `None` if this node has no listener for the call's transport.
-    fn flow_to_peer(&self, saved: &SavedCall) -> Option<Flow> {
-        let dialog = &saved.dialog;
-        // A TLS peer that had connected to the failed node must prove the name of its URI (RFC 5922 §7.3).
-        let name = saved.tls_name.clone().or_else(|| dialog.next_host());
-        self.locals
-            .flow(dialog.transport, dialog.peer, &name.unwrap_or_default())
+    fn end_ringing(&self, mut call: RingingCall, take_overs: u32) {
+        for dialog in call.invites.iter_mut().flat_map(|invite| &mut invite.early) {
+            dialog.skip(SKIPPED_REQUESTS.saturating_mul(take_overs));
+        }
+        let record = call.record.clone();
+        // The caller's ACK goes to the thread of our tag. Responses with the branch of another process go to the first.
+        let thread = match call.request {
+            None => Some(self.command_sender.to_owner_of(record.id.as_str())),
+            Some(_) => self.command_sender.to_each().next(),
+        };
+        if !thread.is_some_and(|thread| post(&thread, Order::EndRinging(Box::new(call)))) {
+            abandon(&self.coordination, &record.id.clone(), Some(record));
+        }
     }
 }
 
@@ -55,16 +57,16 @@ impl Resume for Resumer {
             facts,
             take_overs,
         } = orphan;
+        if let Some(call) = from_wire::ringing(&id, facts.clone(), &self.locals) {
+            return self.end_ringing(call, take_overs);
+        }
         let Some(mut saved) = from_wire::call(&id, facts) else {
             tracing::error!(call = %id, "the copy of a call cannot be read: upgrade this node");
             return abandon(&self.coordination, &id, None);
         };
-        saved
-            .dialog
-            .skip(SKIPPED_REQUESTS.saturating_mul(take_overs));
-        saved.session.version += u64::from(take_overs);
+        saved.skip_take_overs(take_overs);
         let record = saved.record.clone();
-        let is_posted = self.flow_to_peer(&saved).is_some_and(|flow| {
+        let is_posted = saved.flow_to_peer(&self.locals).is_some_and(|flow| {
             post(
                 &self.command_sender.to_owner_of(id.as_str()),
                 Order::Resume(Box::new(saved), flow),
@@ -79,6 +81,8 @@ impl Resume for Resumer {
         let LostCall { id, saved } = call;
         let record = if saved.facts.is_empty() {
             outline::record(&id, saved.outline)
+        } else if let Some(ringing) = from_wire::ringing(&id, saved.facts.clone(), &self.locals) {
+            Some(ringing.record)
         } else {
             from_wire::call(&id, saved.facts).map(|saved| saved.record)
         };

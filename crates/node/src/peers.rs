@@ -98,6 +98,8 @@ fn services(
     let standby =
         InterceptedService::new(coordination.replication().server(), require_cluster.clone());
     let webhooks = InterceptedService::new(api.webhook_copies(), require_cluster.clone());
+    let successor =
+        InterceptedService::new(coordination.hand_over().server(), require_cluster.clone());
     // Raft and forwarding need no interceptor, because they check the cluster's name themselves.
     let mut services = Routes::new(coordination.plane().raft_server())
         .add_service(api.forward.clone())
@@ -106,6 +108,7 @@ fn services(
         .add_service(sip_relay)
         .add_service(usage)
         .add_service(standby)
+        .add_service(successor)
         .add_service(nodes)
         .add_service(calls);
     if let Some(rooms) = rooms.service() {

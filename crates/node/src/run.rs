@@ -30,7 +30,7 @@ use tokio::task::JoinHandle;
 use self::media::MediaEngine;
 use self::own_ports::refused_networks;
 use self::rooms::RoomHost;
-use self::signalling::Signalling;
+use self::signalling::{LastCalls, Signalling};
 use self::signals::{Request, Signals, StartSignals};
 use self::state::State;
 use crate::capture::SipCapture;
@@ -71,7 +71,7 @@ async fn serve(config: &Config, mode: Mode) -> Result<()> {
     // `tandem dev` must end with its terminal, unless it needs SIGHUP to reload certificates.
     let handles_hangup = mode == Mode::Serve || config.sip.tls.is_some();
     let signals = StartSignals::install(handles_hangup)?;
-    let node = Node::start(config).await?;
+    let mut node = Node::start(config).await?;
     // A script may stop the node as soon as it has read the banner.
     let mut signals = signals.handle_stop()?;
     // With port 0 in the configuration, the SIP ports are known only now.
@@ -79,11 +79,15 @@ async fn serve(config: &Config, mode: Mode) -> Result<()> {
     banner::print(config, &node);
 
     let stop = node.wait_for_stop(&mut signals).await;
-    let grace = match stop.reason {
-        StopReason::Drain => config.sip.drain_deadline,
-        StopReason::Now | StopReason::ThreadLost(_) => Duration::ZERO,
+    node.refuse_new_work().await;
+    let last_calls = match stop.reason {
+        StopReason::Drain => tokio::select! {
+            last_calls = node.hand_over(config.sip.drain_deadline) => last_calls,
+            () = signals.interrupted() => LastCalls::End,
+        },
+        StopReason::Now | StopReason::ThreadLost(_) => LastCalls::End,
     };
-    node.shut_down(grace).await?;
+    node.shut_down(last_calls).await?;
     stop.into_result()
 }
 
@@ -191,7 +195,12 @@ impl Node {
     async fn wait_for_stop(&self, signals: &mut Signals) -> Stop {
         let gateway = self.signalling.io().command_sender();
         // Created outside the loop, so that a SIGHUP does not cancel a transfer of leadership that is under way.
-        let drains = drain::follow_admission(self.state.coordination(), self.rooms.all(), gateway);
+        let drains = drain::follow_admission(
+            self.state.coordination(),
+            self.rooms.all(),
+            gateway,
+            self.signalling.hand_over(),
+        );
         tokio::pin!(drains);
         let mut log_failure = None;
         let reason = loop {
@@ -241,8 +250,8 @@ impl Node {
         }
     }
 
-    /// Refuses new calls with 503, lets current ones continue for `grace`, and then stops all parts.
-    async fn shut_down(mut self, grace: Duration) -> Result<()> {
+    /// Refuses new calls with 503, opens no more rooms, and gives up the leadership.
+    async fn refuse_new_work(&mut self) {
         let coordination = self.state.coordination();
         tracing::info!(calls = self.state.plane().calls().live(), "draining");
         self.api.drain();
@@ -250,9 +259,21 @@ impl Node {
         coordination.nodes().drain();
         // Otherwise the leadership could come back to this node because of its region.
         self.state.plane().decline_lead(true);
+        self.signalling.drain().await;
         drain::transfer_leadership(coordination).await;
+    }
+
+    /// Moves the calls to other nodes. Those that cannot move may continue here for `grace`.
+    async fn hand_over(&mut self, grace: Duration) -> LastCalls {
         // The servers still run meanwhile: the remaining calls need them for their agents and for rooms on other nodes.
-        self.signalling.end_calls(coordination, grace).await;
+        let coordination = self.state.coordination();
+        self.signalling.move_calls(coordination, grace).await
+    }
+
+    /// Deals with the remaining calls, and stops all parts.
+    async fn shut_down(mut self, last_calls: LastCalls) -> Result<()> {
+        let coordination = self.state.coordination();
+        self.signalling.finish_calls(coordination, last_calls).await;
 
         tracing::debug!("stopping the servers");
         self.periodic_tasks.abort();
@@ -291,7 +312,7 @@ struct Stop {
 
 /// Why the node stops.
 enum StopReason {
-    /// SIGTERM: calls may continue until the deadline.
+    /// SIGTERM: calls move to other nodes, or wait on disk for the next start.
     Drain,
     /// SIGINT: calls end at once.
     Now,

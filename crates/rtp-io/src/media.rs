@@ -3,7 +3,7 @@ mod track_input;
 
 use std::io;
 use std::iter::repeat_n;
-use std::net::IpAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 use std::thread::JoinHandle;
@@ -147,6 +147,27 @@ impl Media {
             return Ok(Reservation::shared(claim, announced));
         }
         self.reserve(bind, announced)
+    }
+
+    /// Reserves the port that a call has had in this node's last process, where the peer of `stream` still sends.
+    /// `announced` is that port with the address that the peer knows.
+    ///
+    /// # Errors
+    /// [`NoPort`] if another call or program has the port, or if it is no longer among the configured ones.
+    pub fn reserve_former(
+        &self,
+        bind: IpAddr,
+        announced: SocketAddr,
+        stream: &AudioStream,
+        sip_host: IpAddr,
+    ) -> Result<Reservation, NoPort> {
+        match &self.shared.shared_ports {
+            Some(ports) if ports.port == announced.port() => ports
+                .claim(bind, self.next_leg(), stream.remote, sip_host)
+                .map(|claim| Reservation::shared(claim, announced.ip()))
+                .ok_or(NoPort),
+            Some(_) | None => self.shared.ports.reserve_former(bind, announced),
+        }
     }
 
     /// Opens a leg. Its audio starts with [`Self::start_early`] or [`Self::start`]. After [`MediaOwner::shutdown`] no

@@ -81,6 +81,26 @@ impl Ports {
         self.reserve_at(bind, announced, Instant::now())
     }
 
+    /// Takes the port of `announced`, which a call has had in the node's last process.
+    pub(crate) fn reserve_former(
+        &self,
+        bind: IpAddr,
+        announced: SocketAddr,
+    ) -> Result<Reservation, NoPort> {
+        let port = announced.port();
+        if !self.locked().take_unused(port) {
+            return Err(NoPort);
+        }
+        match RtpSocket::bind(SocketAddr::new(bind, port)) {
+            Ok(socket) => Ok(self.lease(Arc::new(socket), announced.ip())),
+            Err(error) => {
+                tracing::debug!(port, %error, "the former RTP port of a call cannot be bound");
+                self.locked().taken.push_back((port, Instant::now()));
+                Err(NoPort)
+            }
+        }
+    }
+
     fn reserve_at(
         &self,
         bind: IpAddr,

@@ -163,6 +163,24 @@ impl Phone {
 
     /// Waits for the re-INVITE of a take-over, accepts it, and returns the address in its Contact.
     pub fn follow_reinvite(&mut self) -> SocketAddr {
+        let (invite, sender) = self.next_reinvite();
+        self.node = sender;
+        self.take_media_target(&invite);
+        let sdp = self.description("");
+        let head = response(&invite, "200 OK", "", "Content-Type: application/sdp\r\n");
+        self.send(&(head.replace("Length: 0", &format!("Length: {}", sdp.len())) + &sdp));
+        self.node
+    }
+
+    /// Waits for the re-INVITE of a take-over, refuses it with this status line, and returns its CSeq number.
+    pub fn refuse_reinvite(&mut self, status: &str) -> u32 {
+        let (invite, sender) = self.next_reinvite();
+        self.sip.send(response(&invite, status, "", ""), sender);
+        self.remote_cseq
+    }
+
+    /// Returns the next re-INVITE, and the address in its Contact.
+    fn next_reinvite(&mut self) -> (Message, SocketAddr) {
         let invite = self.expect("a re-INVITE", |message| {
             message.is_request()
                 && message.method() == Method::Invite
@@ -172,12 +190,8 @@ impl Phone {
         });
         self.remote_cseq = invite.cseq().expect("CSeq").sequence;
         let contact = invite.contact().expect("Contact").expect("valid").uri();
-        self.node = contact.ip().zip(contact.port()).expect("an address").into();
-        self.take_media_target(&invite);
-        let sdp = self.description("");
-        let head = response(&invite, "200 OK", "", "Content-Type: application/sdp\r\n");
-        self.send(&(head.replace("Length: 0", &format!("Length: {}", sdp.len())) + &sdp));
-        self.node
+        let sender = contact.ip().zip(contact.port()).expect("an address").into();
+        (invite, sender)
     }
 
     fn take_media_target(&mut self, message: &Message) {

@@ -89,6 +89,7 @@ fn generate_internal(proto: &Path, dir: &Path) {
     let files = [
         "calls.proto",
         "forward.proto",
+        "handover.proto",
         "media.proto",
         "nodes.proto",
         "webhooks.proto",

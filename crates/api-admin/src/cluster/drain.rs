@@ -11,32 +11,44 @@ use super::{ClusterService, Outcome};
 
 impl ClusterService {
     pub(crate) async fn drain(&self, context: &Context, request: wire::DrainRequest) -> Outcome {
-        self.set_drained(context, request.node_id, true).await
+        self.commands.check_operator(&context.caller)?;
+        if self.is_for_other_node(request) {
+            self.forward_drain(context, request, "Drain").await?;
+        } else if request.hand_over {
+            self.nodes.set_admission(Admission::HandingOver);
+        } else {
+            self.nodes.set_admission(Admission::Drained);
+        }
+        Ok(self.status().into())
     }
 
     pub(crate) async fn undrain(&self, context: &Context, request: wire::DrainRequest) -> Outcome {
-        self.set_drained(context, request.node_id, false).await
-    }
-
-    async fn set_drained(&self, context: &Context, node: u64, is_drained: bool) -> Outcome {
         self.commands.check_operator(&context.caller)?;
-        // Node 0 stands for the node that has received the request.
-        if node != 0 && node != self.plane.node_id() {
-            let method = if is_drained { "Drain" } else { "Undrain" };
-            self.forward_drain(context, node, method).await?;
-        } else if self.nodes.set_drained(is_drained) == Admission::ShuttingDown && !is_drained {
+        if request.hand_over {
+            let text = "hand_over is true, but Undrain moves no calls: leave it out, or use Drain";
+            return Err(ApiError::new(Code::InvalidArgument, text));
+        }
+        if self.is_for_other_node(request) {
+            self.forward_drain(context, request, "Undrain").await?;
+        } else if self.nodes.set_admission(Admission::Open) == Admission::ShuttingDown {
             let text = "the node is shutting down: start it again when it has stopped";
             return Err(ApiError::new(Code::FailedPrecondition, text));
         }
         Ok(self.status().into())
     }
 
+    /// Node 0 stands for the node that has received the request.
+    fn is_for_other_node(&self, request: wire::DrainRequest) -> bool {
+        request.node_id != 0 && request.node_id != self.plane.node_id()
+    }
+
     async fn forward_drain(
         &self,
         context: &Context,
-        node_id: u64,
+        request: wire::DrainRequest,
         method: &str,
     ) -> Result<(), ApiError> {
+        let node_id = request.node_id;
         let member = self.plane.status().members.remove(&node_id);
         // A forwarded request for another node has reached a reused address.
         let member = member.filter(|_| !context.is_forwarded);
@@ -44,7 +56,7 @@ impl ClusterService {
             .ok_or(MembershipError::NoMember(node_id))?
             .member
             .address;
-        let call = Call::protobuf(context, &wire::DrainRequest { node_id });
+        let call = Call::protobuf(context, &request);
         let unconfirmed = |error: ApiError| {
             let text = format!(
                 "node {node_id} did not confirm the request; check that it runs this release: {}",

@@ -242,6 +242,13 @@ impl Notifier {
     fn send_final_events(&self) {
         let now = tandem_telemetry::now();
         for mut subject in self.webhooks.unfinished() {
+            let call = subject.id.split_once('/').map(|(_format, call)| call);
+            // A call that is left to another process keeps its final event, as after a crash.
+            if let Some(Ok(id)) = call.map(CallId::try_new)
+                && self.coordination.copies().is_copied(&id)
+            {
+                continue;
+            }
             let event = serde_json::from_slice(&subject.final_event.take().unwrap_or_default());
             if event.is_err() {
                 tracing::error!(
@@ -250,7 +257,6 @@ impl Notifier {
                 );
             }
             // The process that continues a call reports its end.
-            let call = subject.id.split_once('/').map(|(_format, call)| call);
             let is_continued =
                 call.is_some_and(|call| self.coordination.copies().is_continued(call));
             self.send(event.ok().filter(|_| !is_continued), Some(subject), now);

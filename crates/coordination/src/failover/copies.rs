@@ -5,7 +5,7 @@ use std::sync::{Mutex, MutexGuard, OnceLock};
 use std::thread::Thread;
 use std::time::Instant;
 
-use tandem_failover::{Config, End, Process, Protocol, Saved, Standing};
+use tandem_failover::{CallCopy, Config, End, NodeId, Orphan, Process, Protocol, Saved, Standing};
 use tandem_model::CallId;
 use tokio::sync::Notify;
 
@@ -92,10 +92,30 @@ impl CallCopies {
         self.protocol().standing(id)
     }
 
+    /// Whether another process could continue a call of this one from its copies.
+    #[must_use]
+    pub fn is_copied(&self, id: &CallId) -> bool {
+        self.protocol().is_copied(id)
+    }
+
     /// Whether failover reports the end of a call of this node's last process, here or at another node.
     #[must_use]
     pub fn is_continued(&self, id: &str) -> bool {
         lock(&self.continued).contains(id)
+    }
+
+    /// See [`Protocol::offer`].
+    pub(super) fn offer(&self, id: &CallId, target: NodeId) -> Option<CallCopy> {
+        let copy = self.protocol().offer(id, target);
+        self.wake();
+        copy
+    }
+
+    /// See [`Protocol::adopt`].
+    pub(super) fn adopt(&self, id: &CallId, copy: CallCopy, owner: Process) -> Option<Orphan> {
+        let orphan = self.protocol().adopt(id, copy, owner);
+        self.wake();
+        orphan
     }
 
     pub(super) fn enable(&self, protocol: Protocol, config: Config) {

@@ -13,6 +13,7 @@ mod client;
 mod copies;
 mod driver;
 mod from_wire;
+mod hand_over;
 mod journal;
 mod members;
 mod replication;
@@ -29,6 +30,9 @@ use std::time::{Duration, Instant};
 use tandem_model::CallId;
 
 pub use copies::CallCopies;
+pub use hand_over::{
+    HandOver, HandOverOwner, LocalCall, Mobility, MovableCalls, OfferOutcome, SuccessorService,
+};
 pub use replication::Replication;
 pub use service::StandbyService;
 pub use tandem_failover::{Advice, End, LostCall, Orphan, Saved, Standing};

@@ -45,6 +45,8 @@ pub enum Admission {
     Open,
     /// Closed until an operator opens it again, or the node restarts.
     Drained,
+    /// Like [`Self::Drained`], and the node moves its calls and rooms to other nodes.
+    HandingOver,
     /// Closed for good.
     ShuttingDown,
 }
@@ -114,13 +116,11 @@ impl Nodes {
     }
 
     /// Drains this node at an operator's request, or ends that. Returns the new state: a shutdown cannot be undone.
-    pub fn set_drained(&self, is_drained: bool) -> Admission {
+    pub fn set_admission(&self, wanted: Admission) -> Admission {
         self.admission.send_modify(|admission| {
-            *admission = match (*admission, is_drained) {
-                (Admission::ShuttingDown, _) => Admission::ShuttingDown,
-                (Admission::Open | Admission::Drained, true) => Admission::Drained,
-                (Admission::Open | Admission::Drained, false) => Admission::Open,
-            };
+            if *admission != Admission::ShuttingDown {
+                *admission = wanted;
+            }
         });
         let admission = *self.admission.borrow();
         tracing::debug!(node = self.plane.node_id(), ?admission, "admission set");

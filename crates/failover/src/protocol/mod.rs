@@ -312,6 +312,12 @@ impl Protocol {
         call.map_or(Standing::Certain, |call| self.fence.standing(call))
     }
 
+    /// Whether another process could continue a call of this one from its copies.
+    #[must_use]
+    pub fn is_copied(&self, id: &CallId) -> bool {
+        self.own.get(id).is_some_and(OwnCall::is_copied)
+    }
+
     /// The number of this process's calls that are copied.
     #[must_use]
     pub fn own_calls(&self) -> usize {

@@ -11,7 +11,7 @@ use tandem_sip_proto::Reliable;
 use tandem_telemetry::instruments;
 
 use super::dialog::{phone, sender};
-use super::failover::resume;
+use super::failover::{arrival, in_place, resume, save};
 use super::outbound::{placing, responses};
 use super::session_timer::SessionStep;
 use super::wait::fallback_call;
@@ -90,6 +90,11 @@ impl LiveCall {
         if self.is_finished || cx.failover.awaits_lease(self, cx.services, cx.now) {
             return;
         }
+        if self.failover.is_frozen() {
+            return;
+        }
+        arrival::advance(self, cx);
+        in_place::advance(self, cx);
         resume::advance(self, cx);
         while !self.is_finished {
             // Outputs come first: the state machine must be drained before it gets the next response of a callee.
@@ -111,6 +116,7 @@ impl LiveCall {
         self.media.find_host(self.slot, self.flow, cx.node());
         sender::find_peer_addresses(self, cx);
         phone::identify(self, None, cx.services);
+        save::save_answer(self, cx);
         cx.failover.save_soon(self, cx.services, cx.now);
         self.follow_hold(cx);
         // A released call only waits for the last report of its media leg, and needs no timer.
@@ -235,6 +241,7 @@ impl LiveCall {
     /// Releases the resources of an ended call. [`Self::finish`] follows when its media leg has reported its
     /// statistics.
     pub(super) fn release(&mut self, reason: ReasonCode, cx: &mut CallContext<'_>) {
+        arrival::end(self, cx.services);
         cx.failover.end_copies(self, cx.services);
         cx.siprec.end(&self.id, cx.endpoint, cx.now);
         fallback_call::end(self, reason, cx);

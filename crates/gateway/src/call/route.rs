@@ -12,6 +12,7 @@ use tandem_sip_io::LookupResult;
 use tandem_sip_proto::{DialogError, ServerTx};
 use tandem_sip_trace::MediaFact;
 
+use super::failover::hand_over;
 use super::room::move_room;
 use super::{CallContext, Side, recording, transfer};
 use crate::call::media::events;
@@ -25,7 +26,13 @@ pub(crate) fn request(request: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
     let tag = request.message.to().ok().and_then(|to| to.tag());
     let handled = tag
         .and_then(|tag| cx.calls.slot_of(named_call(tag)))
-        .and_then(|slot| cx.try_with_call(slot, |call, cx| call.handle_request(request, cx)));
+        .and_then(|slot| {
+            cx.try_with_call(slot, |call, cx| {
+                if !hand_over::intercept(call, request, cx) {
+                    call.handle_request(request, cx);
+                }
+            })
+        });
     if handled.is_none() {
         request.refuse(&DialogError::Elsewhere.into(), cx.endpoint, cx.now);
     }

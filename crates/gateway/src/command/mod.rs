@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Instant;
 
-use tandem_coordination::failover::Advice;
+use tandem_coordination::failover::{Advice, LocalCall, OfferOutcome};
 use tandem_coordination::outbound::{Branch, PlaceError, PlacedCall, Settlement};
 use tandem_model::{Attributes, CallId, OutboundTrunk, ReasonCode};
 use tandem_rooms::{RoomEvent, RpcRequest};
@@ -16,7 +16,7 @@ use tandem_sip_proto::Flow;
 use tokio::sync::oneshot;
 
 use self::orders::{CallOrder, MoveOrder, Referred, ReferredBridge, TransferOrder};
-use crate::saved_call::SavedCall;
+use crate::saved_call::{RingingCall, SavedCall};
 
 /// A command or an event from another thread. A leading `u64` is the number of the call's slot.
 #[derive(Debug)]
@@ -75,6 +75,9 @@ pub enum GatewayCommand {
     SetDraining(bool),
     /// End all calls.
     HangUpAll,
+    /// Leave the established calls to the standby or the next process, and reply with their number. End the others,
+    /// and the listed ones. Only a shutdown may follow.
+    LeaveAll(Arc<[CallId]>, oneshot::Sender<usize>),
     /// Reply when every BYE has its response, or can get none any more.
     AwaitByes(oneshot::Sender<()>),
 }
@@ -116,6 +119,20 @@ pub(crate) enum Order {
     Advise(CallId, Advice),
     /// Calls to drop, and the end of the new lease.
     Fence(Vec<CallId>, Instant),
+    /// End a call that was ringing when its process failed.
+    EndRinging(Box<RingingCall>),
+    /// Take a call that a running gateway offers.
+    Receive(Box<SavedCall>, Flow, oneshot::Sender<OfferOutcome>),
+    HandOver(HandOverOrder),
+}
+
+/// A step in the hand-over of this gateway's calls, as in [`MovableCalls`](tandem_coordination::failover::MovableCalls).
+#[derive(Debug)]
+pub(crate) enum HandOverOrder {
+    List(oneshot::Sender<Vec<LocalCall>>),
+    Freeze(CallId, oneshot::Sender<bool>),
+    Keep(CallId),
+    LetGo(CallId, oneshot::Sender<Option<ReasonCode>>),
 }
 
 /// Instructions for one trunk.

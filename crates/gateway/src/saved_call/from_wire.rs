@@ -1,7 +1,7 @@
 //! Reads saved calls. Each function returns `None` for a value that this release does not know.
 
 use std::collections::BTreeMap;
-use std::net::IpAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -17,10 +17,11 @@ use tandem_registrar::SavedPhone;
 use tandem_rtp_proto::sdp::{Encryption, Policy, SavedSession};
 use tandem_rtp_proto::srtp::Seed;
 use tandem_rtp_proto::{Codec, Trust};
-use tandem_sip_proto::{SavedDialog, Transport};
+use tandem_sip_io::Locals;
+use tandem_sip_proto::{PendingInvite, SavedDialog, Transport};
 use tandem_wire::internal as wire;
 
-use super::SavedCall;
+use super::{RingingCall, SavedCall};
 use crate::facts::Facts;
 use crate::record;
 use crate::sip::headers;
@@ -40,7 +41,10 @@ pub(crate) fn call(id: &CallId, facts: Bytes) -> Option<SavedCall> {
     let record = CallRecord {
         room: entry.as_ref().map(|entry| entry.room.clone()),
         identity: entry.as_ref().map(|entry| entry.identity.clone()),
-        ..call_record(id, &call, &dialog)?
+        sip_call_id: headers::text(&dialog.call_id),
+        state: CallState::Active,
+        final_status: Some(200),
+        ..call_record(id, &call, dialog.transport, dialog.peer)?
     };
     let media = call.media?;
     Some(SavedCall {
@@ -87,7 +91,43 @@ pub(crate) fn call(id: &CallId, facts: Bytes) -> Option<SavedCall> {
     })
 }
 
-fn call_record(id: &CallId, call: &wire::SavedCall, dialog: &SavedDialog) -> Option<CallRecord> {
+/// `None` also for the copy of an answered call. An INVITE is left out if `locals` has no flow to its peer.
+pub(crate) fn ringing(id: &CallId, facts: Bytes, locals: &Locals) -> Option<RingingCall> {
+    let mut call = wire::SavedCall::decode(facts).ok()?;
+    let ringing = call.ringing.take()?;
+    let transport = Transport::of(ringing.transport.as_bytes())?;
+    let entry = optional(call.participant.take(), entry)?;
+    let record = CallRecord {
+        sip_call_id: headers::text(&ringing.call_id),
+        room: entry.as_ref().map(|entry| entry.room.clone()),
+        identity: entry.map(|entry| entry.identity),
+        ..call_record(id, &call, transport, ringing.peer.parse().ok()?)?
+    };
+    let invites = ringing.invites.into_iter();
+    Some(RingingCall {
+        record,
+        request: optional(call.request, OutboundRequest::decode)?,
+        invites: invites.filter_map(|one| invite(one, locals)).collect(),
+    })
+}
+
+fn invite(invite: wire::SavedInvite, locals: &Locals) -> Option<PendingInvite> {
+    let transport = Transport::of(invite.transport.as_bytes())?;
+    let name = invite.tls_name.unwrap_or_default();
+    Some(PendingInvite {
+        head: invite.head,
+        flow: locals.flow(transport, invite.peer.parse().ok()?, &name)?,
+        early: invite.early.into_iter().filter_map(dialog).collect(),
+    })
+}
+
+/// The record of a call that is not answered.
+fn call_record(
+    id: &CallId,
+    call: &wire::SavedCall,
+    transport: Transport,
+    peer: SocketAddr,
+) -> Option<CallRecord> {
     let saved = call.record.as_ref()?;
     let (direction, account) = match call.request {
         None => (Direction::Inbound, &call.from_account),
@@ -96,19 +136,16 @@ fn call_record(id: &CallId, call: &wire::SavedCall, dialog: &SavedDialog) -> Opt
     let parties = Parties {
         from: PhoneNumber::new(&call.caller),
         to: PhoneNumber::new(&call.called),
-        source: dialog.peer,
-        transport: dialog.transport.as_str(),
+        source: peer,
+        transport: transport.as_str(),
     };
     let at = |unix_nanos| Timestamp { unix_nanos };
     Some(CallRecord {
-        sip_call_id: headers::text(&dialog.call_id),
-        state: CallState::Active,
         times: Times {
             started: at(saved.started_unix_nanos),
             answered: saved.answered_unix_nanos.map(at),
             ended: None,
         },
-        final_status: Some(200),
         verdict: Some(verdict(saved, account.as_deref())?),
         notices: saved
             .notices
@@ -195,6 +232,7 @@ fn session(media: wire::SavedMedia) -> Option<SavedSession> {
         origin: media.origin.parse().ok()?,
         version: media.version,
         description: media.description,
+        peer_description: media.peer_description,
     })
 }
 

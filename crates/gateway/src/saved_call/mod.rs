@@ -14,9 +14,13 @@ use tandem_dispatch::Entry;
 use tandem_registrar::SavedPhone;
 use tandem_rtp_proto::Trust;
 use tandem_rtp_proto::sdp::SavedSession;
-use tandem_sip_proto::SavedDialog;
+use tandem_sip_io::Locals;
+use tandem_sip_proto::{Flow, PendingInvite, SavedDialog};
 
 use crate::facts::Facts;
+
+/// CSeq numbers that each take-over skips: more requests than an owner sends after it has last saved a call.
+pub(crate) const SKIPPED_REQUESTS: u32 = 1_000;
 
 /// The facts from which another process continues an answered call.
 pub(crate) struct SavedCall {
@@ -42,6 +46,39 @@ pub(crate) struct SavedCall {
     pub(crate) phone: Option<SavedPhone>,
     /// Whether the peer may receive the credentials of the outbound trunk. The target of a redirection may not.
     pub(crate) has_login: bool,
+}
+
+impl SavedCall {
+    /// Moves CSeq and the version of the SDP past those that earlier processes may have sent.
+    pub(crate) fn skip_take_overs(&mut self, take_overs: u32) {
+        self.dialog
+            .skip(SKIPPED_REQUESTS.saturating_mul(take_overs));
+        self.session.version += u64::from(take_overs);
+    }
+
+    /// `None` if this node has no listener for the call's transport.
+    pub(crate) fn flow_to_peer(&self, locals: &Locals) -> Option<Flow> {
+        let dialog = &self.dialog;
+        // A TLS peer that had connected to the failed node must prove the name of its URI (RFC 5922 §7.3).
+        let name = self.tls_name.clone().or_else(|| dialog.next_host());
+        locals.flow(dialog.transport, dialog.peer, &name.unwrap_or_default())
+    }
+}
+
+/// The facts with which another process ends a call that is not answered.
+pub(crate) struct RingingCall {
+    pub(crate) record: CallRecord,
+    /// `None` for an inbound call.
+    pub(crate) request: Option<OutboundRequest>,
+    /// The caller's INVITE, or one of ours for each phone that rings.
+    pub(crate) invites: Vec<PendingInvite>,
+}
+
+/// Leaves out phone numbers.
+impl fmt::Debug for RingingCall {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "RingingCall({})", self.record.id)
+    }
 }
 
 /// Leaves out keys and phone numbers.

@@ -8,10 +8,10 @@ use tandem_call_log::CallRecord;
 use tandem_dispatch::{Entry, PinInput};
 use tandem_rtp_proto::Trust;
 use tandem_rtp_proto::sdp::{Encryption, SavedSession};
-use tandem_sip_proto::SavedDialog;
+use tandem_sip_proto::{Flow, SavedDialog};
 use tandem_wire::internal as wire;
 
-use super::SavedCall;
+use super::{RingingCall, SavedCall};
 
 /// Equal calls have equal octets.
 pub(crate) fn call(call: SavedCall) -> Bytes {
@@ -54,6 +54,48 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
         residency: call.facts.residency.names(),
         from_account,
         to_account,
+        ringing: None,
+    };
+    message.encode_to_vec().into()
+}
+
+/// `tls_name` gives the host name in the certificate of a flow's peer.
+pub(crate) fn ringing(call: RingingCall, tls_name: impl Fn(Flow) -> Option<String>) -> Bytes {
+    let invites = call.invites.into_iter().map(|invite| wire::SavedInvite {
+        head: invite.head,
+        transport: invite.flow.transport.as_str().to_owned(),
+        peer: invite.flow.peer.to_string(),
+        tls_name: tls_name(invite.flow),
+        early: invite.early.into_iter().map(dialog).collect(),
+    });
+    let parties = &call.record.parties;
+    let ringing = wire::SavedRinging {
+        call_id: Bytes::copy_from_slice(call.record.sip_call_id.as_bytes()),
+        transport: parties.transport.to_owned(),
+        peer: parties.source.to_string(),
+        invites: invites.collect(),
+    };
+    let place = call
+        .record
+        .room
+        .as_ref()
+        .zip(call.record.identity.as_deref());
+    let verdict = call.record.verdict.as_ref();
+    let account = verdict.and_then(|verdict| Some(verdict.account.as_ref()?.to_string()));
+    let message = wire::SavedCall {
+        record: record(&call.record),
+        participant: place.map(|(room, identity)| wire::SavedParticipant {
+            room: room.as_str().to_owned(),
+            identity: identity.to_owned(),
+            ..wire::SavedParticipant::default()
+        }),
+        caller: parties.from.as_str().to_owned(),
+        called: parties.to.as_str().to_owned(),
+        from_account: account.clone().filter(|_| call.request.is_none()),
+        to_account: account.filter(|_| call.request.is_some()),
+        request: call.request.map(|request| request.encode()),
+        ringing: Some(ringing),
+        ..wire::SavedCall::default()
     };
     message.encode_to_vec().into()
 }
@@ -100,6 +142,7 @@ fn dialog(dialog: SavedDialog) -> wire::SavedDialog {
 fn media(session: SavedSession, trust: Trust) -> wire::SavedMedia {
     wire::SavedMedia {
         description: session.description,
+        peer_description: session.peer_description,
         origin: session.origin.to_string(),
         version: session.version,
         seed: Bytes::copy_from_slice(&session.seed.0),

@@ -2,7 +2,8 @@
 
 use tandem_consensus::Role as RaftRole;
 use tandem_coordination::Coordination;
-use tandem_coordination::nodes::HEARTBEAT_EXPIRY;
+use tandem_coordination::failover::HandOverOwner;
+use tandem_coordination::nodes::{Admission, HEARTBEAT_EXPIRY};
 use tandem_gateway::GatewayCommand;
 use tandem_rooms::Cluster;
 use tandem_sip_io::CommandSender;
@@ -13,6 +14,7 @@ pub(super) async fn follow_admission(
     coordination: &Coordination,
     rooms: &Cluster,
     gateway: CommandSender<GatewayCommand>,
+    hand_over: Option<&HandOverOwner>,
 ) {
     let mut admission = coordination.nodes().watch_admission();
     // The API starts before the gateway, so a Drain may have arrived already.
@@ -33,6 +35,12 @@ pub(super) async fn follow_admission(
         if is_draining {
             tracing::info!("drained: new calls and rooms are refused");
             transfer_leadership(coordination).await;
+        }
+        let is_handing_over = *admission.borrow() == Admission::HandingOver;
+        if let Some(hand_over) = hand_over {
+            hand_over.set_moving(is_handing_over);
+        } else if is_handing_over && coordination.plane().calls().live() > 0 {
+            tracing::warn!("calls cannot be handed over, and stay: set failover.enabled");
         }
     }
 }

@@ -1,16 +1,18 @@
 //! The SIP threads with their gateway, and the tasks that place and move calls.
 
 use std::net::IpAddr;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 use tandem_coordination::Coordination;
-use tandem_coordination::failover::{Failover, FailoverConfig};
+use tandem_coordination::failover::{Failover, FailoverConfig, HandOverOwner};
 use tandem_gateway::{
-    Gateway, GatewayCommand, GatewayConfig, Originator, RedirectPolicy, Resumer, Services,
+    Gateway, GatewayCommand, GatewayConfig, Mover, Originator, RedirectPolicy, Resumer, Services,
     TrunkPlanner,
 };
+use tandem_model::CallId;
 use tandem_node::config::Config;
 use tandem_node::config::sections::{Answer, Role};
 use tandem_node::sounds::{load_recording_announcement, load_sounds};
@@ -38,6 +40,18 @@ pub(super) struct Signalling {
     trunk_monitor: Option<TrunkPlanner>,
     /// `None` if calls are not copied.
     failover: Option<Failover>,
+    /// `None` if calls are not copied, and once the node stops.
+    hand_over: Option<HandOverOwner>,
+    /// The file with the copies of calls.
+    journal: PathBuf,
+}
+
+/// What becomes of the calls that a stopping node still has.
+pub(super) enum LastCalls {
+    /// All of them end.
+    End,
+    /// The standby or this node's next process continues them. Those that ring end, and so do the listed ones.
+    Leave { except: Vec<CallId> },
 }
 
 impl Signalling {
@@ -65,18 +79,20 @@ impl Signalling {
         let trunk_monitor =
             start_calling(config, &coordination, rooms, resolver, io.command_sender());
         // The gateway must have its resolver before it takes over calls.
+        let mut hand_over = None;
         if let Some(failover) = &mut failover {
-            failover.start(Arc::new(Resumer::new(
-                coordination,
-                io.command_sender(),
-                io.locals(),
-            )));
+            let resumer = Resumer::new(coordination.clone(), io.command_sender(), io.locals());
+            failover.start(Arc::new(resumer));
+            let mover = Arc::new(Mover::new(io.command_sender(), io.locals()));
+            hand_over = Some(HandOverOwner::start(coordination.hand_over(), mover));
         }
         Ok(Self {
             io,
             resolver_owner,
             trunk_monitor,
             failover,
+            hand_over,
+            journal: config.call_journal(),
         })
     }
 
@@ -84,23 +100,60 @@ impl Signalling {
         &self.io
     }
 
-    /// Refuses new calls, lets current ones continue for `grace`, and hangs up the rest.
-    pub(super) async fn end_calls(&mut self, coordination: &Coordination, grace: Duration) {
+    /// `None` if this node takes no part in failover.
+    pub(super) fn hand_over(&self) -> Option<&HandOverOwner> {
+        self.hand_over.as_ref()
+    }
+
+    /// Refuses new calls from now on, and removes the registrations of trunks.
+    pub(super) async fn drain(&mut self) {
         if !self.post_to_each(|| GatewayCommand::Drain) {
             tracing::warn!("the gateway did not receive the request to drain");
         }
         if let Some(trunk_monitor) = self.trunk_monitor.take() {
             trunk_monitor.shutdown().await;
         }
-        let has_no_calls = || coordination.plane().calls().live() == 0;
-        let has_no_registrations = || coordination.trunk_states().list().is_empty();
-        wait_until(grace, has_no_calls).await;
-        // A draining gateway removes the registrations of its trunks. That needs time even if `grace` is zero.
-        wait_until(SHUTDOWN_TIMEOUT, has_no_registrations).await;
-        if !has_no_calls() && self.post_to_each(|| GatewayCommand::HangUpAll) {
-            tracing::debug!("hanging up the remaining calls");
-            wait_until(SHUTDOWN_TIMEOUT, has_no_calls).await;
+    }
+
+    /// Hands the calls to other gateways. Those that cannot move may continue here for `grace`.
+    ///
+    /// If the future is dropped, [`Self::finish_calls`] must follow with [`LastCalls::End`].
+    pub(super) async fn move_calls(
+        &mut self,
+        coordination: &Coordination,
+        grace: Duration,
+    ) -> LastCalls {
+        let deadline = Instant::now() + grace;
+        if let Some(hand_over) = self.hand_over.take() {
+            let except = hand_over.finish(grace).await;
+            // The journal is removed when it cannot be written. A call without a copy would be lost without a BYE.
+            if tokio::fs::metadata(&self.journal).await.is_ok() {
+                return LastCalls::Leave { except };
+            }
         }
+        let rest = deadline.saturating_duration_since(Instant::now());
+        wait_until(rest, || coordination.plane().calls().live() == 0).await;
+        LastCalls::End
+    }
+
+    /// Ends or leaves the remaining calls, and stops copying them. [`Self::drain`] must have run.
+    pub(super) async fn finish_calls(&mut self, coordination: &Coordination, last: LastCalls) {
+        self.hand_over = None;
+        let has_no_registrations = || coordination.trunk_states().list().is_empty();
+        // A draining gateway removes the registrations of its trunks. That needs time even in a stop at once.
+        wait_until(SHUTDOWN_TIMEOUT, has_no_registrations).await;
+        let left = match last {
+            LastCalls::End => {
+                tracing::debug!("hanging up the remaining calls");
+                self.post_to_each(|| GatewayCommand::HangUpAll);
+                0
+            }
+            LastCalls::Leave { except } => self.leave_calls(except.into()).await,
+        };
+        wait_until(SHUTDOWN_TIMEOUT, || {
+            coordination.plane().calls().live() <= left
+        })
+        .await;
         self.wait_for_byes().await;
         // Failover stops last, so that it still records the end of each call and no node resumes an ended one.
         if let Some(failover) = self.failover.take() {
@@ -121,6 +174,29 @@ impl Signalling {
             is_received |= thread.post(command()).is_ok();
         }
         is_received
+    }
+
+    /// Returns the number of calls that are left to another process.
+    async fn leave_calls(&self, ending: Arc<[CallId]>) -> usize {
+        let deadline = Instant::now() + SHUTDOWN_TIMEOUT;
+        let mut left = 0;
+        for thread in self.io.command_sender().to_each() {
+            let (requester, count) = oneshot::channel();
+            let command = GatewayCommand::LeaveAll(Arc::clone(&ending), requester);
+            // The calls of a thread that does not respond have their copies all the same.
+            if thread.post(command).is_ok()
+                && let Ok(Ok(count)) = tokio::time::timeout_at(deadline, count).await
+            {
+                left += count;
+            }
+        }
+        if left > 0 {
+            tracing::info!(
+                calls = left,
+                "calls are left to the standby, or to this node's next start"
+            );
+        }
+        left
     }
 
     /// Waits until the peers have answered every BYE. A peer may challenge a BYE, and keeps the call unless the BYE is

@@ -8,7 +8,7 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 pub(super) enum Request {
     /// SIGHUP: reload the certificates.
     Reload,
-    /// SIGTERM: stop after the calls have ended.
+    /// SIGTERM: hand the calls over, and then stop.
     Drain,
     /// SIGINT: stop at once.
     StopNow,
@@ -57,6 +57,11 @@ pub(super) struct Signals {
 }
 
 impl Signals {
+    /// Waits for SIGINT, and ignores the other signals.
+    pub(super) async fn interrupted(&mut self) {
+        self.interrupt.recv().await;
+    }
+
     /// Waits for the next signal. Cancelling the wait loses none.
     pub(super) async fn next(&mut self) -> Request {
         tokio::select! {

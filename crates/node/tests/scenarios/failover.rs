@@ -23,13 +23,13 @@ pub(crate) fn copies(http: SocketAddr, holder: &str) -> Option<usize> {
         .find_map(|line| line.strip_prefix(&name)?.parse().ok())
 }
 
-fn expect_copies(http: SocketAddr, holder: &str, count: usize) {
+pub(crate) fn expect_copies(http: SocketAddr, holder: &str, count: usize) {
     until("the calls are copied", || {
         copies(http, holder).filter(|found| *found == count)
     });
 }
 
-fn expect_echo(phone: &mut Phone) {
+pub(crate) fn expect_echo(phone: &mut Phone) {
     talk_until("the echo", &mut [phone], |phones| {
         phones[0].power(440.0) > 1e6
     });
@@ -102,7 +102,8 @@ fn repeated_request_joins_a_continued_call() {
     carrier.accept();
     expect_copies(node.http, "owner", 1);
     let before = call_ids(&node);
-    drop(node);
+    node.signal("TERM");
+    node.wait();
 
     let node = Node::start(data.path(), &[]);
     until("the call is back", || {
@@ -118,6 +119,8 @@ fn call_outlives_killed_and_paused_gateways() {
     create_rule_everywhere(&cluster, &direct("echo", ""));
     let mut anna = Phone::new(cluster.sip(0), "anna", "100", Codec::Pcmu, 440.0);
     anna.call();
+    // An earlier copy may show the call as ringing.
+    expect_echo(&mut anna);
     // On a busy machine, either node may be the standby.
     until("a copy", || {
         (1..3).find(|node| copies(cluster.http(*node), "standby") == Some(1))

@@ -56,6 +56,7 @@ mod transfer;
 mod trunk_monitoring;
 mod trunkless;
 mod unusual;
+mod upgrades;
 mod videosdk;
 mod videosdk_cluster;
 mod waiting;
@@ -319,7 +320,9 @@ fn refusal_reasons() {
 #[test]
 fn draining_node_refuses_new_calls() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), &["--answer", "at-once"]);
+    // With failover, the node would leave its call on disk and exit at once.
+    let config = support::write_node_config(data.path(), "", "[failover]\nenabled = false\n");
+    let node = Node::serve(&config);
     node.sip_api("CreateSIPDispatchRule", &direct("meeting", ""));
     let mut anna = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
     anna.call();

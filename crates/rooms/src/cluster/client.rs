@@ -35,7 +35,7 @@ pub struct RemoteParticipant {
     pub(super) keeps_leg: Arc<AtomicBool>,
     /// Set before `RoomEvent::Entered`.
     participant: Arc<OnceLock<ParticipantSid>>,
-    /// Dropping it ends the task. `None` if a backend owns the task.
+    /// Dropping it ends the task, and a message does so without leaving the room. `None` if a backend owns the task.
     pub(super) task: Option<oneshot::Sender<()>>,
 }
 
@@ -119,6 +119,15 @@ impl RemoteParticipant {
     pub fn depart(self, reason: Departure) {
         // Without the message, the participant leaves without a reason.
         let _ = self.changes.try_send(Change::Depart(reason));
+    }
+
+    /// Stops serving the participant, but does not leave a room on another node. The participant waits there for
+    /// the gateway that continues its call, as after a failure of this one.
+    pub fn abandon(self) {
+        if let Some(task) = self.task {
+            // The task may have ended.
+            let _ = task.send(());
+        }
     }
 
     /// Leaves the room, but keeps the leg, which moves to another room.

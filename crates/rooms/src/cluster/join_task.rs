@@ -157,7 +157,9 @@ impl JoinTask {
         let mut stream = None;
         tokio::select! {
             biased;
-            _ = dropped => {}
+            abandoned = dropped => if abandoned.is_ok() {
+                return;
+            },
             Err(last) = self.stay(&mut stream, joining) => return self.join.sink.room_event(last),
         }
         self.send_last_attributes(stream.as_ref()).await;

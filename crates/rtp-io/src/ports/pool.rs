@@ -86,6 +86,12 @@ impl Pool {
         }
     }
 
+    /// Takes this port if no call of this process has had it. Returns whether it was free.
+    pub(super) fn take_unused(&mut self, port: u16) -> bool {
+        let index = self.closed.iter().position(|free| *free == (port, None));
+        index.and_then(|index| self.closed.remove(index)).is_some()
+    }
+
     /// Takes a port that was last used by another process.
     pub(super) fn retry(&mut self, now: Instant) -> Option<FreePort> {
         let may_search = !self.is_search_paused(now);

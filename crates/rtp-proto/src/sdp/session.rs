@@ -41,6 +41,8 @@ pub struct Session {
     version: u64,
     /// The last description that we sent, without the lines up to `o=`.
     sent: String,
+    /// The peer's side of `agreed`, from which another process restores it.
+    received: Box<str>,
     /// Our formats, with the payload types in use.
     formats: Formats,
     /// The media sections of the last description of either side.
@@ -84,6 +86,7 @@ impl Session {
             origin: None,
             version: 1,
             sent: String::new(),
+            received: Box::default(),
             sections: Vec::new(),
             audio_index: 0,
             is_holding: false,
@@ -201,6 +204,7 @@ impl Session {
         self.is_regular = answer.is_regular;
         self.peer_host = answer.host_name(media).map(Box::from);
         self.answered = Formats::read(media);
+        self.received = Box::from(&*text);
         self.agreed = Some(stream);
         Ok(stream)
     }
@@ -247,6 +251,7 @@ impl Session {
         self.is_regular = offer.is_regular;
         let media = &offer.sections[choice.section];
         self.peer_host = offer.host_name(media).map(Box::from);
+        self.received = Box::from(&*text);
         // The answer repeats the tag and the suite, with our own key (RFC 4568 §5.1.2).
         let key = |line: Crypto| Crypto {
             key: self.seed.master(line.suite),

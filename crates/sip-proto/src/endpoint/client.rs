@@ -1,5 +1,6 @@
 //! Client transactions of the endpoint. The *user* is the transaction user (RFC 3261 §6).
 
+mod inherited;
 mod unwanted;
 
 use std::net::SocketAddr;
@@ -76,7 +77,22 @@ struct InviteState {
     needs_connection: bool,
     /// Further header fields of the CANCEL, such as `Reason` (RFC 3326).
     cancel_fields: Vec<(String, String)>,
+    cancel_response: Option<Box<Message>>,
     forks: Vec<Fork>,
+}
+
+impl InviteState {
+    fn new(request: OutgoingRequest) -> Self {
+        Self {
+            request,
+            digest: None,
+            is_cancel_wanted: false,
+            needs_connection: false,
+            cancel_fields: Vec::new(),
+            cancel_response: None,
+            forks: Vec::new(),
+        }
+    }
 }
 
 /// A dialog created by a 2xx.
@@ -163,14 +179,7 @@ impl Endpoint {
                 body: None,
                 ..request.clone()
             };
-            let invite = InviteState {
-                request: kept,
-                digest: None,
-                is_cancel_wanted: false,
-                needs_connection: false,
-                cancel_fields: Vec::new(),
-                forks: Vec::new(),
-            };
+            let invite = InviteState::new(kept);
             let state_machine = ClientInvite::new(plan.bytes.clone(), is_reliable, timing, now);
             StateMachine::Invite(state_machine, Box::new(invite))
         } else {
@@ -209,30 +218,42 @@ impl Endpoint {
         branch: &str,
         plan: SendPlan,
     ) {
+        self.insert_client(id, state_machine, request, branch, plan.flow, plan.fallback);
+        self.transmits.push_back(Transmit {
+            flow: plan.flow,
+            bytes: plan.bytes,
+        });
+    }
+
+    fn insert_client(
+        &mut self,
+        id: u64,
+        state_machine: StateMachine,
+        request: &OutgoingRequest,
+        branch: &str,
+        flow: Flow,
+        fallback: Option<(Flow, Bytes)>,
+    ) {
         let key = self
             .keys
             .client(branch.as_bytes(), request.method.as_bytes());
         self.client_by_key.insert(key, id);
-        self.flows.watch_client(plan.flow, id);
+        self.flows.watch_client(flow, id);
         let client = Client {
             state_machine,
-            flow: plan.flow,
+            flow,
             key,
             branch: branch.into(),
             owner: request.owner,
             reports_events: true,
             unwanted: None,
-            fallback: plan.fallback,
+            fallback,
             octets: 0,
             deadline: None,
         };
         self.clients.insert(id, Box::new(client));
         self.counters.client_transactions += 1;
         self.update_client(id);
-        self.transmits.push_back(Transmit {
-            flow: plan.flow,
-            bytes: plan.bytes,
-        });
     }
 
     /// Sends the ACK of a 2xx, made by [`Dialog::ack`](crate::Dialog::ack). Retransmissions of that 2xx are answered with the same ACK (RFC
@@ -374,6 +395,9 @@ impl Endpoint {
         let Some(id) = self.client_by_key.get(&key).copied() else {
             return;
         };
+        if cseq.method == Method::Cancel {
+            self.note_cancel_response(via.branch().unwrap_or_default(), &message);
+        }
         let timing = self.config.timing;
         let status = message.status();
         let Some(client) = self.clients.get_mut(&id) else {

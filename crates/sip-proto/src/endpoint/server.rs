@@ -1,3 +1,5 @@
+mod inherited;
+
 use std::time::Instant;
 
 use bytes::Bytes;

@@ -59,6 +59,14 @@ impl ClientInvite {
         }
     }
 
+    /// The transaction of an INVITE that another process has sent.
+    pub(crate) fn proceeding(is_reliable: bool) -> Self {
+        Self {
+            state: State::Proceeding { give_up_at: None },
+            is_reliable,
+        }
+    }
+
     pub(crate) fn handle_response(
         &mut self,
         status: u16,

@@ -3,7 +3,7 @@ use std::time::{Duration, Instant};
 use smallvec::{SmallVec, smallvec};
 
 use super::{Refused, Uac, UacEvent, UacPolicy};
-use crate::{ClientTx, Dialog, Endpoint, Failure, Flow, Message};
+use crate::{ClientTx, Dialog, Endpoint, Failure, Flow, Message, PendingInvite};
 
 /// How long a contact may take for its first response: three retransmissions. With 64·T1, an unplugged phone would delay
 /// the refusal of a busy one for half a minute.
@@ -95,6 +95,18 @@ impl ForkingUac {
     /// Cancels all branches.
     pub fn cancel(&mut self, endpoint: &mut Endpoint, now: Instant) {
         self.uacs().for_each(|uac| uac.cancel(endpoint, now));
+    }
+
+    /// The INVITEs without a final response, for [`Endpoint::cancel_inherited`] in another process.
+    #[must_use]
+    pub fn sent_invites(&self, endpoint: &Endpoint) -> Vec<PendingInvite> {
+        let attempts = self.branches.iter().flat_map(|branch| &branch.uac.attempt);
+        attempts
+            .filter_map(|attempt| {
+                let early = attempt.early.iter().map(|early| early.dialog.save());
+                endpoint.sent_invite(attempt.tx, early.collect())
+            })
+            .collect()
     }
 
     /// The early dialog with this remote tag.

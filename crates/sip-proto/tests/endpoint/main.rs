@@ -6,6 +6,7 @@ mod cancel;
 mod connection;
 mod dialog;
 mod digest;
+mod inherited;
 mod invite;
 mod ipv6;
 mod network;

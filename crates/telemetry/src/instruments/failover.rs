@@ -10,7 +10,8 @@ pub(super) fn describe() {
     describe_gauge!(PROTECTED, "1 while calls are copied to this place");
 }
 
-/// Counts the outcome of a take-over: `resumed`, `failed` or `lost` at the new node, `fenced` at the former one.
+/// Counts the outcome of a take-over: `resumed`, `failed` or `lost` at the new node, `fenced` at the former one, and
+/// `unanswered` for a ringing call. A planned move is `handed-over` at one node, and `received` at the other.
 pub fn failover_call(outcome: &'static str) {
     counter!(TAKE_OVERS, "outcome" => outcome).increment(1);
 }

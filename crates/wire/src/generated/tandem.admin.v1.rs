@@ -1684,6 +1684,9 @@ pub struct DrainRequest {
     /// 0 for the node that receives the request.
     #[prost(uint64, tag = "1")]
     pub node_id: u64,
+    /// Also moves the node's current calls and rooms to other nodes. Only for Drain.
+    #[prost(bool, tag = "2")]
+    pub hand_over: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListTrunkHealthRequest {
@@ -3019,7 +3022,8 @@ pub mod admin_client {
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ClusterRepair"));
             self.inner.unary(req, path, codec).await
         }
-        /// Makes a node refuse new calls and rooms until Undrain or a restart. Its current calls and rooms continue.
+        /// Makes a node refuse new calls and rooms until Undrain or a restart. Its current calls and rooms continue,
+        /// with hand_over at other nodes.
         pub async fn drain(
             &mut self,
             request: impl tonic::IntoRequest<super::DrainRequest>,

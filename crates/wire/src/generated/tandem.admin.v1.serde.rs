@@ -5645,11 +5645,17 @@ impl serde::Serialize for DrainRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.DrainRequest", len)?;
         if true {
             #[allow(clippy::needless_borrow)]
             #[allow(clippy::needless_borrows_for_generic_args)]
             struct_ser.serialize_field("node_id", ToString::to_string(&self.node_id).as_str())?;
+        }
+        if true {
+            struct_ser.serialize_field("hand_over", &self.hand_over)?;
         }
         struct_ser.end()
     }
@@ -5663,11 +5669,14 @@ impl<'de> serde::Deserialize<'de> for DrainRequest {
         const FIELDS: &[&str] = &[
             "node_id",
             "nodeId",
+            "hand_over",
+            "handOver",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             NodeId,
+            HandOver,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -5691,6 +5700,7 @@ impl<'de> serde::Deserialize<'de> for DrainRequest {
                     {
                         match value {
                             "nodeId" | "node_id" => Ok(GeneratedField::NodeId),
+                            "handOver" | "hand_over" => Ok(GeneratedField::HandOver),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -5711,6 +5721,7 @@ impl<'de> serde::Deserialize<'de> for DrainRequest {
                     V: serde::de::MapAccess<'de>,
             {
                 let mut node_id__ = None;
+                let mut hand_over__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::NodeId => {
@@ -5721,6 +5732,12 @@ impl<'de> serde::Deserialize<'de> for DrainRequest {
                                 Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
                             ;
                         }
+                        GeneratedField::HandOver => {
+                            if hand_over__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("handOver"));
+                            }
+                            hand_over__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -5728,6 +5745,7 @@ impl<'de> serde::Deserialize<'de> for DrainRequest {
                 }
                 Ok(DrainRequest {
                     node_id: node_id__.unwrap_or_default(),
+                    hand_over: hand_over__.unwrap_or_default(),
                 })
             }
         }

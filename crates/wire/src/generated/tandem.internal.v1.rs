@@ -1713,6 +1713,1478 @@ pub mod forward_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+/// The process that has the calls.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CopySource {
+    #[prost(uint64, tag = "1")]
+    pub node: u64,
+    #[prost(uint64, tag = "2")]
+    pub incarnation: u64,
+    /// Increases each time that the process begins to copy all of its calls.
+    #[prost(uint64, tag = "3")]
+    pub term: u64,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StoreCopiesRequest {
+    #[prost(message, optional, tag = "1")]
+    pub source: ::core::option::Option<CopySource>,
+    /// An encrypted CopyBatch.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub batch: ::prost::bytes::Bytes,
+    /// The most time until the next batch. 0 from earlier releases, which take a second.
+    #[prost(uint32, tag = "3")]
+    pub refresh_ms: u32,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CopiesReply {}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CopyBatch {
+    /// Whether the batch replaces all earlier ones.
+    #[prost(bool, tag = "1")]
+    pub is_first: bool,
+    #[prost(btree_map = "string, message", tag = "2")]
+    pub saved: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        CallCopy,
+    >,
+    #[prost(string, repeated, tag = "3")]
+    pub ended: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Copies without facts, for a node outside the residency of their calls. Earlier releases must not see these.
+    #[prost(btree_map = "string, message", tag = "4")]
+    pub outlined: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        CallCopy,
+    >,
+    /// Absent from earlier releases.
+    #[prost(message, optional, tag = "5")]
+    pub origin: ::core::option::Option<BatchOrigin>,
+}
+/// The state of the owner when it made a batch.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BatchOrigin {
+    #[prost(uint64, tag = "1")]
+    pub node: u64,
+    #[prost(uint64, tag = "2")]
+    pub incarnation: u64,
+    /// Counts the changes of its calls, and its terms.
+    #[prost(uint64, tag = "3")]
+    pub version: u64,
+    /// Whether the receiver has all changes up to this version after the batch.
+    #[prost(bool, tag = "4")]
+    pub is_complete: bool,
+    /// Its standbys in the order in which they take over, and then former ones that may still have copies.
+    #[prost(uint64, repeated, tag = "5")]
+    pub line: ::prost::alloc::vec::Vec<u64>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CallCopy {
+    /// Increases with each take-over.
+    #[prost(uint32, tag = "1")]
+    pub epoch: u32,
+    /// The epoch in which the facts were saved.
+    #[prost(uint32, tag = "2")]
+    pub saved_epoch: u32,
+    /// A SavedCall.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub facts: ::prost::bytes::Bytes,
+    /// The regions that may have the facts. Empty for all.
+    #[prost(string, repeated, tag = "4")]
+    pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// A CallOutline. Empty unless the call has a residency.
+    #[prost(bytes = "bytes", tag = "5")]
+    pub outline: ::prost::bytes::Bytes,
+    /// Nodes that may still have the call or a copy of an earlier epoch.
+    #[prost(uint64, repeated, tag = "6")]
+    pub parties: ::prost::alloc::vec::Vec<u64>,
+}
+/// Enough to report the end of a call outside its residency. It must never have personal data.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CallOutline {
+    /// The Call-ID up to its @, because the rest may be the address of a phone.
+    #[prost(string, tag = "1")]
+    pub sip_call_id: ::prost::alloc::string::String,
+    #[prost(bool, tag = "2")]
+    pub is_outbound: bool,
+    #[prost(uint64, tag = "3")]
+    pub started_unix_nanos: u64,
+    #[prost(uint64, optional, tag = "4")]
+    pub answered_unix_nanos: ::core::option::Option<u64>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SurveyRequest {
+    #[prost(message, optional, tag = "1")]
+    pub source: ::core::option::Option<CopySource>,
+    /// By call id.
+    #[prost(btree_map = "string, uint32", tag = "2")]
+    pub epochs: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        u32,
+    >,
+    /// Absent unless the requester considers a take-over.
+    #[prost(message, optional, tag = "3")]
+    pub asker: ::core::option::Option<SurveyAsker>,
+    /// Nodes that the receiver must try to reach before it replies.
+    #[prost(uint64, repeated, tag = "4")]
+    pub probes: ::prost::alloc::vec::Vec<u64>,
+}
+/// A standby, and the quality of its copies.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SurveyAsker {
+    #[prost(uint64, tag = "1")]
+    pub node: u64,
+    /// Its place in the line of the process, from 0.
+    #[prost(uint32, tag = "2")]
+    pub rank: u32,
+    #[prost(uint64, tag = "3")]
+    pub term: u64,
+    /// The version of its last batch.
+    #[prost(uint64, tag = "4")]
+    pub version: u64,
+    /// The calls that it can only report as lost.
+    #[prost(string, repeated, tag = "5")]
+    pub unable: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SurveyReply {
+    /// Whether the process answers this node, or is this node.
+    #[prost(bool, tag = "1")]
+    pub is_alive: bool,
+    /// The last term in which this node was the first standby of the process; 0 if it never was.
+    #[prost(uint64, tag = "2")]
+    pub term: u64,
+    /// Calls of which the requester has an obsolete epoch, or that have ended.
+    #[prost(string, repeated, tag = "3")]
+    pub superseded: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Calls that this node continues or ends, or would before the requester.
+    #[prost(string, repeated, tag = "4")]
+    pub claimed: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The probed nodes that have answered.
+    #[prost(uint64, repeated, tag = "5")]
+    pub heard: ::prost::alloc::vec::Vec<u64>,
+    /// The superseded calls that were reported as lost, and that no peer has followed.
+    #[prost(string, repeated, tag = "6")]
+    pub lost: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Each map has the epoch of a take-over by the id of its call.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct TakeOverNotices {
+    /// The sender.
+    #[prost(uint64, tag = "1")]
+    pub node: u64,
+    /// The peer has accepted the re-INVITE.
+    #[prost(btree_map = "string, uint32", tag = "2")]
+    pub moved: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        u32,
+    >,
+    /// The end of the call was reported, because it could not be continued.
+    #[prost(btree_map = "string, uint32", tag = "3")]
+    pub lost: ::prost::alloc::collections::BTreeMap<::prost::alloc::string::String, u32>,
+    /// The call stays with its owner, but its peer may have seen the CSeq number of the re-INVITE.
+    #[prost(btree_map = "string, uint32", tag = "4")]
+    pub tried: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        u32,
+    >,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SavedCall {
+    #[prost(message, optional, tag = "1")]
+    pub record: ::core::option::Option<SavedRecord>,
+    #[prost(message, optional, tag = "2")]
+    pub dialog: ::core::option::Option<SavedDialog>,
+    #[prost(message, optional, tag = "3")]
+    pub media: ::core::option::Option<SavedMedia>,
+    /// Absent while the caller dials a PIN.
+    #[prost(message, optional, tag = "4")]
+    pub participant: ::core::option::Option<SavedParticipant>,
+    /// A PlaceRequest. Absent for an inbound call.
+    #[prost(bytes = "bytes", optional, tag = "5")]
+    pub request: ::core::option::Option<::prost::bytes::Bytes>,
+    /// When the call reaches its maximum duration.
+    #[prost(uint64, tag = "6")]
+    pub ends_at_unix_nanos: u64,
+    /// The value of Session-Expires in the re-INVITE. Absent without a session timer.
+    #[prost(string, optional, tag = "7")]
+    pub session_expires: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(string, tag = "8")]
+    pub caller: ::prost::alloc::string::String,
+    #[prost(string, tag = "9")]
+    pub called: ::prost::alloc::string::String,
+    #[prost(string, tag = "10")]
+    pub caller_host: ::prost::alloc::string::String,
+    /// Attributes from header fields of a caller that has no participant yet.
+    #[prost(btree_map = "string, string", tag = "11")]
+    pub header_attributes: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        ::prost::alloc::string::String,
+    >,
+    /// The host name in the peer's TLS certificate. Absent if the peer has opened the connection.
+    #[prost(string, optional, tag = "12")]
+    pub tls_name: ::core::option::Option<::prost::alloc::string::String>,
+    /// Further addresses from which the peer may send requests.
+    #[prost(string, repeated, tag = "13")]
+    pub peer_addresses: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether challenges of the peer have been, or may be, answered with the trunk's password.
+    #[prost(bool, tag = "14")]
+    pub has_login: bool,
+    /// Recognises the registrations of the peer, if it is the phone of an account.
+    #[prost(message, optional, tag = "65")]
+    pub phone: ::core::option::Option<SavedPhone>,
+    /// The accounts of the caller and of the callee.
+    #[prost(string, optional, tag = "15")]
+    pub from_account: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(string, optional, tag = "16")]
+    pub to_account: ::core::option::Option<::prost::alloc::string::String>,
+    /// The header fields of the peer's INVITE or 200 that applications may read, one `name:value` in each line.
+    #[prost(bytes = "bytes", tag = "17")]
+    pub remote_headers: ::prost::bytes::Bytes,
+    /// The regions that the call never leaves. Empty for all.
+    #[prost(string, repeated, tag = "50")]
+    pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Present in place of the dialog and the media while the call is not answered.
+    #[prost(message, optional, tag = "60")]
+    pub ringing: ::core::option::Option<SavedRinging>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SavedPhone {
+    /// The key of its binding; absent if it had none.
+    #[prost(fixed64, optional, tag = "1")]
+    pub key: ::core::option::Option<u64>,
+    /// A hash of its +sip.instance.
+    #[prost(fixed64, optional, tag = "2")]
+    pub instance: ::core::option::Option<u64>,
+    /// The keys of the account's other bindings.
+    #[prost(fixed64, repeated, tag = "3")]
+    pub others: ::prost::alloc::vec::Vec<u64>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SavedRecord {
+    #[prost(uint64, tag = "1")]
+    pub started_unix_nanos: u64,
+    #[prost(uint64, optional, tag = "2")]
+    pub answered_unix_nanos: ::core::option::Option<u64>,
+    #[prost(string, tag = "3")]
+    pub verdict: ::prost::alloc::string::String,
+    #[prost(string, optional, tag = "4")]
+    pub trunk_id: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(string, optional, tag = "5")]
+    pub rule_id: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(uint64, tag = "6")]
+    pub revision: u64,
+    /// The keyed hash of the dialled PIN. Empty if only # was dialled, absent if no PIN was requested.
+    #[prost(bytes = "bytes", optional, tag = "7")]
+    pub pin_tag: ::core::option::Option<::prost::bytes::Bytes>,
+    #[prost(bool, tag = "8")]
+    pub is_private: bool,
+    #[prost(string, repeated, tag = "9")]
+    pub notices: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, repeated, tag = "10")]
+    pub former_sip_call_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// RFC 3261 §12.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SavedDialog {
+    #[prost(bytes = "bytes", tag = "1")]
+    pub call_id: ::prost::bytes::Bytes,
+    /// From and To of our requests.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub local: ::prost::bytes::Bytes,
+    #[prost(bytes = "bytes", tag = "3")]
+    pub remote: ::prost::bytes::Bytes,
+    #[prost(bytes = "bytes", tag = "4")]
+    pub local_tag: ::prost::bytes::Bytes,
+    #[prost(bytes = "bytes", tag = "5")]
+    pub remote_tag: ::prost::bytes::Bytes,
+    #[prost(bytes = "bytes", tag = "6")]
+    pub remote_target: ::prost::bytes::Bytes,
+    #[prost(bytes = "bytes", repeated, tag = "7")]
+    pub route_set: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
+    #[prost(uint32, tag = "8")]
+    pub local_sequence: u32,
+    #[prost(uint32, optional, tag = "9")]
+    pub remote_sequence: ::core::option::Option<u32>,
+    #[prost(string, repeated, tag = "10")]
+    pub via_addresses: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(bool, tag = "11")]
+    pub is_secure: bool,
+    #[prost(bool, tag = "12")]
+    pub is_caller: bool,
+    /// As in Via.
+    #[prost(string, tag = "13")]
+    pub transport: ::prost::alloc::string::String,
+    /// The source address and port of the peer's messages.
+    #[prost(string, tag = "14")]
+    pub peer: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SavedMedia {
+    /// Our side of the agreed stream, as SDP.
+    #[prost(string, tag = "1")]
+    pub description: ::prost::alloc::string::String,
+    /// The address and version in the o= line.
+    #[prost(string, tag = "2")]
+    pub origin: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "3")]
+    pub version: u64,
+    /// The source of our session id and SRTP keys.
+    #[prost(bytes = "bytes", tag = "4")]
+    pub seed: ::prost::bytes::Bytes,
+    /// The allowed codecs, by their names in rtpmap.
+    #[prost(string, repeated, tag = "5")]
+    pub codecs: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(bool, tag = "6")]
+    pub allows_encryption: bool,
+    #[prost(bool, tag = "7")]
+    pub requires_encryption: bool,
+    /// Whether a trunk has admitted the peer by its address or password.
+    #[prost(bool, tag = "8")]
+    pub is_admitted: bool,
+    /// The peer's side of the agreed stream, as its last SDP. Empty for WebRTC.
+    #[prost(string, tag = "60")]
+    pub peer_description: ::prost::alloc::string::String,
+}
+/// What another process needs to end a call that is not answered.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SavedRinging {
+    #[prost(bytes = "bytes", tag = "1")]
+    pub call_id: ::prost::bytes::Bytes,
+    /// As in Via.
+    #[prost(string, tag = "2")]
+    pub transport: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub peer: ::prost::alloc::string::String,
+    /// The INVITE of an inbound call, or one for each phone that an outbound call rings.
+    #[prost(message, repeated, tag = "4")]
+    pub invites: ::prost::alloc::vec::Vec<SavedInvite>,
+}
+/// An INVITE without a final response.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SavedInvite {
+    /// A SIP message with only the header fields that a response or a CANCEL repeats.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub head: ::prost::bytes::Bytes,
+    /// As in Via.
+    #[prost(string, tag = "2")]
+    pub transport: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub peer: ::prost::alloc::string::String,
+    /// The host name in the peer's TLS certificate.
+    #[prost(string, optional, tag = "4")]
+    pub tls_name: ::core::option::Option<::prost::alloc::string::String>,
+    /// The early dialogs of an INVITE of ours.
+    #[prost(message, repeated, tag = "5")]
+    pub early: ::prost::alloc::vec::Vec<SavedDialog>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SavedParticipant {
+    #[prost(string, tag = "1")]
+    pub room: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub identity: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub metadata: ::prost::alloc::string::String,
+    #[prost(btree_map = "string, string", tag = "5")]
+    pub attributes: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        ::prost::alloc::string::String,
+    >,
+    /// Whether the participant has left the room of its rule.
+    #[prost(bool, tag = "6")]
+    pub has_moved: bool,
+}
+/// Generated client implementations.
+pub mod standby_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    #[derive(Debug, Clone)]
+    pub struct StandbyClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl StandbyClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> StandbyClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> StandbyClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            StandbyClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Stores changes of a gateway's calls. Fails with FAILED_PRECONDITION unless the request begins a later term or
+        /// continues the current one.
+        pub async fn store(
+            &mut self,
+            request: impl tonic::IntoRequest<super::StoreCopiesRequest>,
+        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Standby/Store",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Standby", "Store"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Like Store, for a standby that is not the first in its line. Earlier releases lack this method, because they would
+        /// take over without waiting for the first.
+        pub async fn store_behind(
+            &mut self,
+            request: impl tonic::IntoRequest<super::StoreCopiesRequest>,
+        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Standby/StoreBehind",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Standby", "StoreBehind"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Drops the copies of earlier terms, because the gateway has another standby.
+        pub async fn release(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CopySource>,
+        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Standby/Release",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Standby", "Release"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Reports this node's knowledge of a process and its calls. Changes nothing.
+        pub async fn survey(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SurveyRequest>,
+        ) -> std::result::Result<tonic::Response<super::SurveyReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Standby/Survey",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Standby", "Survey"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Tells this node how take-overs have ended.
+        pub async fn tell(
+            &mut self,
+            request: impl tonic::IntoRequest<super::TakeOverNotices>,
+        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Standby/Tell",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Standby", "Tell"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod standby_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with StandbyServer.
+    #[async_trait]
+    pub trait Standby: std::marker::Send + std::marker::Sync + 'static {
+        /// Stores changes of a gateway's calls. Fails with FAILED_PRECONDITION unless the request begins a later term or
+        /// continues the current one.
+        async fn store(
+            &self,
+            request: tonic::Request<super::StoreCopiesRequest>,
+        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status>;
+        /// Like Store, for a standby that is not the first in its line. Earlier releases lack this method, because they would
+        /// take over without waiting for the first.
+        async fn store_behind(
+            &self,
+            request: tonic::Request<super::StoreCopiesRequest>,
+        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status>;
+        /// Drops the copies of earlier terms, because the gateway has another standby.
+        async fn release(
+            &self,
+            request: tonic::Request<super::CopySource>,
+        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status>;
+        /// Reports this node's knowledge of a process and its calls. Changes nothing.
+        async fn survey(
+            &self,
+            request: tonic::Request<super::SurveyRequest>,
+        ) -> std::result::Result<tonic::Response<super::SurveyReply>, tonic::Status>;
+        /// Tells this node how take-overs have ended.
+        async fn tell(
+            &self,
+            request: tonic::Request<super::TakeOverNotices>,
+        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status>;
+    }
+    #[derive(Debug)]
+    pub struct StandbyServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> StandbyServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for StandbyServer<T>
+    where
+        T: Standby,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/tandem.internal.v1.Standby/Store" => {
+                    #[allow(non_camel_case_types)]
+                    struct StoreSvc<T: Standby>(pub Arc<T>);
+                    impl<
+                        T: Standby,
+                    > tonic::server::UnaryService<super::StoreCopiesRequest>
+                    for StoreSvc<T> {
+                        type Response = super::CopiesReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::StoreCopiesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Standby>::store(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = StoreSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Standby/StoreBehind" => {
+                    #[allow(non_camel_case_types)]
+                    struct StoreBehindSvc<T: Standby>(pub Arc<T>);
+                    impl<
+                        T: Standby,
+                    > tonic::server::UnaryService<super::StoreCopiesRequest>
+                    for StoreBehindSvc<T> {
+                        type Response = super::CopiesReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::StoreCopiesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Standby>::store_behind(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = StoreBehindSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Standby/Release" => {
+                    #[allow(non_camel_case_types)]
+                    struct ReleaseSvc<T: Standby>(pub Arc<T>);
+                    impl<T: Standby> tonic::server::UnaryService<super::CopySource>
+                    for ReleaseSvc<T> {
+                        type Response = super::CopiesReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::CopySource>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Standby>::release(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ReleaseSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Standby/Survey" => {
+                    #[allow(non_camel_case_types)]
+                    struct SurveySvc<T: Standby>(pub Arc<T>);
+                    impl<T: Standby> tonic::server::UnaryService<super::SurveyRequest>
+                    for SurveySvc<T> {
+                        type Response = super::SurveyReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SurveyRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Standby>::survey(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SurveySvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Standby/Tell" => {
+                    #[allow(non_camel_case_types)]
+                    struct TellSvc<T: Standby>(pub Arc<T>);
+                    impl<T: Standby> tonic::server::UnaryService<super::TakeOverNotices>
+                    for TellSvc<T> {
+                        type Response = super::CopiesReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::TakeOverNotices>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Standby>::tell(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = TellSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for StandbyServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "tandem.internal.v1.Standby";
+    impl<T> tonic::server::NamedService for StandbyServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct VacancyRequest {}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct VacancyReply {
+    /// Absent while the gateway starts or drains, or if it takes no part in failover.
+    #[prost(uint32, optional, tag = "1")]
+    pub calls: ::core::option::Option<u32>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct OfferRequest {
+    #[prost(message, optional, tag = "1")]
+    pub source: ::core::option::Option<CopySource>,
+    /// An encrypted CopyBatch with one call.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub batch: ::prost::bytes::Bytes,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct OfferReply {
+    #[prost(enumeration = "OfferOutcome", tag = "1")]
+    pub outcome: i32,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EndMovedRequest {
+    #[prost(string, tag = "1")]
+    pub call_id: ::prost::alloc::string::String,
+    /// A reason code.
+    #[prost(string, tag = "2")]
+    pub reason: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EndMovedReply {}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum OfferOutcome {
+    Unknown = 0,
+    /// The peer has accepted the re-INVITE.
+    Moved = 1,
+    /// The gateway has sent no re-INVITE.
+    Declined = 2,
+    /// The peer wants the re-INVITE later.
+    Busy = 3,
+    /// The peer has refused the re-INVITE.
+    Refused = 4,
+    /// The peer has not responded.
+    Unreachable = 5,
+}
+impl OfferOutcome {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unknown => "OFFER_OUTCOME_UNKNOWN",
+            Self::Moved => "OFFER_OUTCOME_MOVED",
+            Self::Declined => "OFFER_OUTCOME_DECLINED",
+            Self::Busy => "OFFER_OUTCOME_BUSY",
+            Self::Refused => "OFFER_OUTCOME_REFUSED",
+            Self::Unreachable => "OFFER_OUTCOME_UNREACHABLE",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "OFFER_OUTCOME_UNKNOWN" => Some(Self::Unknown),
+            "OFFER_OUTCOME_MOVED" => Some(Self::Moved),
+            "OFFER_OUTCOME_DECLINED" => Some(Self::Declined),
+            "OFFER_OUTCOME_BUSY" => Some(Self::Busy),
+            "OFFER_OUTCOME_REFUSED" => Some(Self::Refused),
+            "OFFER_OUTCOME_UNREACHABLE" => Some(Self::Unreachable),
+            _ => None,
+        }
+    }
+}
+/// Generated client implementations.
+pub mod successor_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    #[derive(Debug, Clone)]
+    pub struct SuccessorClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl SuccessorClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> SuccessorClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> SuccessorClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            SuccessorClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Reports how many more calls this gateway takes. Changes nothing.
+        pub async fn vacancy(
+            &mut self,
+            request: impl tonic::IntoRequest<super::VacancyRequest>,
+        ) -> std::result::Result<tonic::Response<super::VacancyReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Successor/Vacancy",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Successor", "Vacancy"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Sends the call's re-INVITE, and replies when the call is in its room or has been given back: within 40 s.
+        pub async fn offer(
+            &mut self,
+            request: impl tonic::IntoRequest<super::OfferRequest>,
+        ) -> std::result::Result<tonic::Response<super::OfferReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Successor/Offer",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Successor", "Offer"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Ends a call that has moved here, because it has ended at its former gateway during the move.
+        pub async fn end_moved(
+            &mut self,
+            request: impl tonic::IntoRequest<super::EndMovedRequest>,
+        ) -> std::result::Result<tonic::Response<super::EndMovedReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Successor/EndMoved",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Successor", "EndMoved"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod successor_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with SuccessorServer.
+    #[async_trait]
+    pub trait Successor: std::marker::Send + std::marker::Sync + 'static {
+        /// Reports how many more calls this gateway takes. Changes nothing.
+        async fn vacancy(
+            &self,
+            request: tonic::Request<super::VacancyRequest>,
+        ) -> std::result::Result<tonic::Response<super::VacancyReply>, tonic::Status>;
+        /// Sends the call's re-INVITE, and replies when the call is in its room or has been given back: within 40 s.
+        async fn offer(
+            &self,
+            request: tonic::Request<super::OfferRequest>,
+        ) -> std::result::Result<tonic::Response<super::OfferReply>, tonic::Status>;
+        /// Ends a call that has moved here, because it has ended at its former gateway during the move.
+        async fn end_moved(
+            &self,
+            request: tonic::Request<super::EndMovedRequest>,
+        ) -> std::result::Result<tonic::Response<super::EndMovedReply>, tonic::Status>;
+    }
+    #[derive(Debug)]
+    pub struct SuccessorServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> SuccessorServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for SuccessorServer<T>
+    where
+        T: Successor,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/tandem.internal.v1.Successor/Vacancy" => {
+                    #[allow(non_camel_case_types)]
+                    struct VacancySvc<T: Successor>(pub Arc<T>);
+                    impl<T: Successor> tonic::server::UnaryService<super::VacancyRequest>
+                    for VacancySvc<T> {
+                        type Response = super::VacancyReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::VacancyRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Successor>::vacancy(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = VacancySvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Successor/Offer" => {
+                    #[allow(non_camel_case_types)]
+                    struct OfferSvc<T: Successor>(pub Arc<T>);
+                    impl<T: Successor> tonic::server::UnaryService<super::OfferRequest>
+                    for OfferSvc<T> {
+                        type Response = super::OfferReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::OfferRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Successor>::offer(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = OfferSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Successor/EndMoved" => {
+                    #[allow(non_camel_case_types)]
+                    struct EndMovedSvc<T: Successor>(pub Arc<T>);
+                    impl<
+                        T: Successor,
+                    > tonic::server::UnaryService<super::EndMovedRequest>
+                    for EndMovedSvc<T> {
+                        type Response = super::EndMovedReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::EndMovedRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Successor>::end_moved(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = EndMovedSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for SuccessorServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "tandem.internal.v1.Successor";
+    impl<T> tonic::server::NamedService for SuccessorServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Done {}
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -3232,931 +4704,6 @@ pub mod rooms_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "tandem.internal.v1.Rooms";
     impl<T> tonic::server::NamedService for RoomsServer<T> {
-        const NAME: &'static str = SERVICE_NAME;
-    }
-}
-/// The process that has the calls.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct CopySource {
-    #[prost(uint64, tag = "1")]
-    pub node: u64,
-    #[prost(uint64, tag = "2")]
-    pub incarnation: u64,
-    /// Increases each time that the process begins to copy all of its calls.
-    #[prost(uint64, tag = "3")]
-    pub term: u64,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct StoreCopiesRequest {
-    #[prost(message, optional, tag = "1")]
-    pub source: ::core::option::Option<CopySource>,
-    /// An encrypted CopyBatch.
-    #[prost(bytes = "bytes", tag = "2")]
-    pub batch: ::prost::bytes::Bytes,
-    /// The most time until the next batch. 0 from earlier releases, which take a second.
-    #[prost(uint32, tag = "3")]
-    pub refresh_ms: u32,
-}
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct CopiesReply {}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct CopyBatch {
-    /// Whether the batch replaces all earlier ones.
-    #[prost(bool, tag = "1")]
-    pub is_first: bool,
-    #[prost(btree_map = "string, message", tag = "2")]
-    pub saved: ::prost::alloc::collections::BTreeMap<
-        ::prost::alloc::string::String,
-        CallCopy,
-    >,
-    #[prost(string, repeated, tag = "3")]
-    pub ended: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Copies without facts, for a node outside the residency of their calls. Earlier releases must not see these.
-    #[prost(btree_map = "string, message", tag = "4")]
-    pub outlined: ::prost::alloc::collections::BTreeMap<
-        ::prost::alloc::string::String,
-        CallCopy,
-    >,
-    /// Absent from earlier releases.
-    #[prost(message, optional, tag = "5")]
-    pub origin: ::core::option::Option<BatchOrigin>,
-}
-/// The state of the owner when it made a batch.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct BatchOrigin {
-    #[prost(uint64, tag = "1")]
-    pub node: u64,
-    #[prost(uint64, tag = "2")]
-    pub incarnation: u64,
-    /// Counts the changes of its calls, and its terms.
-    #[prost(uint64, tag = "3")]
-    pub version: u64,
-    /// Whether the receiver has all changes up to this version after the batch.
-    #[prost(bool, tag = "4")]
-    pub is_complete: bool,
-    /// Its standbys in the order in which they take over, and then former ones that may still have copies.
-    #[prost(uint64, repeated, tag = "5")]
-    pub line: ::prost::alloc::vec::Vec<u64>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct CallCopy {
-    /// Increases with each take-over.
-    #[prost(uint32, tag = "1")]
-    pub epoch: u32,
-    /// The epoch in which the facts were saved.
-    #[prost(uint32, tag = "2")]
-    pub saved_epoch: u32,
-    /// A SavedCall.
-    #[prost(bytes = "bytes", tag = "3")]
-    pub facts: ::prost::bytes::Bytes,
-    /// The regions that may have the facts. Empty for all.
-    #[prost(string, repeated, tag = "4")]
-    pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// A CallOutline. Empty unless the call has a residency.
-    #[prost(bytes = "bytes", tag = "5")]
-    pub outline: ::prost::bytes::Bytes,
-    /// Nodes that may still have the call or a copy of an earlier epoch.
-    #[prost(uint64, repeated, tag = "6")]
-    pub parties: ::prost::alloc::vec::Vec<u64>,
-}
-/// Enough to report the end of a call outside its residency. It must never have personal data.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct CallOutline {
-    /// The Call-ID up to its @, because the rest may be the address of a phone.
-    #[prost(string, tag = "1")]
-    pub sip_call_id: ::prost::alloc::string::String,
-    #[prost(bool, tag = "2")]
-    pub is_outbound: bool,
-    #[prost(uint64, tag = "3")]
-    pub started_unix_nanos: u64,
-    #[prost(uint64, optional, tag = "4")]
-    pub answered_unix_nanos: ::core::option::Option<u64>,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct SurveyRequest {
-    #[prost(message, optional, tag = "1")]
-    pub source: ::core::option::Option<CopySource>,
-    /// By call id.
-    #[prost(btree_map = "string, uint32", tag = "2")]
-    pub epochs: ::prost::alloc::collections::BTreeMap<
-        ::prost::alloc::string::String,
-        u32,
-    >,
-    /// Absent unless the requester considers a take-over.
-    #[prost(message, optional, tag = "3")]
-    pub asker: ::core::option::Option<SurveyAsker>,
-    /// Nodes that the receiver must try to reach before it replies.
-    #[prost(uint64, repeated, tag = "4")]
-    pub probes: ::prost::alloc::vec::Vec<u64>,
-}
-/// A standby, and the quality of its copies.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SurveyAsker {
-    #[prost(uint64, tag = "1")]
-    pub node: u64,
-    /// Its place in the line of the process, from 0.
-    #[prost(uint32, tag = "2")]
-    pub rank: u32,
-    #[prost(uint64, tag = "3")]
-    pub term: u64,
-    /// The version of its last batch.
-    #[prost(uint64, tag = "4")]
-    pub version: u64,
-    /// The calls that it can only report as lost.
-    #[prost(string, repeated, tag = "5")]
-    pub unable: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SurveyReply {
-    /// Whether the process answers this node, or is this node.
-    #[prost(bool, tag = "1")]
-    pub is_alive: bool,
-    /// The last term in which this node was the first standby of the process; 0 if it never was.
-    #[prost(uint64, tag = "2")]
-    pub term: u64,
-    /// Calls of which the requester has an obsolete epoch, or that have ended.
-    #[prost(string, repeated, tag = "3")]
-    pub superseded: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Calls that this node continues or ends, or would before the requester.
-    #[prost(string, repeated, tag = "4")]
-    pub claimed: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// The probed nodes that have answered.
-    #[prost(uint64, repeated, tag = "5")]
-    pub heard: ::prost::alloc::vec::Vec<u64>,
-    /// The superseded calls that were reported as lost, and that no peer has followed.
-    #[prost(string, repeated, tag = "6")]
-    pub lost: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-}
-/// Each map has the epoch of a take-over by the id of its call.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct TakeOverNotices {
-    /// The sender.
-    #[prost(uint64, tag = "1")]
-    pub node: u64,
-    /// The peer has accepted the re-INVITE.
-    #[prost(btree_map = "string, uint32", tag = "2")]
-    pub moved: ::prost::alloc::collections::BTreeMap<
-        ::prost::alloc::string::String,
-        u32,
-    >,
-    /// The end of the call was reported, because it could not be continued.
-    #[prost(btree_map = "string, uint32", tag = "3")]
-    pub lost: ::prost::alloc::collections::BTreeMap<::prost::alloc::string::String, u32>,
-    /// The call stays with its owner, but its peer may have seen the CSeq number of the re-INVITE.
-    #[prost(btree_map = "string, uint32", tag = "4")]
-    pub tried: ::prost::alloc::collections::BTreeMap<
-        ::prost::alloc::string::String,
-        u32,
-    >,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct SavedCall {
-    #[prost(message, optional, tag = "1")]
-    pub record: ::core::option::Option<SavedRecord>,
-    #[prost(message, optional, tag = "2")]
-    pub dialog: ::core::option::Option<SavedDialog>,
-    #[prost(message, optional, tag = "3")]
-    pub media: ::core::option::Option<SavedMedia>,
-    /// Absent while the caller dials a PIN.
-    #[prost(message, optional, tag = "4")]
-    pub participant: ::core::option::Option<SavedParticipant>,
-    /// A PlaceRequest. Absent for an inbound call.
-    #[prost(bytes = "bytes", optional, tag = "5")]
-    pub request: ::core::option::Option<::prost::bytes::Bytes>,
-    /// When the call reaches its maximum duration.
-    #[prost(uint64, tag = "6")]
-    pub ends_at_unix_nanos: u64,
-    /// The value of Session-Expires in the re-INVITE. Absent without a session timer.
-    #[prost(string, optional, tag = "7")]
-    pub session_expires: ::core::option::Option<::prost::alloc::string::String>,
-    #[prost(string, tag = "8")]
-    pub caller: ::prost::alloc::string::String,
-    #[prost(string, tag = "9")]
-    pub called: ::prost::alloc::string::String,
-    #[prost(string, tag = "10")]
-    pub caller_host: ::prost::alloc::string::String,
-    /// Attributes from header fields of a caller that has no participant yet.
-    #[prost(btree_map = "string, string", tag = "11")]
-    pub header_attributes: ::prost::alloc::collections::BTreeMap<
-        ::prost::alloc::string::String,
-        ::prost::alloc::string::String,
-    >,
-    /// The host name in the peer's TLS certificate. Absent if the peer has opened the connection.
-    #[prost(string, optional, tag = "12")]
-    pub tls_name: ::core::option::Option<::prost::alloc::string::String>,
-    /// Further addresses from which the peer may send requests.
-    #[prost(string, repeated, tag = "13")]
-    pub peer_addresses: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Whether challenges of the peer have been, or may be, answered with the trunk's password.
-    #[prost(bool, tag = "14")]
-    pub has_login: bool,
-    /// Recognises the registrations of the peer, if it is the phone of an account.
-    #[prost(message, optional, tag = "65")]
-    pub phone: ::core::option::Option<SavedPhone>,
-    /// The accounts of the caller and of the callee.
-    #[prost(string, optional, tag = "15")]
-    pub from_account: ::core::option::Option<::prost::alloc::string::String>,
-    #[prost(string, optional, tag = "16")]
-    pub to_account: ::core::option::Option<::prost::alloc::string::String>,
-    /// The header fields of the peer's INVITE or 200 that applications may read, one `name:value` in each line.
-    #[prost(bytes = "bytes", tag = "17")]
-    pub remote_headers: ::prost::bytes::Bytes,
-    /// The regions that the call never leaves. Empty for all.
-    #[prost(string, repeated, tag = "50")]
-    pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SavedPhone {
-    /// The key of its binding; absent if it had none.
-    #[prost(fixed64, optional, tag = "1")]
-    pub key: ::core::option::Option<u64>,
-    /// A hash of its +sip.instance.
-    #[prost(fixed64, optional, tag = "2")]
-    pub instance: ::core::option::Option<u64>,
-    /// The keys of the account's other bindings.
-    #[prost(fixed64, repeated, tag = "3")]
-    pub others: ::prost::alloc::vec::Vec<u64>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SavedRecord {
-    #[prost(uint64, tag = "1")]
-    pub started_unix_nanos: u64,
-    #[prost(uint64, optional, tag = "2")]
-    pub answered_unix_nanos: ::core::option::Option<u64>,
-    #[prost(string, tag = "3")]
-    pub verdict: ::prost::alloc::string::String,
-    #[prost(string, optional, tag = "4")]
-    pub trunk_id: ::core::option::Option<::prost::alloc::string::String>,
-    #[prost(string, optional, tag = "5")]
-    pub rule_id: ::core::option::Option<::prost::alloc::string::String>,
-    #[prost(uint64, tag = "6")]
-    pub revision: u64,
-    /// The keyed hash of the dialled PIN. Empty if only # was dialled, absent if no PIN was requested.
-    #[prost(bytes = "bytes", optional, tag = "7")]
-    pub pin_tag: ::core::option::Option<::prost::bytes::Bytes>,
-    #[prost(bool, tag = "8")]
-    pub is_private: bool,
-    #[prost(string, repeated, tag = "9")]
-    pub notices: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(string, repeated, tag = "10")]
-    pub former_sip_call_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-}
-/// RFC 3261 §12.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SavedDialog {
-    #[prost(bytes = "bytes", tag = "1")]
-    pub call_id: ::prost::bytes::Bytes,
-    /// From and To of our requests.
-    #[prost(bytes = "bytes", tag = "2")]
-    pub local: ::prost::bytes::Bytes,
-    #[prost(bytes = "bytes", tag = "3")]
-    pub remote: ::prost::bytes::Bytes,
-    #[prost(bytes = "bytes", tag = "4")]
-    pub local_tag: ::prost::bytes::Bytes,
-    #[prost(bytes = "bytes", tag = "5")]
-    pub remote_tag: ::prost::bytes::Bytes,
-    #[prost(bytes = "bytes", tag = "6")]
-    pub remote_target: ::prost::bytes::Bytes,
-    #[prost(bytes = "bytes", repeated, tag = "7")]
-    pub route_set: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
-    #[prost(uint32, tag = "8")]
-    pub local_sequence: u32,
-    #[prost(uint32, optional, tag = "9")]
-    pub remote_sequence: ::core::option::Option<u32>,
-    #[prost(string, repeated, tag = "10")]
-    pub via_addresses: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(bool, tag = "11")]
-    pub is_secure: bool,
-    #[prost(bool, tag = "12")]
-    pub is_caller: bool,
-    /// As in Via.
-    #[prost(string, tag = "13")]
-    pub transport: ::prost::alloc::string::String,
-    /// The source address and port of the peer's messages.
-    #[prost(string, tag = "14")]
-    pub peer: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SavedMedia {
-    /// Our side of the agreed stream, as SDP.
-    #[prost(string, tag = "1")]
-    pub description: ::prost::alloc::string::String,
-    /// The address and version in the o= line.
-    #[prost(string, tag = "2")]
-    pub origin: ::prost::alloc::string::String,
-    #[prost(uint64, tag = "3")]
-    pub version: u64,
-    /// The source of our session id and SRTP keys.
-    #[prost(bytes = "bytes", tag = "4")]
-    pub seed: ::prost::bytes::Bytes,
-    /// The allowed codecs, by their names in rtpmap.
-    #[prost(string, repeated, tag = "5")]
-    pub codecs: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(bool, tag = "6")]
-    pub allows_encryption: bool,
-    #[prost(bool, tag = "7")]
-    pub requires_encryption: bool,
-    /// Whether a trunk has admitted the peer by its address or password.
-    #[prost(bool, tag = "8")]
-    pub is_admitted: bool,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct SavedParticipant {
-    #[prost(string, tag = "1")]
-    pub room: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub identity: ::prost::alloc::string::String,
-    #[prost(string, tag = "3")]
-    pub name: ::prost::alloc::string::String,
-    #[prost(string, tag = "4")]
-    pub metadata: ::prost::alloc::string::String,
-    #[prost(btree_map = "string, string", tag = "5")]
-    pub attributes: ::prost::alloc::collections::BTreeMap<
-        ::prost::alloc::string::String,
-        ::prost::alloc::string::String,
-    >,
-    /// Whether the participant has left the room of its rule.
-    #[prost(bool, tag = "6")]
-    pub has_moved: bool,
-}
-/// Generated client implementations.
-pub mod standby_client {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-    )]
-    use tonic::codegen::*;
-    use tonic::codegen::http::Uri;
-    #[derive(Debug, Clone)]
-    pub struct StandbyClient<T> {
-        inner: tonic::client::Grpc<T>,
-    }
-    impl StandbyClient<tonic::transport::Channel> {
-        /// Attempt to create a new client by connecting to a given endpoint.
-        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
-        where
-            D: TryInto<tonic::transport::Endpoint>,
-            D::Error: Into<StdError>,
-        {
-            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
-            Ok(Self::new(conn))
-        }
-    }
-    impl<T> StandbyClient<T>
-    where
-        T: tonic::client::GrpcService<tonic::body::Body>,
-        T::Error: Into<StdError>,
-        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
-        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
-    {
-        pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
-            Self { inner }
-        }
-        pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
-            Self { inner }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> StandbyClient<InterceptedService<T, F>>
-        where
-            F: tonic::service::Interceptor,
-            T::ResponseBody: Default,
-            T: tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-                Response = http::Response<
-                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
-                >,
-            >,
-            <T as tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
-        {
-            StandbyClient::new(InterceptedService::new(inner, interceptor))
-        }
-        /// Compress requests with the given encoding.
-        ///
-        /// This requires the server to support it otherwise it might respond with an
-        /// error.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.send_compressed(encoding);
-            self
-        }
-        /// Enable decompressing responses.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.accept_compressed(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_decoding_message_size(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_encoding_message_size(limit);
-            self
-        }
-        /// Stores changes of a gateway's calls. Fails with FAILED_PRECONDITION unless the request begins a later term or
-        /// continues the current one.
-        pub async fn store(
-            &mut self,
-            request: impl tonic::IntoRequest<super::StoreCopiesRequest>,
-        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/tandem.internal.v1.Standby/Store",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("tandem.internal.v1.Standby", "Store"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Like Store, for a standby that is not the first in its line. Earlier releases lack this method, because they would
-        /// take over without waiting for the first.
-        pub async fn store_behind(
-            &mut self,
-            request: impl tonic::IntoRequest<super::StoreCopiesRequest>,
-        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/tandem.internal.v1.Standby/StoreBehind",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("tandem.internal.v1.Standby", "StoreBehind"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Drops the copies of earlier terms, because the gateway has another standby.
-        pub async fn release(
-            &mut self,
-            request: impl tonic::IntoRequest<super::CopySource>,
-        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/tandem.internal.v1.Standby/Release",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("tandem.internal.v1.Standby", "Release"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Reports this node's knowledge of a process and its calls. Changes nothing.
-        pub async fn survey(
-            &mut self,
-            request: impl tonic::IntoRequest<super::SurveyRequest>,
-        ) -> std::result::Result<tonic::Response<super::SurveyReply>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/tandem.internal.v1.Standby/Survey",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("tandem.internal.v1.Standby", "Survey"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Tells this node how take-overs have ended.
-        pub async fn tell(
-            &mut self,
-            request: impl tonic::IntoRequest<super::TakeOverNotices>,
-        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/tandem.internal.v1.Standby/Tell",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("tandem.internal.v1.Standby", "Tell"));
-            self.inner.unary(req, path, codec).await
-        }
-    }
-}
-/// Generated server implementations.
-pub mod standby_server {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-    )]
-    use tonic::codegen::*;
-    /// Generated trait containing gRPC methods that should be implemented for use with StandbyServer.
-    #[async_trait]
-    pub trait Standby: std::marker::Send + std::marker::Sync + 'static {
-        /// Stores changes of a gateway's calls. Fails with FAILED_PRECONDITION unless the request begins a later term or
-        /// continues the current one.
-        async fn store(
-            &self,
-            request: tonic::Request<super::StoreCopiesRequest>,
-        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status>;
-        /// Like Store, for a standby that is not the first in its line. Earlier releases lack this method, because they would
-        /// take over without waiting for the first.
-        async fn store_behind(
-            &self,
-            request: tonic::Request<super::StoreCopiesRequest>,
-        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status>;
-        /// Drops the copies of earlier terms, because the gateway has another standby.
-        async fn release(
-            &self,
-            request: tonic::Request<super::CopySource>,
-        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status>;
-        /// Reports this node's knowledge of a process and its calls. Changes nothing.
-        async fn survey(
-            &self,
-            request: tonic::Request<super::SurveyRequest>,
-        ) -> std::result::Result<tonic::Response<super::SurveyReply>, tonic::Status>;
-        /// Tells this node how take-overs have ended.
-        async fn tell(
-            &self,
-            request: tonic::Request<super::TakeOverNotices>,
-        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status>;
-    }
-    #[derive(Debug)]
-    pub struct StandbyServer<T> {
-        inner: Arc<T>,
-        accept_compression_encodings: EnabledCompressionEncodings,
-        send_compression_encodings: EnabledCompressionEncodings,
-        max_decoding_message_size: Option<usize>,
-        max_encoding_message_size: Option<usize>,
-    }
-    impl<T> StandbyServer<T> {
-        pub fn new(inner: T) -> Self {
-            Self::from_arc(Arc::new(inner))
-        }
-        pub fn from_arc(inner: Arc<T>) -> Self {
-            Self {
-                inner,
-                accept_compression_encodings: Default::default(),
-                send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
-            }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> InterceptedService<Self, F>
-        where
-            F: tonic::service::Interceptor,
-        {
-            InterceptedService::new(Self::new(inner), interceptor)
-        }
-        /// Enable decompressing requests with the given encoding.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.accept_compression_encodings.enable(encoding);
-            self
-        }
-        /// Compress responses with the given encoding, if the client supports it.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.send_compression_encodings.enable(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.max_decoding_message_size = Some(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.max_encoding_message_size = Some(limit);
-            self
-        }
-    }
-    impl<T, B> tonic::codegen::Service<http::Request<B>> for StandbyServer<T>
-    where
-        T: Standby,
-        B: Body + std::marker::Send + 'static,
-        B::Error: Into<StdError> + std::marker::Send + 'static,
-    {
-        type Response = http::Response<tonic::body::Body>;
-        type Error = std::convert::Infallible;
-        type Future = BoxFuture<Self::Response, Self::Error>;
-        fn poll_ready(
-            &mut self,
-            _cx: &mut Context<'_>,
-        ) -> Poll<std::result::Result<(), Self::Error>> {
-            Poll::Ready(Ok(()))
-        }
-        fn call(&mut self, req: http::Request<B>) -> Self::Future {
-            match req.uri().path() {
-                "/tandem.internal.v1.Standby/Store" => {
-                    #[allow(non_camel_case_types)]
-                    struct StoreSvc<T: Standby>(pub Arc<T>);
-                    impl<
-                        T: Standby,
-                    > tonic::server::UnaryService<super::StoreCopiesRequest>
-                    for StoreSvc<T> {
-                        type Response = super::CopiesReply;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::StoreCopiesRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Standby>::store(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = StoreSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/tandem.internal.v1.Standby/StoreBehind" => {
-                    #[allow(non_camel_case_types)]
-                    struct StoreBehindSvc<T: Standby>(pub Arc<T>);
-                    impl<
-                        T: Standby,
-                    > tonic::server::UnaryService<super::StoreCopiesRequest>
-                    for StoreBehindSvc<T> {
-                        type Response = super::CopiesReply;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::StoreCopiesRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Standby>::store_behind(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = StoreBehindSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/tandem.internal.v1.Standby/Release" => {
-                    #[allow(non_camel_case_types)]
-                    struct ReleaseSvc<T: Standby>(pub Arc<T>);
-                    impl<T: Standby> tonic::server::UnaryService<super::CopySource>
-                    for ReleaseSvc<T> {
-                        type Response = super::CopiesReply;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::CopySource>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Standby>::release(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ReleaseSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/tandem.internal.v1.Standby/Survey" => {
-                    #[allow(non_camel_case_types)]
-                    struct SurveySvc<T: Standby>(pub Arc<T>);
-                    impl<T: Standby> tonic::server::UnaryService<super::SurveyRequest>
-                    for SurveySvc<T> {
-                        type Response = super::SurveyReply;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SurveyRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Standby>::survey(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SurveySvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/tandem.internal.v1.Standby/Tell" => {
-                    #[allow(non_camel_case_types)]
-                    struct TellSvc<T: Standby>(pub Arc<T>);
-                    impl<T: Standby> tonic::server::UnaryService<super::TakeOverNotices>
-                    for TellSvc<T> {
-                        type Response = super::CopiesReply;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::TakeOverNotices>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Standby>::tell(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = TellSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                _ => {
-                    Box::pin(async move {
-                        let mut response = http::Response::new(
-                            tonic::body::Body::default(),
-                        );
-                        let headers = response.headers_mut();
-                        headers
-                            .insert(
-                                tonic::Status::GRPC_STATUS,
-                                (tonic::Code::Unimplemented as i32).into(),
-                            );
-                        headers
-                            .insert(
-                                http::header::CONTENT_TYPE,
-                                tonic::metadata::GRPC_CONTENT_TYPE,
-                            );
-                        Ok(response)
-                    })
-                }
-            }
-        }
-    }
-    impl<T> Clone for StandbyServer<T> {
-        fn clone(&self) -> Self {
-            let inner = self.inner.clone();
-            Self {
-                inner,
-                accept_compression_encodings: self.accept_compression_encodings,
-                send_compression_encodings: self.send_compression_encodings,
-                max_decoding_message_size: self.max_decoding_message_size,
-                max_encoding_message_size: self.max_encoding_message_size,
-            }
-        }
-    }
-    /// Generated gRPC service name
-    pub const SERVICE_NAME: &str = "tandem.internal.v1.Standby";
-    impl<T> tonic::server::NamedService for StandbyServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }

@@ -96,15 +96,26 @@ pub enum ClusterCommand {
     TransferLeader(MemberArgs),
     /// Keep one of several journals that differ; the other nodes save theirs and replace it at their next start
     Repair(RepairArgs),
-    /// Make a node refuse new calls and rooms, while its current ones continue
+    /// Make a node refuse new calls and rooms, while its current ones continue or move to other nodes
     Drain(DrainArgs),
     /// Let a drained node take calls and rooms again
-    Undrain(DrainArgs),
+    Undrain(NodeArgs),
 }
 
-/// Arguments of `cluster drain` and `cluster undrain`.
+/// Arguments of `cluster drain`.
 #[derive(Clone, Debug, Args)]
 pub struct DrainArgs {
+    /// Also move the node's current calls and rooms to other nodes
+    #[arg(long)]
+    pub hand_over: bool,
+    /// The node to drain.
+    #[command(flatten)]
+    pub node: NodeArgs,
+}
+
+/// The node of `cluster drain` and `cluster undrain`.
+#[derive(Clone, Debug, Args)]
+pub struct NodeArgs {
     /// Id of the node [default: the node at --url]
     #[arg(value_name = "ID")]
     pub id: Option<u64>,
@@ -162,12 +173,8 @@ pub(crate) fn run(command: ClusterCommand, out: &mut dyn Write) -> Result<(), Fa
                 "the cluster is created, with this node as its first voter\n".to_owned()
             })
         }
-        ClusterCommand::Drain(args) => {
-            drain(&args, &methods::DRAIN, "takes no new calls and rooms", out)
-        }
-        ClusterCommand::Undrain(args) => {
-            drain(&args, &methods::UNDRAIN, "takes calls and rooms again", out)
-        }
+        ClusterCommand::Drain(args) => drain(&args, out),
+        ClusterCommand::Undrain(args) => undrain(&args, out),
         ClusterCommand::Join(args) => join(&args, out),
         ClusterCommand::Repair(args) => repair(&args, out),
         ClusterCommand::Leave(common) => leave(&common, out),
@@ -234,21 +241,39 @@ fn change_member<Req: Serialize>(
     })
 }
 
-fn drain(
-    args: &DrainArgs,
-    method: &Method<DrainRequest, ClusterStatusResponse>,
-    done: &str,
-    out: &mut dyn Write,
-) -> Result<(), Fault> {
-    // The id 0 stands for the node that gets the request.
+fn drain(args: &DrainArgs, out: &mut dyn Write) -> Result<(), Fault> {
+    let node = &args.node;
     let request = DrainRequest {
-        node_id: args.id.unwrap_or(0),
+        hand_over: args.hand_over,
+        ..drain_request(node)
     };
-    let status = Client::new(&args.common.connection)?.call(method, &request)?;
-    let id = args.id.unwrap_or(status.node_id);
-    show(&args.common.output, status.json(), out, |_| {
-        format!("node {id} {done}\n")
+    let status = Client::new(&node.common.connection)?.call(&methods::DRAIN, &request)?;
+    let id = node.id.unwrap_or(status.node_id);
+    let more = if args.hand_over {
+        ", and hands its current ones to other nodes"
+    } else {
+        ""
+    };
+    show(&node.common.output, status.json(), out, |_| {
+        format!("node {id} takes no new calls and rooms{more}\n")
     })
+}
+
+fn undrain(node: &NodeArgs, out: &mut dyn Write) -> Result<(), Fault> {
+    let request = drain_request(node);
+    let status = Client::new(&node.common.connection)?.call(&methods::UNDRAIN, &request)?;
+    let id = node.id.unwrap_or(status.node_id);
+    show(&node.common.output, status.json(), out, |_| {
+        format!("node {id} takes calls and rooms again\n")
+    })
+}
+
+fn drain_request(node: &NodeArgs) -> DrainRequest {
+    DrainRequest {
+        // The id 0 stands for the node that gets the request.
+        node_id: node.id.unwrap_or(0),
+        hand_over: false,
+    }
 }
 
 /// Adds a running node that belongs to no cluster yet. With the voter role, it becomes a voter once it has the log.

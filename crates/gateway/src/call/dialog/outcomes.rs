@@ -5,7 +5,7 @@ use std::time::Instant;
 use tandem_call::Input;
 use tandem_sip_proto::{ClientTx, Failure, Message, Method, RequestOutcome};
 
-use crate::call::failover::resume;
+use crate::call::failover::{arrival, in_place, resume};
 use crate::call::{CallContext, LiveCall, Side, transfer};
 
 pub(super) fn handle_response(
@@ -108,7 +108,10 @@ fn refreshed(call: &mut LiveCall, method: Method<'_>, response: &Message, cx: &C
             // After a failed re-INVITE the session stays as it was (RFC 3261 §14.1).
             call.media.session_mut().withdraw();
         }
-        if resume::handle_response(call, response, cx.now, cx.services) {
+        in_place::handle_response(call, response, cx);
+        if arrival::handle_response(call, response, cx.now)
+            || resume::handle_response(call, response, cx.now, cx.services)
+        {
             return;
         }
     }

@@ -11,7 +11,7 @@ use tandem_telemetry::instruments;
 use super::Failover;
 use crate::call::room::events;
 use crate::call::{CallContext, LiveCall};
-use crate::resumer::SKIPPED_REQUESTS;
+use crate::saved_call::SKIPPED_REQUESTS;
 use crate::services::Services;
 
 impl Failover {
@@ -110,8 +110,11 @@ pub(super) fn fence(superseded: &[CallId], lease: Instant, cx: &mut CallContext<
             continue;
         }
         cx.with_call_by_id(id, |call, cx| {
-            instruments::failover_call("fenced");
-            drop_call(call, ReasonCode::TakenOver, cx);
+            // A hand-over drops its call itself, but only when the other gateway is in the room.
+            if !call.failover.is_frozen() {
+                instruments::failover_call("fenced");
+                drop_call(call, ReasonCode::TakenOver, cx);
+            }
         });
     }
     cx.failover.lease = Some(lease);

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_call::{Call, InboundCall, OutboundCall, Resumption};
+use tandem_coordination::failover::OfferOutcome;
 use tandem_coordination::phones::DialogState;
 use tandem_dispatch::BuiltInRule;
 use tandem_model::{DispatchRule, DispatchRuleId, ReasonCode};
@@ -11,10 +12,12 @@ use tandem_rtp_io::Reservation;
 use tandem_rtp_proto::sdp;
 use tandem_sip_proto::Flow;
 use tandem_telemetry::instruments;
+use tokio::sync::oneshot;
 use tracing::Span;
 
+use super::in_place::{self, InPlace};
 use super::resume::Reinvite;
-use super::{CallFailover, fence};
+use super::{CallFailover, arrival, fence};
 use crate::call::dialog::phone;
 use crate::call::inbound::intake;
 use crate::call::media::CallMedia;
@@ -26,8 +29,13 @@ use crate::login::outbound_login;
 use crate::resumer::abandon;
 use crate::saved_call::SavedCall;
 
-/// Adds the call, and sends its re-INVITE.
-pub(super) fn restore(mut saved: SavedCall, flow: Flow, cx: &mut CallContext<'_>) {
+/// Adds the call, and sends its re-INVITE. `requester` is the running gateway that offers the call, if any.
+pub(super) fn restore(
+    mut saved: SavedCall,
+    flow: Flow,
+    requester: Option<oneshot::Sender<OfferOutcome>>,
+    cx: &mut CallContext<'_>,
+) {
     let id = saved.record.id.clone();
     cx.with_call_by_id(&id, |stale, cx| {
         // The call returns before this node has learned that it was away. The copy is that of the new epoch.
@@ -35,7 +43,9 @@ pub(super) fn restore(mut saved: SavedCall, flow: Flow, cx: &mut CallContext<'_>
         fence::drop_call(stale, ReasonCode::TakenOver, cx);
     });
     let Some(side) = restore_side(&saved, flow, cx) else {
-        return abandon(&cx.services.coordination, &id, Some(saved.record));
+        // The gateway that offers a call keeps it, so there is no end to record.
+        let record = Some(saved.record).filter(|_| requester.is_none());
+        return abandon(&cx.services.coordination, &id, record);
     };
     let account = saved
         .record
@@ -75,7 +85,15 @@ pub(super) fn restore(mut saved: SavedCall, flow: Flow, cx: &mut CallContext<'_>
         ..CallFailover::default()
     };
     let peer_addresses = std::mem::take(&mut saved.peer_addresses);
-    let call = restore_call(saved, side, flow, cx);
+    // A process that still runs has the port, or is at another host that only shares this one's public address.
+    let is_port_vacant =
+        requester.is_none() && !cx.services.coordination.replication().is_contested(&id);
+    let (in_place, former_port) = (is_port_vacant && !cx.is_full())
+        .then(|| InPlace::reserve(&saved, flow, cx))
+        .flatten()
+        .unzip();
+    let media = restore_media(&saved, former_port, flow, cx);
+    let call = restore_call(saved, side, media, flow, cx);
     cx.add_call(call, |call, cx| {
         call.failover = failover;
         call.final_status = 200;
@@ -90,6 +108,12 @@ pub(super) fn restore(mut saved: SavedCall, flow: Flow, cx: &mut CallContext<'_>
         // The responses of the peer must not queue behind a flood.
         cx.edge.verify_source(flow.peer.ip(), cx.now);
         call.open_leg(cx);
+        if let Some(in_place) = in_place {
+            in_place::begin(call, in_place, cx.services);
+        }
+        if let Some(requester) = requester {
+            arrival::begin(call, requester, cx);
+        }
         call.drive(cx);
         // The account may have been disabled at a revision that this thread has already checked.
         cx.revocations.reset();
@@ -135,7 +159,13 @@ fn restore_side(saved: &SavedCall, flow: Flow, cx: &CallContext<'_>) -> Option<S
     })))
 }
 
-fn restore_call(saved: SavedCall, side: Side, flow: Flow, cx: &CallContext<'_>) -> NewCall {
+fn restore_call(
+    saved: SavedCall,
+    side: Side,
+    media: CallMedia,
+    flow: Flow,
+    cx: &CallContext<'_>,
+) -> NewCall {
     let age = tandem_telemetry::now()
         .unix_nanos
         .saturating_sub(saved.record.times.started.unix_nanos);
@@ -155,7 +185,6 @@ fn restore_call(saved: SavedCall, side: Side, flow: Flow, cx: &CallContext<'_>) 
         ),
         Side::Outbound(_) => (Call::Outbound(OutboundCall::resumed(ends_at)), "outbound"),
     };
-    let media = restore_media(&saved, flow, cx);
     NewCall {
         spans: CallSpans::new(&saved.record.id, direction, &Span::none()),
         id: saved.record.id,
@@ -170,12 +199,19 @@ fn restore_call(saved: SavedCall, side: Side, flow: Flow, cx: &CallContext<'_>) 
 }
 
 /// A full gateway reserves no port. The call then ends with a BYE.
-fn restore_media(saved: &SavedCall, flow: Flow, cx: &CallContext<'_>) -> CallMedia {
+fn restore_media(
+    saved: &SavedCall,
+    former_port: Option<Reservation>,
+    flow: Flow,
+    cx: &CallContext<'_>,
+) -> CallMedia {
     let (bind, advertised) = cx.config.media_ips(flow);
     let has_room = !cx.is_full();
-    let reservation = has_room
-        .then(|| cx.services.media.reserve(bind, advertised).ok())
-        .flatten();
+    let reservation = former_port.or_else(|| {
+        has_room
+            .then(|| cx.services.media.reserve(bind, advertised).ok())
+            .flatten()
+    });
     let session = sdp::Session::new(saved.session.policy.clone(), saved.session.seed.clone());
     let local = reservation
         .as_ref()

@@ -29,6 +29,7 @@ pub(crate) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     }
     // The peer's own offer counts, too: phones send one after they have lost their connection.
     if call.media.stream().is_some() {
+        instruments::failover_call("resumed");
         return complete_take_over(call, cx);
     }
     let found = reconnect::search(call, cx.now);
@@ -87,6 +88,9 @@ pub(crate) fn peer_reconnected(call: &mut LiveCall, cx: &mut CallContext<'_>) {
         abandon_invite(call);
         call.failover.reinvite_failed(cx.now);
         call.drive(cx);
+    } else if call.failover.in_place.take().is_some() {
+        // The call goes on at its former port, and does not need its re-INVITE.
+        abandon_invite(call);
     }
 }
 
@@ -98,8 +102,7 @@ fn abandon_invite(call: &mut LiveCall) {
 }
 
 /// Enters the room only now, so that a call that has ended, or that stays with its former owner, never appears there.
-fn complete_take_over(call: &mut LiveCall, cx: &mut CallContext<'_>) {
-    instruments::failover_call("resumed");
+pub(super) fn complete_take_over(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     cx.services.notice(&call.id, ReasonCode::TakenOver);
     // A phone may have come back from another address.
     call.media.trust_peer(call.flow, cx.services);
@@ -143,7 +146,7 @@ pub(crate) fn handle_response(
 }
 
 /// Makes the offer with this node's media address. `None` without an RTP port.
-fn moving_invite(call: &mut LiveCall) -> Option<DialogRequest> {
+pub(super) fn moving_invite(call: &mut LiveCall) -> Option<DialogRequest> {
     call.media.leg()?;
     let reinvite = call.failover.reinvite.as_ref()?;
     let (session, offer) = reinvite

@@ -9,6 +9,7 @@ use tandem_sip_proto::Reply;
 
 use super::dtmf;
 use super::dtmf::DtmfSource;
+use crate::call::failover::in_place;
 use crate::call::{CallContext, LiveCall, trace};
 use crate::record;
 use crate::sip::request::IncomingRequest;
@@ -50,6 +51,7 @@ pub(crate) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
                 cx.calls.unconfirmed().remove(invite);
             }
             call.confirm_by_media(cx);
+            in_place::handle_media(call, cx);
         }
         MediaEvent::Digit(key) => handle_key(call, DtmfSource::Events, key, cx),
         MediaEvent::DtmfDetected(key) => handle_key(call, DtmfSource::Tone, key, cx),

@@ -160,6 +160,15 @@ impl CallMedia {
         self.stream = None;
     }
 
+    /// Starts the leg with the stream that the call had in an earlier process. That is not yet the agreed stream, because
+    /// the peer may have hung up since.
+    pub(super) fn expect(&self, former: AudioStream, flow: Flow, services: &Services) {
+        self.with_leg(services, |media, leg| {
+            media.update(leg, self.reachable(former, flow, services));
+            media.start(leg);
+        });
+    }
+
     /// Acts on the leg, if it is open.
     pub(super) fn with_leg(&self, services: &Services, act: impl FnOnce(&Media, LegId)) {
         if let Some(leg) = self.leg {

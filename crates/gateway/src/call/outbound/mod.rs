@@ -12,7 +12,7 @@ use tandem_dispatch::Entry;
 use tandem_model::{CallId, ReasonCode};
 use tandem_rtp_proto::sdp::Session as Description;
 use tandem_sip_io::Resolver;
-use tandem_sip_proto::{Dialog, Endpoint, Flow, ForkingUac, Message};
+use tandem_sip_proto::{Dialog, Endpoint, Flow, ForkingUac, Message, PendingInvite};
 use tracing::Span;
 
 use self::redirect::Redirects;
@@ -102,6 +102,14 @@ impl Outbound {
         match &mut self.stage {
             Stage::Calling(uac) => Some(uac),
             Stage::Waiting(..) | Stage::Talking(_) | Stage::Over => None,
+        }
+    }
+
+    /// The INVITEs that wait for their final responses.
+    pub(super) fn pending_invites(&self, endpoint: &Endpoint) -> Vec<PendingInvite> {
+        match &self.stage {
+            Stage::Calling(uac) => uac.sent_invites(endpoint),
+            Stage::Waiting(..) | Stage::Talking(_) | Stage::Over => Vec::new(),
         }
     }
 

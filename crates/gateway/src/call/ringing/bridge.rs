@@ -35,7 +35,7 @@ pub(super) fn end_abandoned(referrer: Slot, bridge: ReferredBridge, cx: &CallCon
 }
 
 /// Puts a call into this bridge, in place of its former one.
-pub(super) fn join(call: &mut LiveCall, bridge: &str, services: &Services) {
+pub(crate) fn join(call: &mut LiveCall, bridge: &str, services: &Services) {
     call.set_attributes(&[(BRIDGE_ATTRIBUTE, bridge)], services);
     call.facts.bridge = Some(bridge.into());
 }

@@ -4,7 +4,7 @@
 //! `tandem-coordination` rings them as *branches*, at the gateways that hold their flows. Both calls are in one *bridge*, so the
 //! room ends the second when the first has ended (`bridge.rs`).
 
-mod bridge;
+pub(super) mod bridge;
 mod callees;
 pub(crate) mod revocation;
 pub(super) mod transfer;
@@ -47,6 +47,13 @@ pub(crate) struct Ringing {
 }
 
 impl Ringing {
+    /// Whether a call waits for callees, or for its room.
+    pub(super) fn involves(&self, slot: Slot) -> bool {
+        self.callers.contains_key(slot)
+            || self.connecting.contains_key(slot)
+            || self.moving.contains_key(slot)
+    }
+
     /// Notes that a call has entered its room.
     pub(super) fn entered(&mut self, slot: Slot) {
         self.moving.remove(slot);

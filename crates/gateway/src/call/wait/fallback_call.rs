@@ -7,6 +7,7 @@ use tandem_model::{PhoneNumber, ReasonCode, TrunkId, international_prefix};
 
 use crate::call::outbound::placing;
 use crate::call::outbound::placing::request_into_room;
+use crate::call::ringing::bridge;
 use crate::call::table::CallTable;
 use crate::call::{CallContext, LiveCall};
 use crate::command::GatewayCommand;
@@ -33,6 +34,15 @@ enum FallbackRole {
 }
 
 impl FallbackCalls {
+    /// Whether a caller waits for the answer of its fallback number.
+    pub(crate) fn is_dialling(&self, call: &LiveCall, calls: &CallTable) -> bool {
+        match self.roles.get(call.slot) {
+            Some(FallbackRole::LookingUp) => true,
+            Some(&FallbackRole::Caller { callee }) => !calls.get(callee).is_some_and(has_answered),
+            Some(FallbackRole::Callee { .. }) | None => false,
+        }
+    }
+
     /// Lets a caller and its answered callee end separately, once one of them has moved to another room.
     pub(crate) fn separate(&mut self, moved: &LiveCall, calls: &CallTable) {
         let other = match self.roles.get(moved.slot) {
@@ -173,6 +183,22 @@ pub(crate) fn end(ended: &LiveCall, reason: ReasonCode, cx: &mut CallContext<'_>
         // After a transfer, a third party has taken the place in the room.
         cx.with_call(other, |other, cx| other.end(reason, cx));
     }
+}
+
+/// Lets the room end a caller and its answered callee together, because one of them is about to leave this gateway.
+pub(crate) fn convert_to_bridge(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+    let other = match cx.fallback_calls.roles.get(call.slot) {
+        Some(&FallbackRole::Caller { callee }) => callee,
+        Some(&FallbackRole::Callee { caller }) => caller,
+        Some(FallbackRole::LookingUp) | None => return,
+    };
+    cx.fallback_calls.roles.remove(call.slot);
+    cx.fallback_calls.roles.remove(other);
+    let id = call.id.clone();
+    bridge::join(call, id.as_str(), cx.services);
+    cx.with_call(other, |other, cx| {
+        bridge::join(other, id.as_str(), cx.services)
+    });
 }
 
 fn note_failure(caller: Slot, cx: &CallContext<'_>) {

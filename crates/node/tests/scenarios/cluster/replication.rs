@@ -69,7 +69,7 @@ fn rolling_restart_under_load() {
         until("the rule is at every node", || {
             (cluster.rules(node).len() == 1 + node).then_some(())
         });
-        // Calls last one second each, so that all end by themselves while the node drains.
+        // SIPp ignores the re-INVITEs of the hand-over. Its calls last one second, and end while the node waits for them.
         let load = Command::new("sipp")
             .args([
                 "-sn",
@@ -81,6 +81,7 @@ fn rolling_restart_under_load() {
             .args([
                 "-s", "+1900", "-r", "20", "-m", "30", "-d", "1000", "-nostdin",
             ])
+            .args(["-default_behaviors", "all,-abortunexp"])
             .current_dir(cluster.dir.path())
             .stdout(Stdio::piped())
             .stderr(Stdio::piped())

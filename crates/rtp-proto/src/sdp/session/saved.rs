@@ -1,12 +1,12 @@
 use std::net::{IpAddr, SocketAddr};
 
 use super::{Exchange, Session, answered_formats, section};
-use crate::sdp::choose::cryptos;
+use crate::sdp::choose::{cryptos, read_answer};
 use crate::sdp::description::Description;
 use crate::sdp::formats::{Format, Formats, Kind};
 use crate::sdp::webrtc::{WebRtc, is_dtls_audio};
 use crate::sdp::write::{Audio, body, network};
-use crate::sdp::{Direction, Fingerprint, Policy};
+use crate::sdp::{AudioStream, Direction, Fingerprint, Policy};
 use crate::srtp::Seed;
 
 /// The state from which another process can continue a session. Not `Debug`, because it contains our keys.
@@ -20,6 +20,8 @@ pub struct SavedSession {
     pub version: u64,
     /// An offer of the agreed stream, without the lines up to `o=`.
     pub description: String,
+    /// The peer's last offer or answer. Empty for WebRTC, whose keys are lost with the process.
+    pub peer_description: String,
 }
 
 impl Session {
@@ -65,11 +67,49 @@ impl Session {
                 &self.policy,
                 self.webrtc.as_deref(),
             ),
+            peer_description: match self.webrtc {
+                None => self.received.to_string(),
+                Some(_) => String::new(),
+            },
         })
     }
 }
 
 impl SavedSession {
+    /// The address to which the peer sends its media. `None` if the description is invalid.
+    #[must_use]
+    pub fn local(&self) -> Option<SocketAddr> {
+        let description = Description::parse(&self.description).ok()?;
+        let media = description.sections.iter().find(|media| media.port != 0)?;
+        description.address(media)
+    }
+
+    /// Like [`Self::resume`] for a process that has the address [`Self::local`] again. The stream then goes on whatever
+    /// becomes of the offer, so the session has it as its agreement. `None` without the peer's description.
+    #[must_use]
+    pub fn resume_in_place(&self) -> Option<(Session, AudioStream)> {
+        let (mut session, _) = self.offer_at(self.local()?, || None)?;
+        let Exchange::Offered(offered) = &session.exchange else {
+            return None;
+        };
+        // The first format is the agreed codec. The peer's description may be an offer that prefers another one.
+        let agreed = *offered.formats.first()?;
+        let mut formats = offered.formats.clone();
+        formats.retain(|format| *format == agreed || !matches!(format.kind, Kind::Audio(_)));
+        let peer = Description::parse(&self.peer_description).ok()?;
+        let media = peer.sections.get(session.audio_index)?;
+        let formats = Formats(formats);
+        let stream = read_answer(&peer, media, &formats, &self.policy, &offered.cryptos).ok()?;
+        let stream = AudioStream {
+            direction: stream.direction.and(offered.direction),
+            ..stream
+        };
+        session.peer_host = peer.host_name(media).map(Box::from);
+        session.received = self.peer_description.as_str().into();
+        session.agreed = Some(stream);
+        Some((session, stream))
+    }
+
     /// Returns the session and its pending offer, which moves the stream to `local` (RFC 3264 §8.3.1). Direction, payload
     /// types and our key stay, so the stream needs a new SSRC (RFC 3711 §9.1). `None` if the description is invalid.
     ///
@@ -79,6 +119,15 @@ impl SavedSession {
         &self,
         local: SocketAddr,
         fingerprint: impl FnOnce() -> Fingerprint,
+    ) -> Option<(Session, String)> {
+        self.offer_at(local, || Some(fingerprint()))
+    }
+
+    /// `None` also for WebRTC media without a fingerprint.
+    fn offer_at(
+        &self,
+        local: SocketAddr,
+        fingerprint: impl FnOnce() -> Option<Fingerprint>,
     ) -> Option<(Session, String)> {
         let description = Description::parse(&self.description).ok()?;
         let (audio_index, media) = description
@@ -107,7 +156,7 @@ impl SavedSession {
         };
         if is_dtls_audio(&description, media) {
             let webrtc = WebRtc::resumed(
-                fingerprint(),
+                fingerprint()?,
                 self.seed.clone(),
                 self.version,
                 &description,

@@ -25,3 +25,24 @@ fn resumed_session_only_moves_the_stream() {
     assert!(offer.contains("m=audio 7000 RTP/SAVP 8 "), "{offer}");
     assert_eq!(second.take_answer(peer.as_bytes()), Ok(agreed));
 }
+
+#[test]
+fn session_in_place_has_its_stream_without_an_answer() {
+    let peer = format!(
+        "{HEAD}m=audio 4000 RTP/SAVP 18 0 8 97\r\na=rtpmap:97 telephone-event/8000\r\na=rtcp:4711\r\n\
+         a=crypto:4 F8_128_HMAC_SHA1_80 inline:{KEY}\r\n\
+         a=crypto:5 AES_CM_128_HMAC_SHA1_32 inline:{KEY}|2^31|1:1\r\na=sendonly\r\n"
+    );
+    let mut first = encrypting(Encryption::Require);
+    let agreed = first.take_offer(peer.as_bytes()).expect("agreed");
+    first.answer(here()).expect("an answer");
+    let mut saved = first.save(here()).expect("saved");
+    // The next process must be able to save it again, although its re-INVITE was never answered.
+    for _restart in 0..2 {
+        assert_eq!(saved.local(), Some(here()));
+        let (mut next, stream) = saved.resume_in_place().expect("resumed");
+        assert_eq!(stream, agreed);
+        next.withdraw();
+        saved = next.save(here()).expect("saved");
+    }
+}

@@ -69,12 +69,25 @@ impl Endpoint {
         let Ok(dialog) = Dialog::uac(&invite.request, success, flow) else {
             return;
         };
+        let sequence = invite.request.sequence();
+        self.decline_dialog(ClientTx(id), dialog, sequence, digest, now);
+        self.events.push_back(Event::Declined { owner });
+    }
+
+    /// Sends ACK and BYE in a dialog of the INVITE with this CSeq number.
+    pub(super) fn decline_dialog(
+        &mut self,
+        invite: ClientTx,
+        dialog: Dialog,
+        sequence: u32,
+        digest: Option<DigestClient>,
+        now: Instant,
+    ) {
         let dialog = dialog.with_refused_networks(self.refused_networks());
         // Even an unwanted 2xx must be acknowledged before its dialog is ended (RFC 3261 §13.2.2.4).
-        let (ack, to) = dialog.ack(invite.request.sequence());
-        self.acknowledge(ClientTx(id), dialog.remote_tag(), &ack, to);
+        let (ack, to) = dialog.ack(sequence);
+        self.acknowledge(invite, dialog.remote_tag(), &ack, to);
         self.end_unwanted(UnwantedDialog { dialog, digest }, now);
-        self.events.push_back(Event::Declined { owner });
     }
 
     fn end_unwanted(&mut self, mut unwanted: UnwantedDialog, now: Instant) {

@@ -45,7 +45,7 @@ pub struct Sip {
     )]
     #[schemars(with = "serde_json::Value", extend("enum" = [false, true, FROM_LOOPBACK]))]
     pub calls_without_trunk: CallsWithoutTrunk,
-    /// How long calls may continue after SIGTERM; new ones get 503 meanwhile.
+    /// How long calls that cannot move to another gateway may continue after SIGTERM; new ones get 503 meanwhile.
     #[serde(with = "Between::<0, DAY>")]
     pub drain_deadline: Duration,
     /// `Retry-After` of a 503 response.

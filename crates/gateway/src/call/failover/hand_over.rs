@@ -1,0 +1,202 @@
+//! The side of a hand-over that gives a call away: to another gateway, or to whichever process finds its copy.
+//!
+//! The audio of such a call goes on here to the last moment. Only its signalling stops, because two processes must not
+//! act in one dialog.
+
+use tandem_call::Output;
+use tandem_coordination::failover::{LocalCall, Mobility};
+use tandem_model::{CallId, ReasonCode};
+use tandem_rtp_proto::Trust;
+use tandem_sip_proto::Method;
+use tandem_telemetry::instruments;
+
+use super::{Custody, fence, save};
+use crate::call::room::RoomParticipant;
+use crate::call::wait::fallback_call;
+use crate::call::{CallContext, LiveCall};
+use crate::command::HandOverOrder;
+use crate::saved_call::SKIPPED_REQUESTS;
+use crate::sip::request::{IncomingRequest, Refused};
+
+/// A failed `send` only means that the hand-over was interrupted.
+pub(super) fn handle_order(order: HandOverOrder, cx: &mut CallContext<'_>) {
+    match order {
+        HandOverOrder::List(requester) => {
+            let live = cx.calls.iter().filter(|call| call.closing.is_none());
+            let _ = requester.send(live.map(|call| describe(call, cx)).collect());
+        }
+        HandOverOrder::Freeze(id, requester) => cx.with_call_by_id(&id, |call, cx| {
+            let _ = requester.send(freeze(call, cx));
+        }),
+        HandOverOrder::Keep(id) => cx.with_call_by_id(&id, |call, cx| {
+            reclaim(call);
+            call.drive(cx);
+        }),
+        HandOverOrder::LetGo(id, requester) => cx.with_call_by_id(&id, |call, cx| {
+            let _ = requester.send(let_go(call, cx));
+        }),
+    }
+}
+
+fn describe(call: &LiveCall, cx: &CallContext<'_>) -> LocalCall {
+    LocalCall {
+        id: call.id.clone(),
+        residency: call.residency(),
+        mobility: mobility(call, cx),
+    }
+}
+
+fn mobility(call: &LiveCall, cx: &CallContext<'_>) -> Mobility {
+    if !is_established(call) {
+        return Mobility::Unanswered;
+    }
+    // Only the client can open a WebSocket (RFC 7118 §5).
+    if call.flow.transport.is_websocket() {
+        return Mobility::Bound;
+    }
+    let is_transferring = call.transfer.poll_timeout().is_some();
+    // A copy has none of these steps, nor the digits of a PIN, which come before the room. Each is over in seconds.
+    let is_busy = call.participant_id().is_none()
+        || call.requests.is_inviting()
+        || call.media.session().is_offering()
+        || is_transferring
+        || call.referral.is_pending()
+        || cx.ringing.involves(call.slot)
+        || cx.fallback_calls.is_dialling(call, cx.calls);
+    if is_busy {
+        Mobility::Busy
+    } else {
+        Mobility::Movable
+    }
+}
+
+/// Whether the call is answered, and the caller has confirmed that.
+fn is_established(call: &LiveCall) -> bool {
+    call.state_machine.is_answered() && call.media.trust() != Trust::Unconfirmed
+}
+
+/// Saves a call, and holds its outputs back while another gateway sends its re-INVITE. Returns whether it can move.
+fn freeze(call: &mut LiveCall, cx: &mut CallContext<'_>) -> bool {
+    if mobility(call, cx) != Mobility::Movable {
+        return false;
+    }
+    fallback_call::convert_to_bridge(call, cx);
+    if !save::save_now(call, cx) {
+        return false;
+    }
+    call.failover.custody = Custody::Offered;
+    true
+}
+
+/// Goes on with a call that was offered. [`LiveCall::drive`] must follow.
+fn reclaim(call: &mut LiveCall) {
+    if call.failover.custody != Custody::Offered {
+        return;
+    }
+    call.failover.custody = Custody::Own;
+    // Even a peer that has refused the re-INVITE has seen its CSeq, and takes lower ones for out of order (RFC 3261
+    // §12.2.2). A re-INVITE that is still on its way becomes out of order itself.
+    if let Some(dialog) = call.dialog() {
+        dialog.skip(2 * SKIPPED_REQUESTS);
+    }
+}
+
+/// Drops a call that has moved. Returns the reason if it has ended here meanwhile, so that it must end there, too.
+fn let_go(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<ReasonCode> {
+    instruments::failover_call("handed-over");
+    let mut ended = None;
+    while let Some(output) = call.state_machine.poll_output() {
+        if let Output::Release(reason) = output {
+            ended = Some(reason);
+        }
+    }
+    // The bridge belongs to the call at the other gateway. To leave it would hang up the other party.
+    call.facts.bridge = None;
+    fence::drop_call(call, ReasonCode::TakenOver, cx);
+    // With these two, the room only says that it has the other gateway's participant now.
+    ended.filter(|reason| !matches!(reason, ReasonCode::DuplicateIdentity | ReasonCode::RoomLost))
+}
+
+/// Ends all calls, for a node that stops at once.
+pub(crate) fn hang_up_all(cx: &mut CallContext<'_>) {
+    for slot in cx.calls.slots() {
+        cx.with_call(slot, |call, cx| {
+            reclaim(call);
+            end(call, cx);
+        });
+    }
+}
+
+/// Leaves the established calls to the standby or to the next process, as a crash does. Ends the others, and those in
+/// `ending`. Returns the number of calls that are left.
+pub(crate) fn leave_all(ending: &[CallId], cx: &mut CallContext<'_>) -> usize {
+    let mut left = 0;
+    for slot in cx.calls.slots() {
+        cx.with_call(slot, |call, cx| {
+            if !ending.contains(&call.id) && leave(call, cx) {
+                left += 1;
+            } else {
+                end(call, cx);
+            }
+        });
+    }
+    left
+}
+
+/// Ends a call, unless it is still on its way here: another process carries that one, and a BYE would end it there.
+fn end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+    let is_arriving = call.failover.arrival.is_some() || call.failover.is_resuming();
+    let coordination = &cx.services.coordination;
+    if is_arriving && coordination.replication().is_contested(&call.id) {
+        call.requests.withdraw_invite(cx.endpoint);
+        call.failover.arrival = None;
+        coordination.copies().give_back(&call.id);
+        return fence::drop_call(call, ReasonCode::TakenOver, cx);
+    }
+    call.end(ReasonCode::Draining, cx);
+}
+
+/// Returns whether the call has a copy from which it can be continued.
+fn leave(call: &mut LiveCall, cx: &mut CallContext<'_>) -> bool {
+    if call.closing.is_some() || !is_established(call) {
+        return false;
+    }
+    // A call in the middle of a take-over cannot be saved, but still has the copy that it came with.
+    save::save_now(call, cx);
+    if !cx.services.coordination.copies().is_copied(&call.id) || call.failover.is_saved_as_ringing {
+        return false;
+    }
+    tracing::debug!(call = %call.id, "a call is left to another process");
+    call.failover.custody = Custody::Left;
+    if let Some(RoomParticipant::Remote(participant)) = call.participant.take() {
+        participant.abandon();
+    }
+    true
+}
+
+/// Keeps a request of the peer from changing a call whose last state is already elsewhere. Returns whether the request
+/// was dealt with.
+pub(crate) fn intercept(
+    call: &LiveCall,
+    request: IncomingRequest<'_>,
+    cx: &mut CallContext<'_>,
+) -> bool {
+    let changes_call = matches!(
+        request.message.method(),
+        Method::Invite | Method::Update | Method::Refer
+    );
+    match call.failover.custody {
+        // The peer repeats the request after a moment, at the gateway that has the call then (RFC 3261 §14.1).
+        Custody::Offered if changes_call => {
+            let refused = Refused::new(491, ReasonCode::RequestPending);
+            call.refuse_request(request, &refused, cx.endpoint, cx.now);
+            true
+        }
+        // Without a response the peer retransmits the request, and the next process may get it.
+        Custody::Left => {
+            cx.endpoint.abandon(request.tx);
+            true
+        }
+        Custody::Own | Custody::Offered => false,
+    }
+}

@@ -1,0 +1,118 @@
+//! Calls at a node that stops or is drained.
+
+use serde_json::Value;
+use tandem_rtp_proto::Codec;
+use tandem_sip_proto::{Message, Method};
+use tandem_test_kit::{Phone, until};
+
+use crate::cluster::{Cluster, create_rule_everywhere};
+use crate::failover::{expect_copies, expect_echo};
+use crate::receiver::Receiver;
+use crate::support::Node;
+use crate::{direct, reason};
+
+fn is_request(method: Method<'static>) -> impl Fn(&Message) -> bool {
+    move |message| message.is_request() && message.method() == method
+}
+
+fn next_end(receiver: &Receiver) -> Value {
+    until("an end", || {
+        Some(receiver.next()).filter(|event| event["event"] == "call_ended")
+    })
+}
+
+#[test]
+fn single_node_continues_calls_on_their_ports() {
+    let data = tempfile::tempdir().expect("a folder");
+    let receiver = Receiver::start();
+    let start = || Node::start(data.path(), &["--webhook-url", &receiver.url()]);
+    let mut node = start();
+    node.sip_api("CreateSIPDispatchRule", &direct("echo", ""));
+    let mut anna = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
+    anna.call();
+    expect_echo(&mut anna);
+    for signal in ["TERM", "KILL"] {
+        node.signal(signal);
+        node.wait();
+        anna.receive_audio();
+        anna.clear_audio();
+        node = start();
+        // The phone has answered no re-INVITE.
+        expect_echo(&mut anna);
+    }
+    assert!(anna.received(is_request(Method::Bye)).is_none());
+    anna.follow_reinvite();
+    anna.bye();
+    let end = next_end(&receiver);
+    assert_eq!(end["call"]["reason"], "caller-hangup", "{end}");
+}
+
+#[test]
+fn ringing_caller_gets_503_and_its_end() {
+    let data = tempfile::tempdir().expect("a folder");
+    let receiver = Receiver::start();
+    let start = || Node::start(data.path(), &["--webhook-url", &receiver.url()]);
+    let mut node = start();
+    node.sip_api("CreateSIPDispatchRule", &direct("desk", ""));
+    for (signal, code) in [("KILL", "node-lost"), ("TERM", "draining")] {
+        let anna = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
+        anna.invite(1, "");
+        anna.expect_status(180);
+        expect_copies(node.http, "owner", 1);
+        node.signal(signal);
+        node.wait();
+        node = start();
+        let refusal = anna.expect("a final response", |message| message.status() >= 200);
+        assert_eq!(refusal.status(), 503);
+        assert!(reason(&refusal).contains(code), "{signal}");
+        // An event may be delivered twice across a restart.
+        let end = until("the end of this call", || {
+            Some(next_end(&receiver)).filter(|end| end["call"]["sipCallId"] == anna.call_id())
+        });
+        assert_eq!(end["call"]["reason"], code, "{end}");
+        expect_copies(node.http, "owner", 0);
+    }
+}
+
+#[test]
+fn calls_move_unless_their_peers_refuse() {
+    let cluster = Cluster::start();
+    create_rule_everywhere(&cluster, &direct("echo", ""));
+    let [mut anna, mut bert] =
+        ["anna", "bert"].map(|name| Phone::new(cluster.sip(0), name, "100", Codec::Pcmu, 440.0));
+    anna.call();
+    bert.call();
+    expect_echo(&mut bert);
+
+    cluster.tandem(1, &["cluster", "drain", "1", "--hand-over"]);
+    let successor = anna.follow_reinvite();
+    bert.refuse_reinvite("488 Not Acceptable Here");
+    // A second gateway tries, too.
+    let refused = bert.refuse_reinvite("488 Not Acceptable Here");
+    expect_copies(cluster.http(0), "owner", 1);
+    for phone in [&mut anna, &mut bert] {
+        phone.receive_audio();
+        phone.clear_audio();
+        expect_echo(phone);
+    }
+
+    // The node waits for the call that cannot move, until it is interrupted.
+    cluster.signal(0, "TERM");
+    until("the node shuts down", || {
+        let undrained = cluster.try_tandem(0, &["cluster", "undrain"]);
+        (!undrained.status.success()).then_some(())
+    });
+    cluster.signal(0, "INT");
+    let bye = bert.expect("BYE", is_request(Method::Bye));
+    assert!(bye.cseq().expect("CSeq").sequence > refused);
+    bert.answer_ok(&bye);
+
+    let second = (1..3).find(|node| cluster.sip(*node) == successor);
+    cluster.signal(second.expect("another node"), "TERM");
+    assert_ne!(anna.follow_reinvite(), successor);
+    anna.receive_audio();
+    anna.clear_audio();
+    expect_echo(&mut anna);
+    assert!(anna.received(is_request(Method::Bye)).is_none());
+    anna.bye();
+}
