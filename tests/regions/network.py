@@ -186,6 +186,11 @@ class Network:
             if (sender in hosts) != (receiver in hosts):
                 self.link(sender, receiver).max_bytes = 0
 
+    def cut_between(self, one, other):
+        """Drops the packets between two hosts. Both still reach all others."""
+        for link in self.link(one, other), self.link(other, one):
+            link.max_bytes = 0
+
     def cut_region(self, region):
         self.cut(*(host for host in self.hosts if host.region == region))
 

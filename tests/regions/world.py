@@ -60,7 +60,8 @@ def token():
     def encoded(octets):
         return base64.urlsafe_b64encode(octets).rstrip(b"=")
 
-    claims = {"iss": "devkey", "exp": int(time.time()) + 600, "sip": {"admin": True, "call": True}, "video": {"agent": True}}
+    video = {"agent": True, "roomCreate": True, "roomList": True}
+    claims = {"iss": "devkey", "exp": int(time.time()) + 600, "sip": {"admin": True, "call": True}, "video": video}
     signed = b".".join(encoded(json.dumps(part).encode()) for part in ({"alg": "HS256"}, claims))
     return (signed + b"." + encoded(hmac.digest(b"secret", signed, "sha256"))).decode()
 
@@ -79,6 +80,7 @@ class Answer:
 
     status: int
     text: str
+    warning: str = ""
 
     def __bool__(self):
         return self.status == 200
@@ -202,7 +204,7 @@ class Node(Host):
                 connection.connect()
             connection.request(method, path, body, headers)
             response = connection.getresponse()
-            return Answer(response.status, response.read().decode(errors="replace"))
+            return Answer(response.status, response.read().decode(errors="replace"), response.getheader("Tandem-Warning", ""))
         except (OSError, http.client.HTTPException) as error:
             return Answer(0, str(error))
         finally:

@@ -51,7 +51,11 @@ impl TrunkHealthService {
         items.sort_by(|one, other| {
             (&one.trunk_id, one.node_id).cmp(&(&other.trunk_id, other.node_id))
         });
-        Ok(wire::ListTrunkHealthResponse { items }.into())
+        Ok(wire::ListTrunkHealthResponse {
+            items,
+            unreachable_nodes: context.missing_nodes.count(),
+        }
+        .into())
     }
 
     fn trunk_health(&self, id: &TrunkId, state: &TrunkState) -> wire::TrunkHealth {

@@ -137,12 +137,7 @@ impl WebhookService {
             .forwarder
             .ask_other_nodes((ADMIN_SERVICE, method), &call)
             .await;
-        let missing = self
-            .forwarder
-            .other_nodes(context)
-            .len()
-            .saturating_sub(replies.len());
-        (replies, u32::try_from(missing).unwrap_or(u32::MAX))
+        (replies, context.missing_nodes.count())
     }
 }
 

@@ -12,6 +12,7 @@ use tandem_provisioning::Origin;
 
 use crate::ApiError;
 use crate::auth::Caller;
+use crate::missing_nodes::MissingNodes;
 
 /// The part of a client's timeout that is reserved for sending the response.
 const RESPONSE_RESERVE: Duration = Duration::from_millis(500);
@@ -54,6 +55,8 @@ pub struct Context {
     pub is_trial: bool,
     /// Whether the log has recorded or refused a command of this request. Clones share it.
     pub is_decided: Arc<AtomicBool>,
+    /// The nodes whose part of the answer is missing.
+    pub missing_nodes: MissingNodes,
 }
 
 impl Context {
@@ -132,6 +135,7 @@ impl Context {
             is_forwarded: false,
             is_trial: false,
             is_decided: Arc::default(),
+            missing_nodes: MissingNodes::default(),
         })
     }
 }

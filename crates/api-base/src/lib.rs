@@ -23,6 +23,7 @@ pub mod key_limits;
 pub mod listen;
 pub mod messages;
 pub mod methods;
+pub mod missing_nodes;
 pub mod request;
 pub mod rooms;
 pub mod secrets;

@@ -1,8 +1,11 @@
 //! Rooms and participants wherever they are: on any node, or on an external server (`rooms.backend = "livekit"`).
 
 use tandem_model::RoomName;
-use tandem_rooms::{BackendError, Cluster, NodeUnreachable, ParticipantInfo, UnknownParticipant};
+use tandem_rooms::{
+    BackendError, Cluster, NodeUnreachable, ParticipantInfo, RoomInfo, UnknownParticipant,
+};
 
+use crate::context::Context;
 use crate::messages::from_wire::room_name;
 use crate::{ApiError, Code};
 
@@ -22,8 +25,15 @@ pub fn check_own_rooms(rooms: &Cluster) -> Result<(), ApiError> {
 pub async fn has_room(rooms: &Cluster, room: &RoomName) -> Result<bool, ApiError> {
     match rooms.backend() {
         Some(backend) => Ok(backend.has_room(room).await?),
-        None => Ok(!rooms.list_rooms(&[room.as_str()]).await.is_empty()),
+        None => Ok(rooms.host_of(room).await.is_some() || rooms.here().has(room)),
     }
+}
+
+/// The rooms of all nodes that answer, sorted by name. If `names` is not empty, only rooms with these names.
+pub async fn list_rooms(rooms: &Cluster, context: &Context, names: &[&str]) -> Vec<RoomInfo> {
+    let listing = rooms.list_rooms(names).await;
+    context.missing_nodes.add(listing.unreachable);
+    listing.items
 }
 
 /// Hangs up a call by removing its participant. Succeeds if it has already left.

@@ -3,8 +3,9 @@
 use rand::Rng as _;
 use serde::{Deserialize, Serialize};
 use tandem_api_base::auth::Grant;
+use tandem_api_base::context::Context;
 use tandem_api_base::messages::from_wire::room_name;
-use tandem_api_base::rooms::{check_own_rooms, room_unreachable};
+use tandem_api_base::rooms::{check_own_rooms, list_rooms, room_unreachable};
 use tandem_api_base::{ApiError, Code, Handles};
 use tandem_model::RoomConfig;
 use tandem_rooms::{Cluster, RoomInfo};
@@ -81,14 +82,14 @@ impl Rooms {
         let filter = RoomFilter {
             query: request.query.get("query"),
         };
-        let rooms = self.rooms.list_rooms(filter.query.as_slice()).await;
+        let rooms = list_rooms(&self.rooms, &request.context, filter.query.as_slice()).await;
         Ok(page.select(rooms.iter(), Room::new).into())
     }
 
     pub(super) async fn get(&self, request: &RestRequest<'_>) -> Outcome<Room> {
         request.context.caller.check(Grant::RoomList)?;
         check_own_rooms(&self.rooms)?;
-        Ok(self.find(request.id).await?.into())
+        Ok(self.find(&request.context, request.id).await?.into())
     }
 
     /// Ends a room for all participants.
@@ -100,7 +101,7 @@ impl Rooms {
         request.context.caller.check(Grant::RoomCreate)?;
         check_own_rooms(&self.rooms)?;
         let name = room_name("roomId", &body.parse()?.room_id)?;
-        let mut room = self.find(name.as_str()).await?;
+        let mut room = self.find(&request.context, name.as_str()).await?;
         // The room may have ended by itself during this request, which counts as success too.
         let _ = self
             .rooms
@@ -111,8 +112,8 @@ impl Rooms {
         Ok(room.into())
     }
 
-    async fn find(&self, name: &str) -> Result<Room, ApiError> {
-        let rooms = self.rooms.list_rooms(&[name]).await;
+    async fn find(&self, context: &Context, name: &str) -> Result<Room, ApiError> {
+        let rooms = list_rooms(&self.rooms, context, &[name]).await;
         let room = rooms.first().map(Room::new);
         room.ok_or_else(|| ApiError::new(Code::NotFound, "Room not found"))
     }

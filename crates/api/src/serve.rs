@@ -130,8 +130,11 @@ async fn start(
     // First, because agents, recordings and the limits of clients all send events to it.
     let notifier = NotifierOwner::start(&config, &coordination, rooms.here()).await?;
     let copies = CopiesOwner::start(&coordination, &notifier.webhooks);
-    let (forwarder, leader_connection) =
-        Forwarder::new(coordination.plane().clone(), options.forward_timeout);
+    let (forwarder, leader_connection) = Forwarder::new(
+        coordination.plane().clone(),
+        Arc::clone(coordination.nodes()),
+        options.forward_timeout,
+    );
     tasks.spawn(leader_connection);
     let agents = Agents::new(
         coordination.clone(),

@@ -91,7 +91,6 @@ impl View {
         // Only later polls are retried, so that a wrong URL fails at once.
         let mut answer = fetch()?;
         if !self.watch {
-            warn_if_partial(answer.as_json());
             show(output, answer.as_json(), out, |_| render(output, &answer))?;
             return Ok(answer);
         }
@@ -109,7 +108,10 @@ impl View {
                         text + "\n"
                     }
                 })?;
-                warn_if_partial(answer.as_json());
+                // The redraw has erased the warning that the client has printed.
+                if redraws {
+                    warn_if_partial(answer.as_json());
+                }
             }
             shown = state;
             answer = poll(&fetch)?;
@@ -134,7 +136,7 @@ pub(crate) fn poll<T>(fetch: impl Fn() -> Result<T, Fault>) -> Result<T, Fault> 
 }
 
 /// Reads the JSON, because the field has this name in every response that is gathered from several nodes.
-pub(crate) fn warn_if_partial(answer: &Value) {
+fn warn_if_partial(answer: &Value) {
     if let Some(count @ 1..) = answer["unreachable_nodes"].as_u64() {
         Style::Warn.report(
             "warning",

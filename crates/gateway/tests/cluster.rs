@@ -13,7 +13,7 @@ use tandem_model::{
     DispatchRuleSpec, MediaEncryption, RoomName, RoomOptions, RuleAttributes, RuleKind, RuleScope,
 };
 use tandem_provisioning::{Actor, Command};
-use tandem_rooms::{Cluster, PlainDial, RoomDefaults, RoomNode, Rooms};
+use tandem_rooms::{Cluster, PlainDial, RoomDefaults, RoomNode, RoomNodeState, Rooms};
 use tandem_rtp_io::{
     MediaConfig, MediaOwner, PortRange, Relay, RelayConfig, RelayOwner, start as start_media,
 };
@@ -63,6 +63,8 @@ impl Node {
                 .add_service(service)
                 .serve_with_incoming(TcpListenerStream::new(listener));
             tokio::spawn(server);
+            let reporting = cluster.clone();
+            tokio::spawn(async move { reporting.keep_reporting().await });
             (cluster, peers)
         });
         let services = Services {
@@ -119,7 +121,7 @@ fn runtime() -> tokio::runtime::Runtime {
         .expect("a runtime")
 }
 
-/// A cluster with two rooms: the last node owns the first room, the first node the second. The called number selects
+/// A cluster with two rooms: the last node has claimed the first room, the first node the second. The called number selects
 /// the room: 100, 200, or 300 for a new room for each caller.
 struct Net {
     nodes: Vec<Node>,
@@ -153,19 +155,18 @@ impl Net {
             let known = nodes.iter().map(|node| RoomNode {
                 id: node.id,
                 address: node.peers.to_string(),
-                is_alive: true,
-                is_reachable: true,
+                region: None,
+                round_trip: Duration::ZERO,
+                has_rooms: true,
+                state: RoomNodeState::Ready,
+                incarnation: 1,
             });
             node.cluster.set_nodes(known.collect());
         }
-        let rooms = [count, 1].map(|home| {
-            let mut names = (0..).map(|number| format!("room-{number}"));
-            let room = names.find_map(|name| {
-                let name = RoomName::try_new(&name).expect("a name");
-                let owner_of = nodes[0].cluster.owner_of(&name).expect("nodes are known");
-                (owner_of.id == home).then_some(name)
-            });
-            room.expect("each node has a share of the names")
+        let rooms = [nodes.len() - 1, 0].map(|home| {
+            let name = RoomName::try_new(&format!("room-{home}")).expect("a name");
+            assert_eq!(runtime.block_on(nodes[home].cluster.node_for(&name)), None);
+            name
         });
         let [last, first] = rooms
             .clone()
@@ -264,7 +265,7 @@ fn single_call_room_is_local() {
             // The other nodes find it like any room.
             for other in &net.nodes {
                 let found = net.runtime.block_on(other.cluster.list_rooms(&[*name]));
-                assert_eq!(found.len(), 1);
+                assert_eq!(found.items.len(), 1);
             }
         }
         assert_eq!(node.cluster.remote_participants(), 0);
@@ -318,7 +319,7 @@ fn node_loss_ends_no_call_at_other_gateways() {
     talk(&mut kept.each_mut(), Duration::from_millis(200));
     net.nodes[2].kill();
     wait_for_two_way_audio(&mut kept);
-    // The other nodes were not told of the loss: the next node in order takes over the room.
+    // The other nodes were not told of the loss: the room opens again at its callers.
     let later = call(&net.nodes[1], "4", "100", 1000.0);
     wait_for_two_way_audio(&mut [moved, later]);
 }

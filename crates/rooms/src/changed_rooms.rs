@@ -5,7 +5,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use tandem_model::RoomName;
 use tokio::sync::Notify;
 
-/// The rooms whose agents or recordings may need to change.
+/// Rooms that need attention: their agents or recordings may need to change, or they have opened or ended.
 ///
 /// A set of names cannot overflow like a queue of events, and adding one only takes this short lock, so
 /// a room may do it while it is locked itself.

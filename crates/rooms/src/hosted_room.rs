@@ -1,4 +1,4 @@
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -14,12 +14,13 @@ use tokio::sync::watch;
 use tracing::debug;
 use tracing::field::{DisplayValue, display};
 
+use crate::instance::Instance;
 use crate::join::CALL_ID;
 use crate::recorders::{RecorderSink, Recorders};
 use crate::router::{IdMap, MediaRouter};
 use crate::{
-    ChangedRooms, Data, Join, Joined, ParticipantHandle, ParticipantSink, Replaces, RoomEvent,
-    RoomObserver, RoomUpdate,
+    ChangedRooms, Data, EntryNode, Join, Joined, ParticipantHandle, ParticipantSink, Replaces,
+    RoomEvent, RoomObserver, RoomUpdate,
 };
 
 /// A room of this node. Carries out what its state machine decides.
@@ -28,6 +29,8 @@ pub(crate) struct HostedRoom {
     router: MediaRouter,
     sink_by_participant: IdMap<ParticipantSid, Arc<dyn ParticipantSink>>,
     origin_by_caller: IdMap<ParticipantSid, Box<str>>,
+    /// Has no entry for participants that are connected to this node.
+    entry_node_by_participant: IdMap<ParticipantSid, EntryNode>,
     /// The regions that every participant so far allows. It never widens, because agents and recordings remember.
     residency: Residency,
     /// Receivers of messages that are not participants, by the identity that they use.
@@ -40,6 +43,7 @@ pub(crate) struct HostedRoom {
     observer: Option<Arc<dyn RoomObserver>>,
     /// Rooms that may have something new to record.
     with_subjects: Arc<ChangedRooms>,
+    opened_or_ended: Arc<ChangedRooms>,
     /// `None` while there is no recorder.
     recorders: Option<Recorders>,
     /// `None` until a caller of another node joins.
@@ -55,12 +59,15 @@ impl HostedRoom {
         router: MediaRouter,
         changed: Arc<ChangedRooms>,
         with_subjects: Arc<ChangedRooms>,
+        opened_or_ended: Arc<ChangedRooms>,
     ) -> Self {
+        opened_or_ended.add(state.name(), false);
         Self {
             state,
             router,
             sink_by_participant: IdMap::default(),
             origin_by_caller: IdMap::default(),
+            entry_node_by_participant: IdMap::default(),
             residency: Residency::ANYWHERE,
             listeners: IdMap::default(),
             nonces: VecDeque::new(),
@@ -68,6 +75,7 @@ impl HostedRoom {
             changed,
             observer: None,
             with_subjects,
+            opened_or_ended,
             recorders: None,
             watchers: None,
         }
@@ -84,6 +92,45 @@ impl HostedRoom {
 
     pub(crate) fn residency(&self) -> &Residency {
         &self.residency
+    }
+
+    /// `None` once the room's timeout has passed.
+    pub(crate) fn instance(&self) -> Option<Instance> {
+        if self.state.is_over(Instant::now()) {
+            return None;
+        }
+        let info = self.state.info();
+        let entry_nodes = self.entry_node_by_participant.values().map(EntryNode::id);
+        Some(Instance {
+            created_at: info.created_at,
+            residency: self.residency.clone(),
+            entry_nodes: BTreeSet::from_iter(entry_nodes).into_iter().collect(),
+            participants: info.participants,
+            max_participants: info.max_participants,
+        })
+    }
+
+    pub(crate) fn change_entry_node(
+        &mut self,
+        participant: &ParticipantSid,
+        entry_node: EntryNode,
+    ) -> Result<(), JoinError> {
+        if !self.residency.allows(entry_node.region()) {
+            return Err(JoinError::OutsideResidency);
+        }
+        if let Some(current) = self.entry_node_by_participant.get_mut(participant) {
+            *current = entry_node;
+        }
+        Ok(())
+    }
+
+    /// The residency of the room with a new participant. Everybody hears everybody, so it must allow the nodes of all.
+    /// The cluster has checked this node before it sent the participant here.
+    fn residency_with(&self, join: &Join, entry_node: Option<&EntryNode>) -> Option<Residency> {
+        let common = self.residency.intersection(&join.residency)?;
+        let mut nodes = self.entry_node_by_participant.values().chain(entry_node);
+        let is_kept = !common.is_restricted() || nodes.all(|node| common.allows(node.region()));
+        is_kept.then_some(common)
     }
 
     pub(crate) fn watch(&mut self) -> watch::Receiver<()> {
@@ -116,16 +163,21 @@ impl HostedRoom {
         other.is_replaced_by(call) && !has_same_origin
     }
 
-    pub(crate) fn join(&mut self, join: Join) -> Result<Joined, JoinError> {
+    pub(crate) fn join(
+        &mut self,
+        join: Join,
+        entry_node: Option<EntryNode>,
+    ) -> Result<Joined, JoinError> {
         if self.is_identity_taken(&join) {
             let call = join.leg.and(call_of(&join.attributes));
             debug!(room = %self.state.sid(), call, "a participant is refused: its identity is taken");
             return Err(JoinError::IdentityTaken);
         }
-        // The regions of two participants that may both be here have at least this node's region in common.
-        if let Some(common) = self.residency.intersection(&join.residency) {
-            self.residency = common;
-        }
+        let Some(residency) = self.residency_with(&join, entry_node.as_ref()) else {
+            let call = join.leg.and(call_of(&join.attributes));
+            debug!(room = %self.state.sid(), call, "a participant is refused: audio would leave its regions");
+            return Err(JoinError::OutsideResidency);
+        };
         let sid = ParticipantSid::from_random(rand::random());
         let track = caller_track(&sid, &join.identity).expect("a generated id is short");
         debug!(
@@ -168,6 +220,9 @@ impl HostedRoom {
         if let Replaces::SameOrigin(origin) = join.replaces {
             self.origin_by_caller.insert(sid.clone(), origin);
         }
+        if let Some(node) = entry_node {
+            self.entry_node_by_participant.insert(sid.clone(), node);
+        }
         if let Some((leg, track)) = &leg {
             self.router.add(sid.clone(), track.id.clone(), *leg);
         }
@@ -176,6 +231,8 @@ impl HostedRoom {
         if let Err(error) = &joined {
             debug!(room = %self.state.sid(), participant = %sid, ?error, "a participant is refused");
             self.forget(&sid);
+        } else {
+            self.residency = residency;
         }
         Ok(Joined {
             heard: joined?,
@@ -274,6 +331,7 @@ impl HostedRoom {
                 Output::Ended => {
                     debug!(room = %self.state.sid(), "a room has ended");
                     self.has_ended = true;
+                    self.opened_or_ended.add(self.state.name(), false);
                 }
             }
         }
@@ -550,6 +608,7 @@ impl HostedRoom {
         self.router.release(participant);
         self.router.remove(participant);
         self.origin_by_caller.remove(participant);
+        self.entry_node_by_participant.remove(participant);
         self.sink_by_participant.remove(participant);
     }
 }

@@ -8,7 +8,9 @@
 mod changed_rooms;
 mod checkpoint;
 mod cluster;
+mod entry_node;
 mod hosted_room;
+mod instance;
 mod join;
 mod observer;
 mod recorders;
@@ -20,10 +22,11 @@ mod sink;
 pub use changed_rooms::ChangedRooms;
 pub use checkpoint::Checkpoint;
 pub use cluster::{
-    Backend, BackendError, Change, Cluster, Dial, ENTER_TIMEOUT, Entering, FIND_TIMEOUT,
+    Backend, BackendError, Change, Cluster, Dial, ENTER_TIMEOUT, Entering, Listing,
     NodeUnreachable, ParticipantLink, PlainDial, REQUEST_TIMEOUT, RelayedAudio, RemoteParticipant,
-    RoomNode, STREAM_BOUND, Service,
+    RoomNode, RoomNodeState, STREAM_BOUND, Service,
 };
+pub use entry_node::{EntryNode, Sharing};
 pub use join::{Client, Join, Joined, ParticipantHandle, Replaces};
 pub use observer::RoomObserver;
 pub use recorders::{RecorderSink, VoiceSource};

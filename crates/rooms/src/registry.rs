@@ -1,6 +1,7 @@
 mod checkpoint;
 mod dispatches;
 mod observer;
+mod placement;
 mod playout;
 pub(crate) mod recording;
 mod rpc;
@@ -21,7 +22,7 @@ use tandem_rtp_io::MixId;
 use crate::hosted_room::HostedRoom;
 use crate::join::{Join, Joined, ParticipantHandle};
 use crate::router::MediaRouter;
-use crate::{Bridge, ChangedRooms, Data, RoomObserver, RoomUpdate};
+use crate::{Bridge, ChangedRooms, Data, EntryNode, RoomObserver, RoomUpdate};
 
 /// Shards of the registry. Each has its own lock, so that calls in different rooms rarely wait for each other.
 const SHARDS: usize = 16;
@@ -42,6 +43,7 @@ struct Shared {
     changed: Arc<ChangedRooms>,
     /// Rooms that may have something new to record.
     with_subjects: Arc<ChangedRooms>,
+    opened_or_ended: Arc<ChangedRooms>,
     observer: OnceLock<Arc<dyn RoomObserver>>,
 }
 
@@ -86,6 +88,7 @@ impl Rooms {
             defaults,
             changed: Arc::default(),
             with_subjects: Arc::default(),
+            opened_or_ended: Arc::default(),
             observer: OnceLock::new(),
         };
         Self {
@@ -102,6 +105,18 @@ impl Rooms {
     /// # Errors
     /// [`JoinError`].
     pub fn join(&self, join: Join) -> Result<Joined, JoinError> {
+        self.join_through(join, None)
+    }
+
+    /// [`Self::join`] for a participant that may be connected through another node.
+    ///
+    /// # Errors
+    /// [`JoinError`].
+    pub fn join_through(
+        &self,
+        join: Join,
+        entry_node: Option<EntryNode>,
+    ) -> Result<Joined, JoinError> {
         // One lock covers the creation and the join, so that callers who arrive at once get the same room.
         let mut shard = self.shard(&join.room);
         let room = match shard.rooms_by_name.get_mut(&join.room) {
@@ -117,7 +132,7 @@ impl Rooms {
                 shard.rooms_by_name.entry(join.room.clone()).or_insert(room)
             }
         };
-        room.join(join)
+        room.join(join, entry_node)
     }
 
     /// Leaves a room. Does nothing if the participant was already removed.
@@ -443,6 +458,7 @@ room.show_to(&handle.participant, &moved)
             router,
             Arc::clone(&self.shared.changed),
             Arc::clone(&self.shared.with_subjects),
+            Arc::clone(&self.shared.opened_or_ended),
         ));
         // The observer comes first, so that it learns of the room's start before any other event.
         if let Some(observer) = self.shared.observer.get() {

@@ -141,6 +141,9 @@ pub enum NotEntered {
     Full,
     /// Another participant has the identity, and may not be replaced.
     IdentityTaken,
+    /// The room is outside the caller's regions, no node inside can host it, or it has a call that must stay in other
+    /// regions.
+    OutsideResidency,
     /// No node that may host the room answers.
     Unreachable,
     /// The external server does not answer, or has been lost for too long.
@@ -154,6 +157,7 @@ impl From<JoinError> for NotEntered {
         match error {
             JoinError::Full { .. } => Self::Full,
             JoinError::IdentityTaken => Self::IdentityTaken,
+            JoinError::OutsideResidency => Self::OutsideResidency,
         }
     }
 }

@@ -138,6 +138,7 @@ impl DispatchService {
             admin::ListAgentsResponse {
                 workers: workers.collect(),
                 jobs: dispatcher.jobs().map(to_wire::job).collect(),
+                unreachable_nodes: 0,
             }
         });
         let method = (ADMIN_SERVICE, "ListAgents");
@@ -147,6 +148,7 @@ impl DispatchService {
             all.jobs
                 .extend(reply.read::<admin::ListAgentsResponse>()?.jobs);
         }
+        all.unreachable_nodes = context.missing_nodes.count();
         all.jobs
             .sort_by_key(|job| job.state.as_ref().map(|state| state.started_at));
         Ok(all.into())

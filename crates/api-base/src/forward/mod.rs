@@ -21,15 +21,18 @@ pub mod service;
 mod stream;
 
 use std::future::Future;
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
 use tandem_control_plane::{ControlPlane, Decided, ForwardError, Leader, Undecided};
+use tandem_coordination::nodes::Nodes;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::forward_client::ForwardClient;
 
 use crate::call::{Call, MethodName, Reply};
 use crate::error::{Applied, UPGRADE_NEEDED};
+use crate::missing_nodes::MissingNodes;
 use crate::{ApiError, Code};
 use leader_client::{LeaderClient, LeaderConnection};
 use message::{MAX_ANSWER_LEN, read_answer, request, unreachable};
@@ -48,6 +51,7 @@ const MAX_BATCHED_LEN: usize = 16 << 10;
 #[derive(Clone)]
 pub struct Forwarder {
     plane: ControlPlane,
+    nodes: Arc<Nodes>,
     leader_client: LeaderClient,
     /// How long a write looks for a node that decides it.
     timeout: Duration,
@@ -55,11 +59,16 @@ pub struct Forwarder {
 
 impl Forwarder {
     /// Also returns the task that keeps the stream to the leader. It ends when the last clone is dropped.
-    pub fn new(plane: ControlPlane, timeout: Duration) -> (Self, BoxFuture<'static, ()>) {
+    pub fn new(
+        plane: ControlPlane,
+        nodes: Arc<Nodes>,
+        timeout: Duration,
+    ) -> (Self, BoxFuture<'static, ()>) {
         let (leader_client, connection) = LeaderConnection::new(plane.clone());
         (
             Self {
                 plane,
+                nodes,
                 leader_client,
                 timeout,
             },
@@ -80,7 +89,7 @@ impl Forwarder {
             return served;
         }
         let first = match decided(served) {
-            Ok(decided) => return decided.answer,
+            Ok(decided) => return mark_partial(decided.answer, &call.context.missing_nodes),
             Err(undecided) => undecided,
         };
         let call = &call;
@@ -188,6 +197,16 @@ async fn check_readable<F: Future<Output = Result<Reply, ApiError>>>(
         }
         Ok(_) | Err(_) => Ok(()),
     }
+}
+
+/// Tells the client which nodes are missing from an answer.
+fn mark_partial(
+    served: Result<Reply, ApiError>,
+    missing: &MissingNodes,
+) -> Result<Reply, ApiError> {
+    let mut reply = served.map_err(|error| missing.qualify(error))?;
+    reply.warnings.extend(missing.warning());
+    Ok(reply)
 }
 
 /// Separates the leader's answers, which include refusals, from the errors after which a write is tried again.

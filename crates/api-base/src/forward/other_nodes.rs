@@ -1,12 +1,17 @@
 //! Requests to the other nodes, for a call that this node does not have or for their part of a list.
 //!
 //! Rooms and recordings are found in the same way as calls: a node that lacks one answers with `unknown_call`, and the
-//! next node is asked.
+//! answer of another node counts. Nodes that are known to be down are not asked, and every node without an answer is noted
+//! in [`Context::missing_nodes`].
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
+use futures::StreamExt as _;
 use futures::future::join_all;
+use futures::stream::FuturesUnordered;
 use prost::Message;
+use tandem_coordination::nodes::NodeState;
 use tokio::time::timeout;
 
 use super::Forwarder;
@@ -14,7 +19,7 @@ use crate::call::{Call, MethodName, Reply};
 use crate::context::Context;
 use crate::{ApiError, Code, Outcome};
 
-/// How long to wait for the answer of one node.
+/// How long to wait for the answer of one node. A new connection to another continent takes about half of it.
 const NODE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How long to wait for a node that must plan a draft or read a past revision first.
@@ -27,12 +32,25 @@ pub(crate) const UNKNOWN_CALL: &str = "unknown-call";
 pub const NO_ROOM: &str = "requested room does not exist";
 
 impl Forwarder {
-    /// The addresses of the other nodes. Empty for a forwarded request, which is not forwarded again.
-    pub fn other_nodes(&self, context: &Context) -> Vec<String> {
+    /// The ids and addresses of the other nodes, and those that are known to be down. Empty for a forwarded request, which
+    /// is not forwarded again.
+    fn other_nodes(&self, context: &Context) -> OtherNodes {
+        let mut others = OtherNodes::default();
         if context.is_forwarded {
-            return Vec::new();
+            return others;
         }
-        self.other_addresses()
+        let liveness = self.nodes.watch_liveness().borrow().clone();
+        let mut members = self.plane.status().members;
+        members.remove(&self.plane.node_id());
+        for (node, status) in members {
+            let verdict = liveness.get(&node);
+            if verdict.is_none_or(|verdict| verdict.state == NodeState::Alive) {
+                others.address_by_node.insert(node, status.member.address);
+            } else {
+                others.down.push(node);
+            }
+        }
+        others
     }
 
     /// The addresses of all members but this node.
@@ -43,33 +61,37 @@ impl Forwarder {
         other_nodes.map(|(_, other)| other.member.address).collect()
     }
 
-    /// Asks all other nodes at once, for work that can take seconds. A node that fails or is late gives `None`.
+    /// [`Self::ask_other_nodes`] for work that can take seconds. A node that fails, is late or is down gives `None`.
     pub async fn ask_all_nodes(&self, method: MethodName<'_>, call: &Call) -> Vec<Option<Reply>> {
-        let ask = |address: String| async move {
-            let asked = self.to_node(&address, method, call);
-            timeout(LONG_WORK_TIMEOUT, asked).await.ok()?.ok()
-        };
-        join_all(self.other_nodes(&call.context).into_iter().map(ask)).await
+        self.gather(method, call, LONG_WORK_TIMEOUT).await
     }
 
-    /// Returns the answer of the node that has the call.
+    /// Returns the answer of the node that has the call. All nodes are asked at once, so that a far or unreachable one
+    /// delays no request about a call of another.
     ///
     /// # Errors
-    /// The error of that node, or the argument `unknown` if no node has the call.
+    /// The error of that node, or the argument `unknown` if no node that answers has the call.
     pub async fn to_call_node(
         &self,
         method: MethodName<'_>,
         call: &Call,
         unknown: ApiError,
     ) -> Result<Reply, ApiError> {
-        for address in self.other_nodes(&call.context) {
-            match self.to_node(&address, method, call).await {
+        let others = self.other_nodes(&call.context);
+        let mut missing = others.down;
+        let mut answers = FuturesUnordered::new();
+        for (node, address) in others.address_by_node {
+            answers.push(async move { (node, self.to_node(&address, method, call).await) });
+        }
+        while let Some((node, answer)) = answers.next().await {
+            match answer {
                 Err(error) if is_unknown_call(&error) => {}
                 // The node is unreachable, and the call may be on another one.
-                Err(error) if error.undecided().is_some() => {}
+                Err(error) if error.undecided().is_some() => missing.push(node),
                 answered => return answered,
             }
         }
+        call.context.missing_nodes.add(missing);
         Err(unknown)
     }
 
@@ -88,13 +110,42 @@ impl Forwarder {
 
     /// The answers of all other nodes that respond in time.
     pub async fn ask_other_nodes(&self, method: MethodName<'_>, call: &Call) -> Vec<Reply> {
-        let addresses = self.other_nodes(&call.context);
-        let asked = addresses
-            .iter()
-            .map(|address| timeout(NODE_TIMEOUT, self.to_node(address, method, call)));
-        let outcomes = join_all(asked).await.into_iter();
-        outcomes.filter_map(|outcome| outcome.ok()?.ok()).collect()
+        let replies = self.gather(method, call, NODE_TIMEOUT).await;
+        replies.into_iter().flatten().collect()
     }
+
+    /// Has an item for each other node.
+    async fn gather(
+        &self,
+        method: MethodName<'_>,
+        call: &Call,
+        limit: Duration,
+    ) -> Vec<Option<Reply>> {
+        let missing = &call.context.missing_nodes;
+        let others = self.other_nodes(&call.context);
+        missing.add(others.down.iter().copied());
+        let mut asked = Vec::new();
+        for (node, address) in others.address_by_node {
+            asked.push(async move {
+                match timeout(limit, self.to_node(&address, method, call)).await {
+                    Ok(Ok(reply)) => return Some(reply),
+                    // The node has answered, and has no part.
+                    Ok(Err(error)) if error.code == Code::NotFound => {}
+                    Ok(Err(_)) | Err(_) => missing.add([node]),
+                }
+                None
+            });
+        }
+        let mut replies = join_all(asked).await;
+        replies.extend(others.down.iter().map(|_| None));
+        replies
+    }
+}
+
+#[derive(Default)]
+struct OtherNodes {
+    address_by_node: BTreeMap<u64, String>,
+    down: Vec<u64>,
 }
 
 /// The error of a node that does not have the call.

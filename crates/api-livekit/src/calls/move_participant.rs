@@ -116,7 +116,9 @@ impl CallService {
 fn failed(error: MoveError) -> ApiError {
     let code = match error {
         MoveError::UnknownCall => return unknown_call(format!("{PREFIX}unknown call")),
-        MoveError::NotEstablished | MoveError::CallGone => Code::FailedPrecondition,
+        MoveError::NotEstablished | MoveError::CallGone | MoveError::OutsideRegions => {
+            Code::FailedPrecondition
+        }
         MoveError::Full => Code::ResourceExhausted,
     };
     ApiError::new(code, format!("{PREFIX}{error}"))

@@ -9,7 +9,7 @@ use tandem_api_base::forward::Forwarder;
 use tandem_api_base::messages::from_wire::room_name;
 use tandem_api_base::messages::limits::check_metadata;
 use tandem_api_base::messages::to_wire::{participant, room};
-use tandem_api_base::rooms::room_unreachable;
+use tandem_api_base::rooms::{list_rooms, room_unreachable};
 use tandem_api_base::secrets::Secrets;
 use tandem_api_base::{ApiError, Code, Handles, Outcome};
 use tandem_rooms::Cluster;
@@ -81,7 +81,7 @@ impl RoomService {
     ) -> Outcome<wire::ListRoomsResponse> {
         context.caller.check(Grant::RoomList)?;
         let names: Vec<&str> = request.names.iter().map(String::as_str).collect();
-        let rooms = self.rooms.list_rooms(&names).await;
+        let rooms = list_rooms(&self.rooms, context, &names).await;
         let rooms = rooms.iter().map(room).collect();
         Ok(wire::ListRoomsResponse { rooms }.into())
     }
@@ -108,11 +108,15 @@ impl RoomService {
     ) -> Outcome<wire::ListParticipantsResponse> {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
         let name = room_name(ROOM, &request.room)?;
-        let participants = self
-            .rooms
-            .list_participants(&name)
-            .await
-            .map_err(room_unreachable)?;
+        let listed = self.rooms.list_participants(&name).await;
+        let participants = listed.unwrap_or_else(|error| {
+            context.missing_nodes.add([error.node]);
+            Vec::new()
+        });
+        // A room that was not found may be on any node that does not answer.
+        if participants.is_empty() && !self.rooms.here().has(&name) {
+            context.missing_nodes.add(self.rooms.silent_nodes());
+        }
         let participants = participants.iter().map(participant).collect();
         Ok(wire::ListParticipantsResponse { participants }.into())
     }

@@ -8,6 +8,7 @@ mod received;
 pub(crate) mod token;
 
 use std::io::Write;
+use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -53,6 +54,8 @@ pub struct Client {
     headers: Vec<(&'static str, String)>,
     http: HttpClient<HttpsConnector<HttpConnector>, Full<Bytes>>,
     runtime: Runtime,
+    /// The warnings of the last response.
+    warnings: Mutex<Vec<String>>,
 }
 
 impl Client {
@@ -111,6 +114,7 @@ impl Client {
             base,
             headers: vec![("user-agent", USER_AGENT.to_owned())],
             authorization,
+            warnings: Mutex::default(),
             http: HttpClient::builder(TokioExecutor::new()).build(connector),
             runtime: Builder::new_current_thread()
                 .enable_all()
@@ -263,16 +267,26 @@ impl Client {
             .request(request)
             .await
             .map_err(|error| root_cause(&error))?;
-        for warning in response.headers().get_all("tandem-warning") {
-            let text = String::from_utf8_lossy(warning.as_bytes());
-            Style::Warn.report("warning", text);
-        }
+        self.report_warnings(response.headers());
         let status = response.status().as_u16();
         let answer = Limited::new(response.into_body(), MAX_ANSWER_BYTES)
             .collect()
             .await
             .map_err(|error| error.to_string())?;
         Ok((status, answer.to_bytes()))
+    }
+
+    /// Leaves out those of the previous response, which a command that polls or reads pages would repeat.
+    fn report_warnings(&self, headers: &http::HeaderMap) {
+        let values = headers.get_all("tandem-warning").iter();
+        let current: Vec<String> = values
+            .map(|value| String::from_utf8_lossy(value.as_bytes()).into_owned())
+            .collect();
+        let mut previous = self.warnings.lock().unwrap_or_else(PoisonError::into_inner);
+        for text in current.iter().filter(|text| !previous.contains(text)) {
+            Style::Warn.report("warning", text);
+        }
+        *previous = current;
     }
 }
 

@@ -15,7 +15,7 @@ use crate::args::{Common, WriteArgs};
 use crate::client::{Client, Received, field, methods, to_json};
 use crate::output::show;
 use crate::output::table::{Cell, Column, record};
-use crate::view::{View, warn_if_partial};
+use crate::view::View;
 
 const COLUMNS: &[Column<WebhookEvent>] = &[
     ("ID", |event| Cell::text(&event.id)),
@@ -221,7 +221,6 @@ fn show_event(id: &str, common: &Common, out: &mut dyn Write) -> Result<(), Faul
         ..ListWebhookEventsRequest::default()
     };
     let list = Client::new(&common.connection)?.call(&methods::LIST_WEBHOOK_EVENTS, &request)?;
-    warn_if_partial(list.json());
     if list.events.is_empty() {
         return Err(Fault::not_found(
             format!("event {id:?} is unknown"),
@@ -239,7 +238,6 @@ fn resend(filter: &Filter, common: &Common, out: &mut dyn Write) -> Result<(), F
     };
     let response =
         Client::new(&common.connection)?.call(&methods::RESEND_WEBHOOK_EVENTS, &request)?;
-    warn_if_partial(response.json());
     if let Some(id) = filter.id.as_ref().filter(|_| response.queued == 0) {
         return Err(Fault::not_found(
             format!("event {id:?} is unknown or still pending"),

@@ -34,4 +34,7 @@ pub enum MoveError {
     /// The new room is full.
     #[error("the destination room has its maximum number of participants")]
     Full,
+    /// The call must stay in its regions, or a call in the new room must.
+    #[error("the call, or one in the destination room, would be heard outside its regions")]
+    OutsideRegions,
 }

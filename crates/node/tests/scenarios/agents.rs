@@ -95,7 +95,6 @@ pub(crate) fn expect_echo(caller: &mut Phone) {
 #[ignore = "needs Python"]
 fn late_and_killed_workers_at_other_nodes() {
     let cluster = Cluster::start();
-    // The first node has a room of this name.
     let rule = json!({"dispatch_rule": {"rule": {"dispatchRuleDirect": {"roomName": "web"}}, "roomConfig": {"agents": [{"agentName": "parrot", "metadata": "hello"}]}}});
     twirp_write(
         cluster.http(1),

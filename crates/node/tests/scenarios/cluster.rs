@@ -250,6 +250,11 @@ impl Cluster {
         text.as_str().unwrap_or_default().to_owned()
     }
 
+    /// Opens a room on a node, so that participants at the others are relayed.
+    pub(crate) fn open_room(&self, node: usize, request: &Value) {
+        self.ask(node, "livekit.RoomService/CreateRoom", request);
+    }
+
     /// Waits until exactly one node has a room.
     fn room_host(&self) -> usize {
         until("one node has the room", || {

@@ -20,7 +20,7 @@ use crate::support::{Node, TANDEM, post};
 /// Far above the notes of the built-in music.
 const VOICE: f32 = 2500.0;
 
-/// A rule for the number 100 whose agent has no worker. In a cluster, the first node has its room.
+/// A rule for the number 100 whose agent has no worker.
 fn rule(wait: &[(&str, &str)]) -> Value {
     let attributes: Value = wait
         .iter()
@@ -124,6 +124,11 @@ fn fallbacks_from_a_room_at_another_node() {
         ])
     };
     create_rule_everywhere(&cluster, &wait("agent:parrot"));
+    let agents = json!([{"agent_name": "absent", "metadata": "hello"}]);
+    cluster.open_room(
+        0,
+        &json!({"name": "web", "departure_timeout": 1, "agents": agents}),
+    );
     let mut caller = Phone::new(cluster.sip(1), "anna", "100", Codec::Pcmu, VOICE);
     caller.call();
     expect_music(&mut caller);
@@ -137,11 +142,13 @@ fn fallbacks_from_a_room_at_another_node() {
     listed(cluster.http(0), "jobs", 0);
 
     // The caller moves from another node to a room of its own gateway, so that its audio is no longer relayed.
-    let mut moving = wait("room:web");
+    let mut moving = wait("room:desk");
     moving["dispatch_rule"]["numbers"] = json!(["101"]);
     moving["dispatch_rule"]["rule"] = json!({"dispatchRuleDirect": {"roomName": "meeting"}});
     create_rule_everywhere(&cluster, &moving);
-    create_rule_everywhere(&cluster, &direct("web", ""));
+    create_rule_everywhere(&cluster, &direct("desk", ""));
+    cluster.open_room(1, &json!({"name": "meeting"}));
+    cluster.open_room(0, &json!({"name": "desk"}));
     let mut person = Phone::new(cluster.sip(2), "carl", "102", Codec::Pcmu, VOICE);
     let mut caller = Phone::new(cluster.sip(0), "bert", "101", Codec::Pcmu, 440.0);
     person.call();

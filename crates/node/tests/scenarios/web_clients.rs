@@ -382,7 +382,8 @@ fn browser_and_callers_at_three_nodes() {
         let has_rule = |node| cluster.tandem(node, &["rule", "list"]).contains("web");
         (0..3).all(has_rule).then_some(())
     });
-    // The first node has a room of this name, so the client's signalling and one caller's audio are relayed.
+    // The client's signalling and one caller's audio are relayed.
+    cluster.open_room(0, &json!({"name": "web"}));
     let (folder, name) = (cluster.path(), "livekit_browser.mjs");
     let http = cluster.http(2);
     let client = Script::start_behind(http, http, folder, name, "web");

@@ -64,6 +64,11 @@ pub enum JoinError {
     /// The participant may not replace the one that has its identity.
     #[error("the room already has a participant with this identity")]
     IdentityTaken,
+    /// The audio of a call would leave the regions that it is bound to: the new participant's, or that of another one.
+    #[error(
+        "the room has a call that must stay in other regions, or is outside the regions of this call"
+    )]
+    OutsideResidency,
 }
 
 /// The participant is not in the room.

@@ -7,7 +7,7 @@ use tandem_model::{Attributes, ParticipantSid, Timestamp};
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{mpsc, oneshot};
 
-use crate::{Data, Departure};
+use crate::{Data, Departure, ParticipantHandle, Rooms};
 
 /// Attribute changes and keys that may wait to be sent.
 const CHANGE_BOUND: usize = 64;
@@ -35,6 +35,8 @@ pub struct RemoteParticipant {
     pub(super) keeps_leg: Arc<AtomicBool>,
     /// Set before `RoomEvent::Entered`.
     participant: Arc<OnceLock<ParticipantSid>>,
+    /// Set if the room has turned out to be on this node. Changes then bypass the queue.
+    pub(super) here: Arc<Mutex<Option<LocalParticipant>>>,
     /// Dropping it ends the task, and a message does so without leaving the room. `None` if a backend owns the task.
     pub(super) task: Option<oneshot::Sender<()>>,
 }
@@ -55,8 +57,39 @@ impl ParticipantLink {
     }
 }
 
-fn locked(attributes: &Mutex<Attributes>) -> MutexGuard<'_, Attributes> {
-    attributes.lock().unwrap_or_else(PoisonError::into_inner)
+pub(super) fn locked<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
+    shared.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// A participant in a room on this node.
+pub(super) struct LocalParticipant {
+    pub(super) rooms: Rooms,
+    pub(super) handle: ParticipantHandle,
+}
+
+impl LocalParticipant {
+    pub(super) fn apply(&self, change: Change) {
+        match change {
+            Change::Depart(reason) => self.rooms.depart(&self.handle, reason),
+            Change::Packet(data) => {
+                self.rooms.send(&self.handle, data);
+            }
+            Change::Attributes(pairs) => {
+                let pairs: Vec<_> = pairs
+                    .iter()
+                    .map(|(name, value)| (&**name, &**value))
+                    .collect();
+                self.rooms.set_attributes(&self.handle, &pairs);
+            }
+            Change::Key(key) => {
+                self.rooms.send(&self.handle, Data::key(key));
+            }
+            Change::Agents(name, at) => {
+                self.rooms
+                    .replace_agents(&self.handle.room, name.as_deref(), at)
+            }
+        }
+    }
 }
 
 impl RemoteParticipant {
@@ -69,6 +102,7 @@ impl RemoteParticipant {
             changes,
             keeps_leg: Arc::default(),
             participant: Arc::default(),
+            here: Arc::default(),
             task: None,
         };
         let link = ParticipantLink {
@@ -110,15 +144,25 @@ impl RemoteParticipant {
     }
 
     fn send(&self, change: Change) {
-        if let Err(TrySendError::Full(_)) = self.changes.try_send(change) {
+        // Held while the change is queued, so that the task cannot take the queue's last changes in between.
+        let here = locked(&self.here);
+        if let Some(participant) = &*here {
+            participant.apply(change);
+        } else if let Err(TrySendError::Full(_)) = self.changes.try_send(change) {
             tracing::warn!("attributes, a key or the fallback of a caller did not reach the room");
         }
     }
 
     /// Leaves the room with the reason that the other participants learn.
     pub fn depart(self, reason: Departure) {
-        // Without the message, the participant leaves without a reason.
-        let _ = self.changes.try_send(Change::Depart(reason));
+        // If the queue is full, the participant leaves without a reason.
+        self.send(Change::Depart(reason));
+    }
+
+    /// Gives up a participant whose room has turned out to be on this node. The caller uses it with [`Rooms`] from now on,
+    /// which is cheaper and always current, and must leave the room itself.
+    pub fn take_local(&mut self) -> Option<ParticipantHandle> {
+        Some(locked(&self.here).take()?.handle)
     }
 
     /// Stops serving the participant, but does not leave a room on another node. The participant waits there for

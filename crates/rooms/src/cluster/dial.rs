@@ -1,19 +1,21 @@
 use std::collections::HashMap;
 use std::sync::{Mutex, PoisonError};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use ahash::RandomState;
 use tandem_wire::internal::rooms_client::RoomsClient;
 use tonic::metadata::MetadataMap;
 use tonic::transport::{Channel, Endpoint};
 
-use super::view::RoomNode;
+use super::locator::RoomNode;
 
 /// Time without an answer to a keep-alive ping until the connection is closed and its relayed participants are lost.
 /// Longer than `RELAY_TIMEOUT`, because a busy node that still sends audio is not lost.
 const KEEP_ALIVE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Interval of keep-alive pings on an idle connection.
 const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(1);
+/// How long an unused connection stays open. The other node pings it, so an idle node must not keep one.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Connects to other nodes.
 pub trait Dial: Send + Sync + 'static {
@@ -40,10 +42,16 @@ impl Dial for PlainDial {
     fn introduce(&self, _: u64, _: &mut MetadataMap) {}
 }
 
-/// Open connections, one for each node.
+/// One connection for each node, opened by the first request.
 pub(crate) struct Connections {
     pub(crate) dial: Box<dyn Dial>,
-    by_node: Mutex<HashMap<u64, (String, Channel), RandomState>>,
+    by_node: Mutex<HashMap<u64, Connection, RandomState>>,
+}
+
+struct Connection {
+    address: String,
+    channel: Channel,
+    used_at: Instant,
 }
 
 impl Connections {
@@ -54,22 +62,39 @@ impl Connections {
         }
     }
 
+    pub(crate) fn close_idle(&self) {
+        let mut connections = self.by_node.lock().unwrap_or_else(PoisonError::into_inner);
+        connections.retain(|_, connection| connection.used_at.elapsed() < IDLE_TIMEOUT);
+    }
+
+    /// Whether a connection to a node is open, or being opened.
+    pub(crate) fn has(&self, node: u64) -> bool {
+        let connections = self.by_node.lock().unwrap_or_else(PoisonError::into_inner);
+        connections.contains_key(&node)
+    }
+
     /// A client for a node. Must be called within the Tokio runtime.
     pub(crate) fn client(&self, node: &RoomNode) -> Result<RoomsClient<Channel>, String> {
         let mut connections = self.by_node.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some((address, channel)) = connections.get(&node.id)
-            && *address == node.address
+        if let Some(connection) = connections.get_mut(&node.id)
+            && connection.address == node.address
         {
-            return Ok(RoomsClient::new(channel.clone()));
+            connection.used_at = Instant::now();
+            return Ok(RoomsClient::new(connection.channel.clone()));
         }
         let endpoint = self.dial.endpoint(node)?;
         let channel = endpoint
-            .connect_timeout(super::ENTER_TIMEOUT)
+            .connect_timeout(super::REQUEST_TIMEOUT)
             .http2_keep_alive_interval(KEEP_ALIVE_INTERVAL)
             .keep_alive_timeout(KEEP_ALIVE_TIMEOUT)
             .tcp_nodelay(true)
             .connect_lazy();
-        connections.insert(node.id, (node.address.clone(), channel.clone()));
+        let connection = Connection {
+            address: node.address.clone(),
+            channel: channel.clone(),
+            used_at: Instant::now(),
+        };
+        connections.insert(node.id, connection);
         Ok(RoomsClient::new(channel))
     }
 }

@@ -1,10 +1,11 @@
 //! Converts messages of other nodes to this crate's types.
 
 use std::net::SocketAddr;
+use std::time::Duration;
 
 use tandem_model::{
-    AgentDispatch, Attributes, ParticipantSid, ReasonCode, RoomConfig, RoomName, RoomSid, Sealed,
-    Timestamp, TrackId,
+    AgentDispatch, Attributes, ParticipantSid, ReasonCode, Residency, RoomConfig, RoomName,
+    RoomSid, Sealed, Timestamp, TrackId,
 };
 use tandem_room::{
     ClientFeatures, Permissions, Publishing, TrackFeatures, TrackInfo, TrackKind, TrackSource,
@@ -15,9 +16,14 @@ use tandem_wire::internal as wire;
 use tandem_wire::internal::room_notice::Notice;
 use tonic::Status;
 
+use super::locator::{Answer, Goal, Location, Purpose, Query, Receipt, Report};
+use crate::instance::Instance;
 use crate::{
     Checkpoint, Departure, ParticipantInfo, ParticipantKind, RemovalReason, RoomEvent, RoomInfo,
 };
+
+/// How long a node whose release names no lease believes a report.
+const FORMER_LEASE: Duration = Duration::from_secs(5);
 
 fn broken(what: &str) -> Status {
     Status::invalid_argument(format!("{what} is malformed"))
@@ -25,6 +31,89 @@ fn broken(what: &str) -> Status {
 
 pub(crate) fn name(text: &str) -> Result<RoomName, Status> {
     RoomName::try_new(text).map_err(|_| broken("the name of the room"))
+}
+
+fn names(texts: &[String]) -> Result<Vec<RoomName>, Status> {
+    texts.iter().map(|text| name(text)).collect()
+}
+
+pub(super) fn residency(names: &[String]) -> Result<Residency, Status> {
+    Residency::from_names(names).map_err(|_| broken("the name of a region"))
+}
+
+pub(super) fn query(request: wire::FindRequest) -> Result<Query, Status> {
+    Ok(Query {
+        from: request.from,
+        room: name(&request.room)?,
+        claims: request.claims,
+        ignored: request.ignored,
+    })
+}
+
+pub(super) fn answer(reply: wire::FindReply) -> Answer {
+    Answer {
+        host: reply.holder,
+        claimant: reply.claimant,
+        is_claiming: reply.is_claiming,
+    }
+}
+
+pub(super) fn goal(request: wire::PlaceRoomRequest) -> Result<Goal, Status> {
+    Ok(Goal {
+        room: name(&request.room)?,
+        purpose: if request.is_generated {
+            Purpose::OpenGenerated
+        } else {
+            Purpose::Open
+        },
+        residency: residency(&request.residency)?,
+        avoided: request.avoided,
+    })
+}
+
+pub(super) fn location(reply: wire::PlaceRoomReply) -> Location {
+    if reply.is_outside {
+        Location::Outside(reply.node)
+    } else {
+        Location::Elsewhere(reply.node)
+    }
+}
+
+pub(super) fn report(request: wire::HeldRequest) -> Result<Report, Status> {
+    let mut occupancies = request.occupancies.into_iter();
+    let rooms = names(&request.rooms)?.into_iter();
+    let open = rooms
+        .zip(request.created_unix_nanos)
+        .map(|(room, unix_nanos)| {
+            let occupancy = occupancies.next().unwrap_or_default();
+            let instance = Instance {
+                created_at: Timestamp { unix_nanos },
+                residency: residency(&occupancy.residency)?,
+                entry_nodes: occupancy.entry_nodes,
+                participants: occupancy.participants,
+                // Only the limit of the room that stays counts, and its own node decides.
+                max_participants: 0,
+            };
+            Ok((room, instance))
+        });
+    Ok(Report {
+        from: request.from,
+        open: open.collect::<Result<_, Status>>()?,
+        ended: names(&request.ended)?,
+    })
+}
+
+pub(super) fn receipt(reply: wire::HeldReply) -> Result<Receipt, Status> {
+    let rivals = reply.rivals.into_iter();
+    let rivals = rivals.map(|rival| Ok((name(&rival.room)?, rival.node)));
+    Ok(Receipt {
+        superseded: names(&reply.superseded)?,
+        rivals: rivals.collect::<Result<_, Status>>()?,
+        lease: match reply.lease_s {
+            0 => FORMER_LEASE,
+            seconds => Duration::from_secs(seconds.into()),
+        },
+    })
 }
 
 pub(crate) fn attributes(pairs: std::collections::BTreeMap<String, String>) -> Attributes {
@@ -89,6 +178,7 @@ pub(crate) fn event(message: wire::RoomNotice) -> Option<RoomEvent> {
         | Notice::Elsewhere(_)
         | Notice::Full(_)
         | Notice::IdentityTaken(_)
+        | Notice::OutsideResidency(_)
         | Notice::Key(_)
         | Notice::Packet(_)
         | Notice::Checkpoint(_) => None,

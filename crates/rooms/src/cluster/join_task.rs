@@ -1,10 +1,10 @@
 //! Joins a caller of this node to a room that may be on another node, and again whenever that node is lost.
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use tandem_model::{ParticipantSid, ReasonCode};
+use tandem_model::{ParticipantSid, ReasonCode, Residency};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::room_notice::Notice;
 use tokio::sync::oneshot;
@@ -13,8 +13,8 @@ use tonic::{Code, Status, Streaming};
 use tracing::field::{DisplayValue, display};
 use tracing::{Instrument as _, Span};
 
-use super::locate::RoomLocation;
-use super::view::RoomNode;
+use super::client::{LocalParticipant, locked};
+use super::locator::{Goal, Location, Purpose, RoomNode};
 use super::{
     Change, ENTER_TIMEOUT, LocalNode, ParticipantLink, REQUEST_TIMEOUT, RelayedAudio,
     RemoteParticipant, from_wire, to_wire,
@@ -22,9 +22,10 @@ use super::{
 use crate::join::CALL_ID;
 use crate::{
     Checkpoint, Data, Departure, Join, NotEntered, ParticipantHandle, RoomEvent, RoomUpdate, Rooms,
+    Sharing,
 };
 
-/// Nodes asked in one round, not counting redirects.
+/// Hosts that may fail to admit the caller in one round.
 const MAX_NODES_ASKED: usize = 3;
 /// How long the search for a node that admits the caller may take.
 const JOIN_TIMEOUT: Duration = Duration::from_secs(3);
@@ -36,6 +37,19 @@ const MAX_REDIRECTS: usize = 2;
 const REENTER_TIMEOUT: Duration = Duration::from_secs(15);
 /// A node that does not answer keeps its callers until its audio has stopped for this long: it may only be busy.
 const AUDIO_SILENCE: Duration = Duration::from_millis(750);
+
+/// Silence after which a host is given up without the failure detector's verdict, which takes longer for a far node.
+/// Shortly afterwards, [`RELAY_TIMEOUT`](tandem_rtp_io::RELAY_TIMEOUT) would end the call.
+const MAX_AUDIO_SILENCE: Duration = Duration::from_millis(2400);
+
+const OUTSIDE: RoomEvent = RoomEvent::NotEntered(NotEntered::OutsideResidency);
+
+/// How a caller comes to its room.
+pub(super) enum Start {
+    New(Purpose),
+    /// The caller has been in the room on another node.
+    Again(Box<Checkpoint>),
+}
 
 /// Serves a [`RemoteParticipant`].
 pub(super) struct JoinTask {
@@ -49,10 +63,14 @@ pub(super) struct JoinTask {
     audio: RelayedAudio,
     /// The last state that the room has reported.
     checkpoint: Option<Checkpoint>,
+    /// Of the first search. Later ones cannot rely on a generated name being unused.
+    purpose: Purpose,
+    /// The host that has fallen silent. The next search does not wait for it.
+    silent_host: Option<u64>,
     has_entered: bool,
     has_lost_audio: bool,
     /// Set once the room is on this node.
-    here: Option<LocalParticipant>,
+    here: Arc<Mutex<Option<LocalParticipant>>>,
     /// Attributes that are on their way to the room's node.
     unconfirmed: Vec<(String, String)>,
     /// Why the call has ended.
@@ -71,6 +89,7 @@ struct RoomStream {
     session: u64,
     entered: wire::Entered,
     notices: Streaming<wire::RoomNotice>,
+    _sharing: Sharing,
 }
 
 /// The other node's reply to a request to join.
@@ -80,57 +99,19 @@ enum JoinReply {
     Refused(RoomEvent),
 }
 
-/// A participant in a room on this node. Dropping it leaves the room.
-struct LocalParticipant {
-    rooms: Rooms,
-    handle: ParticipantHandle,
-    keeps_leg: Arc<AtomicBool>,
-}
-
-impl LocalParticipant {
-    fn apply(&self, change: Change) {
-        match change {
-            Change::Depart(reason) => self.rooms.depart(&self.handle, reason),
-            Change::Packet(data) => {
-                self.rooms.send(&self.handle, data);
-            }
-            Change::Attributes(pairs) => {
-                let pairs: Vec<_> = pairs
-                    .iter()
-                    .map(|(name, value)| (&**name, &**value))
-                    .collect();
-                self.rooms.set_attributes(&self.handle, &pairs);
-            }
-            Change::Key(key) => {
-                self.rooms.send(&self.handle, Data::key(key));
-            }
-            Change::Agents(name, at) => {
-                self.rooms
-                    .replace_agents(&self.handle.room, name.as_deref(), at)
-            }
-        }
-    }
-}
-
-impl Drop for LocalParticipant {
-    fn drop(&mut self) {
-        if self.keeps_leg.load(Ordering::Relaxed) {
-            self.rooms.leave_with_leg(&self.handle);
-        } else {
-            self.rooms.leave(&self.handle)
-        }
-    }
-}
-
 impl JoinTask {
-    /// Starts the task, which ends when the result is dropped. With a checkpoint, the caller has been in the room before.
+    /// Starts the task, which ends when the result is dropped.
     pub(super) fn spawn(
         local: &Arc<LocalNode>,
         rooms: &Rooms,
         join: Join,
         audio: RelayedAudio,
-        checkpoint: Option<Checkpoint>,
+        start: Start,
     ) -> RemoteParticipant {
+        let (purpose, checkpoint) = match start {
+            Start::New(purpose) => (purpose, None),
+            Start::Again(checkpoint) => (Purpose::Open, Some(*checkpoint)),
+        };
         let (mut remote, link) = RemoteParticipant::new(join.attributes.clone());
         let task = Self {
             keeps_leg: Arc::clone(&remote.keeps_leg),
@@ -140,9 +121,11 @@ impl JoinTask {
             join,
             requested_at: Instant::now(),
             audio,
+            purpose,
+            silent_host: None,
             has_entered: checkpoint.is_some(),
             has_lost_audio: false,
-            here: None,
+            here: Arc::clone(&remote.here),
             unconfirmed: Vec::new(),
             departure: Departure::Left,
             checkpoint,
@@ -158,7 +141,7 @@ impl JoinTask {
         tokio::select! {
             biased;
             abandoned = dropped => if abandoned.is_ok() {
-                return;
+                return self.leave_here();
             },
             Err(last) = self.stay(&mut stream, joining) => return self.join.sink.room_event(last),
         }
@@ -167,12 +150,19 @@ impl JoinTask {
         if let Some(stream) = stream {
             self.send_change(&stream, Change::Depart(self.departure))
                 .await;
-        } else if let Some(participant) = self
-            .here
-            .as_ref()
-            .filter(|_| self.departure != Departure::Left)
-        {
-            participant.apply(Change::Depart(self.departure));
+        }
+        self.leave_here();
+    }
+
+    /// Leaves a room of this node, unless the gateway has taken the participant.
+    fn leave_here(&self) {
+        let Some(participant) = locked(&self.here).take() else {
+            return;
+        };
+        if self.keeps_leg.load(Ordering::Relaxed) {
+            self.rooms.leave_with_leg(&participant.handle);
+        } else {
+            self.rooms.leave(&participant.handle);
         }
     }
 
@@ -186,12 +176,7 @@ impl JoinTask {
                 Change::Key(_) | Change::Packet(_) | Change::Agents(..) => {}
             }
         }
-        if last.is_empty() {
-            return;
-        }
-        if let Some(participant) = &self.here {
-            participant.apply(Change::Attributes(last));
-        } else if let Some(stream) = stream {
+        if let Some(stream) = stream.filter(|_| !last.is_empty()) {
             self.send_change(stream, Change::Attributes(last)).await;
         }
     }
@@ -209,17 +194,21 @@ impl JoinTask {
             let span = std::mem::replace(&mut joining, Span::none());
             let stream = match self.find_room().instrument(span).await? {
                 JoinedRoom::Here(handle, heard) => {
-                    self.stay_here(handle, heard).await;
+                    self.stay_here(handle, heard);
                     return Ok(());
                 }
                 JoinedRoom::There(stream) => current.insert(*stream),
             };
+            self.local.prepare_for_loss(&self.join.room, stream.node.id);
             // The stream alone would notice a dead node only after the timeout of its keep-alives.
             let silent = host_falls_silent(Arc::clone(&self.local), stream.node.id, stream.session);
-            tokio::select! {
-                broken = self.stay_there(stream) => broken?,
-                () = silent => {}
-            }
+            let no_audio = audio_stops(Arc::clone(&self.local), stream.session);
+            let is_silent = tokio::select! {
+                broken = self.stay_there(stream) => broken.map(|()| false)?,
+                () = silent => true,
+                () = no_audio => true,
+            };
+            self.silent_host = is_silent.then_some(stream.node.id);
             tracing::debug!(
                 call = self.call(),
                 node = stream.node.id,
@@ -247,6 +236,7 @@ impl JoinTask {
     fn renew_request(&mut self) {
         let elapsed = std::mem::replace(&mut self.requested_at, Instant::now()).elapsed();
         self.join.at.unix_nanos += u64::try_from(elapsed.as_nanos()).unwrap_or(0);
+        self.purpose = Purpose::Open;
         self.join.attributes = self.link.attributes().clone();
         if let Some(Checkpoint {
             participant,
@@ -275,22 +265,23 @@ impl JoinTask {
         });
     }
 
-    async fn stay_here(&mut self, handle: ParticipantHandle, heard: bool) {
+    fn stay_here(&mut self, handle: ParticipantHandle, heard: bool) {
         if let Some(checkpoint) = &self.checkpoint {
             self.rooms.restore(&handle, checkpoint);
         }
         self.link
             .participant
             .get_or_init(|| handle.participant.clone());
-        self.report_entry(heard);
-        let participant = self.here.insert(LocalParticipant {
+        let mut here = locked(&self.here);
+        let participant = here.insert(LocalParticipant {
             rooms: self.rooms.clone(),
             handle,
-            keeps_leg: Arc::clone(&self.keeps_leg),
         });
-        while let Some(change) = self.link.changes.recv().await {
+        while let Ok(change) = self.link.changes.try_recv() {
             participant.apply(change);
         }
+        drop(here);
+        self.report_entry(heard);
     }
 
     /// Relays audio, changes and events until the stream breaks. The error is the caller's last event.
@@ -448,64 +439,102 @@ impl JoinTask {
         }
     }
 
-    /// Asks the owner node, then the next nodes in the room's order. Repeats that for [`JOIN_TIMEOUT`], because nodes
-    /// that have just started do not know each other yet.
-    async fn find_room(&self) -> Result<JoinedRoom, RoomEvent> {
-        let (timeout, failure) = if self.has_entered {
-            (REENTER_TIMEOUT, RoomEvent::Lost)
+    /// Repeats the search for [`JOIN_TIMEOUT`], because nodes that have just started do not know each other yet.
+    async fn find_room(&mut self) -> Result<JoinedRoom, RoomEvent> {
+        let timeout = if self.has_entered {
+            REENTER_TIMEOUT
         } else {
-            (JOIN_TIMEOUT, RoomEvent::NotEntered(NotEntered::Unreachable))
+            JOIN_TIMEOUT
         };
         let deadline = Instant::now() + timeout;
         loop {
-            let order = self.local.view().order(self.join.room.as_str());
-            // Nodes that seem to be away are asked last, but they are asked: the failure detector may be wrong.
-            let (alive, away): (Vec<_>, Vec<_>) = order.into_iter().partition(|node| node.is_alive);
-            for node in alive.into_iter().chain(away).take(MAX_NODES_ASKED) {
-                if let Some(joined) = self.ask_with_redirects(node).await? {
-                    return Ok(joined);
-                }
+            // Only for one round: if no other node can take the caller, the silent host may come back.
+            let avoided = Vec::from_iter(self.silent_host.take());
+            if let Some(joined) = self.try_hosts(avoided).await? {
+                return Ok(joined);
             }
             if Instant::now() + RETRY_PAUSE >= deadline {
                 tracing::debug!(call = self.call(), "no node has admitted a caller");
-                return Err(failure);
+                return Err(self.failure());
             }
             sleep(RETRY_PAUSE).await;
         }
     }
 
-    /// Asks a node and follows its redirects. `None` if one of the nodes does not answer.
-    async fn ask_with_redirects(
-        &self,
-        mut node: RoomNode,
-    ) -> Result<Option<JoinedRoom>, RoomEvent> {
+    /// The last event of a caller that no node has admitted.
+    fn failure(&self) -> RoomEvent {
+        let view = self.local.view();
+        let others = view.candidates(&self.join.room, &Residency::ANYWHERE);
+        let is_outside = |node: &&RoomNode| !view.is_inside(node.id, &self.join.residency);
+        if !others.is_empty() && others.iter().all(is_outside) {
+            OUTSIDE
+        } else if self.has_entered {
+            RoomEvent::Lost
+        } else {
+            RoomEvent::NotEntered(NotEntered::Unreachable)
+        }
+    }
+
+    /// Searches for the room's host, and again without each host that fails. `None` if no node has admitted the caller.
+    async fn try_hosts(&self, avoided: Vec<u64>) -> Result<Option<JoinedRoom>, RoomEvent> {
+        // Until this node is in its own view, its region is unknown.
+        let own = self.local.view().node(self.local.id).cloned();
+        match own {
+            Some(own) if self.join.residency.allows(own.region.as_ref()) => {}
+            Some(_) => return Err(OUTSIDE),
+            None => return Ok(None),
+        }
+        let mut goal = Goal {
+            room: self.join.room.clone(),
+            purpose: self.purpose,
+            residency: self.join.residency.clone(),
+            avoided,
+        };
+        for _ in 0..MAX_NODES_ASKED {
+            let (host, result) = match self.local.confirm(&self.rooms, goal.clone()).await {
+                Location::Here => (self.local.id, self.enter_at(self.local.id).await),
+                Location::Elsewhere(host) => (host, self.enter_at(host).await),
+                Location::Outside(host) => (host, Err(OUTSIDE)),
+                Location::Unreachable(_) | Location::Nowhere => break,
+            };
+            // After a partition, the name may belong to a room that can never take this caller. Its call must go on.
+            let is_wrong_room = self.has_entered && matches!(result, Err(OUTSIDE));
+            if !matches!(result, Ok(None)) && (!is_wrong_room || host == self.local.id) {
+                return result;
+            }
+            goal.avoided.push(host);
+        }
+        Ok(None)
+    }
+
+    /// Asks a node to admit the caller, and follows its redirects. `None` if one of the nodes does not answer.
+    async fn enter_at(&self, mut id: u64) -> Result<Option<JoinedRoom>, RoomEvent> {
+        // A relayed participant is continued over the relay, even if it is on this node.
+        if id == self.local.id && !self.local.resumable.has(&self.join) {
+            return self.enter_here().map(Some);
+        }
         for _ in 0..=MAX_REDIRECTS {
-            // A relayed participant is continued over the relay, even if it is on this node.
-            let named = if node.id == self.local.id && !self.local.resumable.has(&self.join) {
-                match self.local.decide(&self.rooms, &self.join.room).await {
-                    RoomLocation::Here => return self.enter_here().map(Some),
-                    RoomLocation::Elsewhere(named) => named,
-                }
-            } else {
-                match self.ask(&node).await {
-                    Ok(JoinReply::Joined(stream)) => return Ok(Some(JoinedRoom::There(stream))),
-                    Ok(JoinReply::Refused(event)) => return Err(event),
-                    Ok(JoinReply::Elsewhere(named)) => named,
-                    Err(error) => {
-                        tracing::info!(node = node.id, %error, "a node did not accept a participant");
-                        return Ok(None);
-                    }
+            let Some(node) = self.local.view().node(id).cloned() else {
+                break;
+            };
+            // The request describes the caller, so it must not even be sent. A node with an earlier release would admit it.
+            if !self.join.residency.allows(node.region.as_ref()) {
+                return Err(OUTSIDE);
+            }
+            id = match self.ask(&node).await {
+                Ok(JoinReply::Joined(stream)) => return Ok(Some(JoinedRoom::There(stream))),
+                Ok(JoinReply::Refused(event)) => return Err(event),
+                Ok(JoinReply::Elsewhere(named)) => named,
+                Err(error) => {
+                    tracing::info!(node = id, %error, "a node did not accept a participant");
+                    break;
                 }
             };
             tracing::debug!(
                 call = self.call(),
-                node = named,
+                node = id,
                 "a caller is redirected to another node"
             );
-            let Some(next) = self.local.view().node(named).cloned() else {
-                return Ok(None);
-            };
-            node = next;
         }
         Ok(None)
     }
@@ -552,6 +581,7 @@ impl JoinTask {
                 session,
                 entered,
                 notices,
+                _sharing: self.local.shared_nodes.add(node.id),
             }))),
             Some(Notice::Elsewhere(elsewhere)) => Ok(JoinReply::Elsewhere(elsewhere.node)),
             Some(Notice::Full(_)) => {
@@ -560,6 +590,7 @@ impl JoinTask {
             Some(Notice::IdentityTaken(_)) => Ok(JoinReply::Refused(RoomEvent::NotEntered(
                 NotEntered::IdentityTaken,
             ))),
+            Some(Notice::OutsideResidency(_)) => Ok(JoinReply::Refused(OUTSIDE)),
             Some(Notice::Removed(removed)) => Ok(JoinReply::Refused(RoomEvent::Removed(
                 from_wire::removal_reason(removed),
             ))),
@@ -593,6 +624,22 @@ async fn host_falls_silent(local: Arc<LocalNode>, host: u64, session: u64) {
             .is_none_or(|silence| silence >= AUDIO_SILENCE)
         {
             return;
+        }
+    }
+}
+
+/// Resolves when the audio of a session has stopped for [`MAX_AUDIO_SILENCE`]. Audio that has never begun does not count:
+/// then the relay port is blocked, and every new attempt would fail in the same way.
+async fn audio_stops(local: Arc<LocalNode>, session: u64) {
+    let silence = || local.relay.silence(session).unwrap_or_default();
+    loop {
+        sleep(MAX_AUDIO_SILENCE.saturating_sub(silence())).await;
+        if silence() >= MAX_AUDIO_SILENCE {
+            // After a pause of this node, the packets of that time are still waiting to be read.
+            sleep(RETRY_PAUSE).await;
+            if silence() >= MAX_AUDIO_SILENCE {
+                return;
+            }
         }
     }
 }

@@ -1,100 +1,120 @@
-//! Decides which node hosts a room.
-//!
-//! Rendezvous hashing of a room's name gives an order of all nodes. The first live node is the room's owner. The host
-//! (`holder`) is the node that has the room; it may differ from the owner after the set of live nodes has changed.
-//!
-//! The cluster is settled when its nodes have not changed for `SETTLE_TIME`, so that hosts have reported to owners.
+//! Carries out the searches of the [`Locator`](super::locator::Locator).
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use tandem_model::RoomName;
 use tandem_telemetry::spans;
 use tandem_wire::internal as wire;
-use tokio::task::JoinSet;
-use tonic::{Request, Status};
+use tokio::time::{sleep, timeout};
+use tonic::{Code, Request, Status};
 
-use super::view::RoomNode;
-use super::{FIND_TIMEOUT, LocalNode, MAX_LATER_NODES};
+use super::locator::{Answer, Goal, Location, Query, RoomNode, Search, Step, View};
+use super::{LocalNode, REQUEST_TIMEOUT, from_wire, to_wire};
 use crate::Rooms;
 
-/// The node that hosts a room, or is to create it.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum RoomLocation {
-    Here,
-    Elsewhere(u64),
-}
-
 impl LocalNode {
-    /// Decides on which node a room is to be joined.
-    ///
-    /// A node creates a room only if no node before it in the room's order answers. While the cluster is not settled,
-    /// it also asks the nodes after it, because one of them may have created the room while this node was away.
-    pub(crate) async fn decide(&self, rooms: &Rooms, room: &RoomName) -> RoomLocation {
-        if self.decides_alone(rooms, room) {
-            return RoomLocation::Here;
-        }
-        if let Some(holder) = self.holder(room, Instant::now()) {
-            return RoomLocation::Elsewhere(holder);
-        }
-        let (order, is_settled) = {
-            let view = self.view();
-            (view.order(room.as_str()), view.is_settled(Instant::now()))
-        };
-        let before = order
-            .iter()
-            .position(|node| node.id == self.id)
-            .unwrap_or(order.len());
-        let (earlier, others) = order.split_at(before);
-        let later = others.iter().skip(1).filter(|node| node.is_reachable);
-        let later_count = if is_settled { 0 } else { MAX_LATER_NODES };
-        let asked = earlier.iter().chain(later.clone().take(later_count));
-        let answers = self.ask_all(asked, room).await;
-        let holder = answers.iter().find_map(|(_, holder)| *holder);
-        let first_earlier = earlier
-            .iter()
-            .find(|node| answers.iter().any(|(id, _)| *id == node.id));
-        // Another caller may have created the room here in the meantime.
-        match (holder, first_earlier) {
-            _ if rooms.has(room) => RoomLocation::Here,
-            (Some(holder), _) if holder == self.id => RoomLocation::Here,
-            (Some(holder), _) => RoomLocation::Elsewhere(holder),
-            (None, Some(first_earlier)) => RoomLocation::Elsewhere(first_earlier.id),
-            (None, None) if self.is_draining() => {
-                let mut next = later;
-                let next = next
-                    .find(|node| node.is_alive)
-                    .map_or(self.id, |node| node.id);
-                RoomLocation::Elsewhere(next)
+    /// Finds the node of a room. Safe to cancel.
+    pub(super) async fn locate(&self, rooms: &Rooms, goal: Goal) -> Location {
+        let begun_at = Instant::now();
+        let purpose = goal.purpose;
+        let search = self.locator().begin_search(goal, begun_at);
+        // Other nodes wait while this one claims the name, so the locator must also learn of a cancellation.
+        let mut search = scopeguard::guard(search, |search| {
+            self.locator().end_search(&search, rooms, Instant::now());
+        });
+        loop {
+            match search.next_step(Instant::now()) {
+                Step::Ask {
+                    node,
+                    query,
+                    timeout,
+                } => match within(timeout, self.find_at(rooms, node, &query)).await {
+                    Ok(answer) => search.answered(node, answer),
+                    Err(error) => give_up(&mut search, node, &error),
+                },
+                Step::Delegate {
+                    node,
+                    goal,
+                    timeout,
+                } => match within(timeout, self.place_at(node, &goal)).await {
+                    Ok(location) => search.placed(location),
+                    Err(error) => give_up(&mut search, node, &error),
+                },
+                Step::Pause(pause) => sleep(pause).await,
+                Step::Done(location) => {
+                    let elapsed = begun_at.elapsed();
+                    tracing::debug!(?purpose, ?location, ?elapsed, "a room is located");
+                    return location;
+                }
             }
-            (None, None) => RoomLocation::Here,
         }
     }
 
-    /// Asks several nodes concurrently which node hosts a room. Returns each node that answered and the host that it
-    /// named.
-    pub(crate) async fn ask_all<'a>(
-        &self,
-        nodes: impl Iterator<Item = &'a RoomNode>,
-        room: &RoomName,
-    ) -> Vec<(u64, Option<u64>)> {
-        let mut queries = JoinSet::new();
-        for node in nodes.filter(|node| node.id != self.id) {
-            let Ok(mut client) = self.connections.client(node) else {
-                continue;
-            };
-            let query = wire::FindRequest {
-                from: self.id,
-                room: room.as_str().to_owned(),
-            };
-            let id = node.id;
-            let request = self.request(node.id, query);
-            queries.spawn(async move {
-                let reply = tokio::time::timeout(FIND_TIMEOUT, client.find(request)).await;
-                Some((id, reply.ok()?.ok()?.into_inner().holder))
-            });
+    /// [`Self::locate`] for the request of a node that has just been sent here, and so nearly always is right.
+    pub(super) async fn confirm(&self, rooms: &Rooms, goal: Goal) -> Location {
+        if self.decides_alone(rooms, &goal.room) {
+            return Location::Here;
         }
-        let answers = queries.join_all().await;
-        answers.into_iter().flatten().collect()
+        self.locate(rooms, goal).await
+    }
+
+    /// Whether this node hosts the room, or may open it, without asking other nodes.
+    pub(super) fn decides_alone(&self, rooms: &Rooms, room: &RoomName) -> bool {
+        rooms.has(room) || self.locator().may_open(room, Instant::now())
+    }
+
+    /// Opens the connection that a search needs if `host` is lost. There is no time for a handshake then.
+    pub(super) fn prepare_for_loss(&self, room: &RoomName, host: u64) {
+        let view = self.view();
+        let mut order = view.order(room).into_iter();
+        let owner = order.find(|node| node.id != host && node.is_reachable());
+        let is_cold = |node: &&RoomNode| node.id != self.id && !self.connections.has(node.id);
+        if let Some(owner) = owner.filter(is_cold) {
+            let query = Query {
+                from: self.id,
+                room: room.clone(),
+                claims: false,
+                ignored: Vec::new(),
+            };
+            // Only the connection matters, not the answer.
+            drop(self.spawn_find(owner, &query));
+        }
+    }
+
+    async fn find_at(&self, rooms: &Rooms, node: u64, query: &Query) -> Result<Answer, Status> {
+        if node == self.id {
+            return Ok(self.locator().answer(query, rooms, Instant::now()));
+        }
+        let finding = self.spawn_find(member(&self.view(), node)?, query)?;
+        let reply = finding.await.map_err(|_| Status::cancelled("shutdown"))?;
+        reply.map(from_wire::answer)
+    }
+
+    /// The request has a task of its own, which ends within [`REQUEST_TIMEOUT`]. A channel only continues its handshake
+    /// while a request waits, so a search that gives up early would leave the next one the same cold connection.
+    fn spawn_find(&self, node: &RoomNode, query: &Query) -> Result<Finding, Status> {
+        let mut client = self.connections.client(node).map_err(Status::unavailable)?;
+        let request = self.request(node.id, to_wire::query(query));
+        let repeated = self.request(node.id, to_wire::query(query));
+        Ok(self.runtime.spawn(within(REQUEST_TIMEOUT, async move {
+            // An idle connection sends nothing, so only its next request shows that the other node has restarted.
+            let reply = match client.find(request).await {
+                Ok(reply) => reply,
+                Err(_) => client.find(repeated).await?,
+            };
+            Ok(reply.into_inner())
+        })))
+    }
+
+    async fn place_at(&self, node: u64, goal: &Goal) -> Result<Location, Status> {
+        let client = self.connections.client(member(&self.view(), node)?);
+        let mut client = client.map_err(Status::unavailable)?;
+        match client.place(self.request(node, to_wire::goal(goal))).await {
+            Ok(reply) => Ok(from_wire::location(reply.into_inner())),
+            // A node with an earlier release decides when the participant comes, and may redirect it then.
+            Err(status) if status.code() == Code::Unimplemented => Ok(Location::Elsewhere(node)),
+            Err(status) => Err(status),
+        }
     }
 
     /// A request with the metadata of [`Dial::introduce`](super::Dial::introduce), and the trace of the current span.
@@ -106,23 +126,24 @@ impl LocalNode {
         spans::add_to(request.metadata_mut());
         request
     }
+}
 
-    /// The host of a room, as far as this node knows. The entry of a named host is renewed, because the requester acts
-    /// on it.
-    ///
-    /// # Errors
-    /// `Unavailable` if this node is draining and knows no host: the requester must not wait for it.
-    pub(crate) fn find(&self, rooms: &Rooms, room: &RoomName) -> Result<Option<u64>, Status> {
-        if rooms.has(room) {
-            return Ok(Some(self.id));
-        }
-        let now = Instant::now();
-        let holder = self.holder(room, now);
-        match holder {
-            Some(holder) => self.remember_host(room.clone(), holder, now),
-            None if self.is_draining() => return Err(Status::unavailable("this node drains")),
-            None => {}
-        }
-        Ok(holder)
-    }
+type Finding = tokio::task::JoinHandle<Result<wire::FindReply, Status>>;
+
+fn member(view: &View, node: u64) -> Result<&RoomNode, Status> {
+    view.node(node)
+        .ok_or_else(|| Status::not_found("the node is not a member"))
+}
+
+fn give_up(search: &mut Search, node: u64, error: &Status) {
+    tracing::debug!(node, %error, "a search for a room goes on without a node");
+    search.failed(node, Instant::now());
+}
+
+async fn within<T>(
+    limit: Duration,
+    request: impl Future<Output = Result<T, Status>>,
+) -> Result<T, Status> {
+    let late = |_| Status::deadline_exceeded("no answer within the time limit");
+    timeout(limit, request).await.map_err(late)?
 }

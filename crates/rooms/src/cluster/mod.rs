@@ -1,9 +1,8 @@
 //! The rooms of all nodes.
 //!
-//! Each room has an owner node: the first one alive in an order that follows from the room's name (`view.rs`). The
-//! owner decides which node hosts the room: itself or another (`locate.rs`). A node with a caller asks the owner to
-//! admit the caller, and relays the audio to the host (`join_task.rs`). `service.rs` is the server for both requests,
-//! and `relayed.rs` serves an admitted caller.
+//! A room runs on one node, its host. `locator` decides which node that is, and how the others find it; `locate.rs` and
+//! `reports.rs` send its requests. A node with a caller asks the host to admit the caller, and relays the audio there
+//! (`join_task.rs`). `service.rs` is the server for all these requests, and `relayed.rs` serves an admitted caller.
 
 mod backend;
 mod client;
@@ -11,57 +10,49 @@ mod dial;
 mod from_wire;
 mod join_task;
 mod locate;
+mod locator;
 mod relayed;
 mod reports;
 mod requests;
 mod service;
 mod to_wire;
-mod view;
 
-use std::collections::HashMap;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock, RwLockReadGuard};
+use std::collections::{BTreeMap, HashMap};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
 use dial::Connections;
-use join_task::JoinTask;
+use join_task::{JoinTask, Start};
+use locator::{Locator, OwnRooms, Purpose, View};
 use relayed::Resumable;
 use tandem_model::{Residency, RoomName, Timestamp};
 use tandem_rtp_io::{LegId, Media, Relay};
 use tandem_rtp_proto::Codec;
 use tandem_wire::internal::rooms_server::RoomsServer;
 use tokio::runtime::Handle;
-use tokio::sync::watch;
-use view::View;
+use tokio::sync::{Notify, watch};
 
+use crate::entry_node::SharedNodes;
+use crate::instance::Instance;
 use crate::{
-    Checkpoint, Join, JoinError, Joined, ParticipantHandle, ParticipantKind, ParticipantSink,
-    Replaces, Rooms,
+    Checkpoint, EntryNode, Join, JoinError, Joined, ParticipantHandle, ParticipantKind,
+    ParticipantSink, Replaces, Rooms, Sharing,
 };
 
 pub use backend::{Backend, BackendError};
 pub use client::{Change, ParticipantLink, RemoteParticipant};
 pub use dial::{Dial, PlainDial};
-pub use requests::NodeUnreachable;
+pub use locator::{RoomNode, RoomNodeState};
+pub use requests::{Listing, NodeUnreachable};
 pub use service::Service;
-pub use view::RoomNode;
 
-/// How long a node may take to admit a participant before the next node is asked.
-pub const ENTER_TIMEOUT: Duration = Duration::from_millis(500);
-/// How long a node may take to name the host of a room.
-pub const FIND_TIMEOUT: Duration = Duration::from_millis(200);
+/// How long the host of a room may take to admit a participant. Enough for a new connection to another continent.
+pub const ENTER_TIMEOUT: Duration = Duration::from_millis(1500);
 /// How long a node may take to answer a client's request about a room.
 pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 /// Streams that a node must allow on one connection: one for each relayed participant.
 pub const STREAM_BOUND: u32 = 65_536;
-/// The most nodes after this one in a room's order that it asks shortly after the set of nodes has changed. The next
-/// ones in order may have created the room while this node was away.
-const MAX_LATER_NODES: usize = 8;
-/// Remembered rooms on other nodes. When the limit is reached, all are forgotten.
-const MAX_REPORTS: usize = 65_536;
-/// How long a report that a room is on another node is valid. Reports are repeated every second.
-const REPORT_VALIDITY: Duration = Duration::from_secs(5);
 
 /// The rooms of all nodes. A clone is another handle to the same rooms.
 #[derive(Clone)]
@@ -78,16 +69,16 @@ struct LocalNode {
     relay: Relay,
     connections: Connections,
     runtime: Handle,
-    view: RwLock<View>,
-    /// Rooms on other nodes, with the id of the host and the time of its last report.
-    reported_hosts: Mutex<HashMap<RoomName, (u64, Instant), RandomState>>,
+    locator: Mutex<Locator>,
+    /// Wakes [`Cluster::keep_reporting`] after other tasks have given the locator something to report.
+    reports_due: Notify,
+    shared_nodes: SharedNodes,
     /// Participants here whose calls are on other nodes, by relay session.
     remote_handles: Mutex<HashMap<u64, ParticipantHandle, RandomState>>,
     /// The same participants, for gateways that continue their calls.
     resumable: Resumable,
     /// The ids of the nodes that do not answer.
     unreachable: watch::Sender<Vec<u64>>,
-    is_draining: AtomicBool,
 }
 
 /// Audio parameters of a relayed caller.
@@ -122,18 +113,19 @@ impl Cluster {
     /// the Tokio runtime that is to run the connections.
     #[must_use]
     pub fn new(id: u64, rooms: Rooms, media: Media, relay: Relay, dial: Box<dyn Dial>) -> Self {
+        rooms.opened_or_ended().include_all();
         let local = LocalNode {
             id,
             media,
             relay,
             connections: Connections::new(dial),
             runtime: Handle::current(),
-            view: RwLock::new(View::new(Instant::now())),
-            reported_hosts: Mutex::default(),
+            locator: Mutex::new(Locator::new(id)),
+            reports_due: Notify::new(),
+            shared_nodes: SharedNodes::default(),
             remote_handles: Mutex::default(),
             resumable: Resumable::default(),
             unreachable: watch::Sender::default(),
-            is_draining: AtomicBool::new(false),
         };
         Self {
             rooms,
@@ -157,22 +149,20 @@ impl Cluster {
         self.backend.as_deref()
     }
 
-    /// Sets the nodes that may host rooms, including this one if it may, and which of them are alive. Call it on each
-    /// change.
+    /// Sets the members of the cluster, including this node, and closes idle connections. Call it on each change, and
+    /// every few seconds.
     pub fn set_nodes(&self, nodes: Vec<RoomNode>) {
         let Some(local) = &self.local else { return };
-        let unreachable = nodes.iter().filter(|node| !node.is_reachable);
+        let unreachable = nodes.iter().filter(|node| !node.is_reachable());
         let unreachable: Vec<u64> = unreachable.map(|node| node.id).collect();
-        local
-            .view
-            .write()
-            .unwrap_or_else(PoisonError::into_inner)
-            .set(nodes, Instant::now());
+        if local.locator().set_nodes(nodes) {
+            local.reports_due.notify_one();
+        }
+        // A relayed caller needs its connections without warning: for its next key, or when its host is lost.
+        if local.shared_nodes.is_empty() {
+            local.connections.close_idle();
+        }
         if *local.unreachable.borrow() != unreachable {
-            // Their reports would send callers back to them.
-            local
-                .reported_hosts()
-                .retain(|_, (host, _)| !unreachable.contains(host));
             local.unreachable.send_replace(unreachable);
         }
     }
@@ -188,11 +178,11 @@ impl Cluster {
         Some(RoomsServer::new(service))
     }
 
-    /// Stops or resumes the creation of rooms on this node. Existing rooms stay until they end; new ones are created by
-    /// the next node in order. Other nodes should also be told that this one is not alive.
+    /// Stops or resumes the creation of rooms on this node. Existing rooms stay until they end; new ones open on the
+    /// nearest other node. The other nodes should also be told that this one drains.
     pub fn set_draining(&self, is_draining: bool) {
         if let Some(local) = &self.local {
-            local.is_draining.store(is_draining, Ordering::Relaxed);
+            local.locator().set_draining(is_draining);
         }
     }
 
@@ -216,19 +206,50 @@ impl Cluster {
         Some(&self.local.as_ref()?.relay)
     }
 
-    /// The owner node of a room; `None` if this is a single node or no node may host rooms.
+    /// The other nodes that could take a room now, the best first: those of this region, then the nearest. All are
+    /// inside `residency`, answer, and do not drain.
     #[must_use]
-    pub fn owner_of(&self, room: &RoomName) -> Option<RoomNode> {
-        self.local.as_ref()?.view().owner(room.as_str()).cloned()
+    pub fn candidates(&self, room: &RoomName, residency: &Residency) -> Vec<RoomNode> {
+        let Some(view) = self.local.as_ref().map(|local| local.view()) else {
+            return Vec::new();
+        };
+        let candidates = view.candidates(room, residency);
+        candidates.into_iter().cloned().collect()
     }
 
-    /// Whether this node can be the owner of new rooms.
+    /// Notes that a room has left this node for `host`. Searches that come here are sent there, and the owners of its name
+    /// forget this node. The new host need not do anything: every room that it opens is reported.
+    pub fn room_moved(&self, room: &RoomName, host: u64) {
+        if let Some(local) = &self.local {
+            local.locator().room_moved(room, host, Instant::now());
+            self.rooms.opened_or_ended().add(room, true);
+        }
+    }
+
+    /// Another node as the way in of a participant, for [`Rooms::join_through`]; `None` without a cluster.
+    #[must_use]
+    pub fn entry_node(&self, node: u64) -> Option<EntryNode> {
+        Some(self.local.as_ref()?.entry_node(node))
+    }
+
+    /// Notes that a participant of this node is in a room of another one; `None` without a cluster.
+    #[must_use]
+    pub fn share_room_with(&self, node: u64) -> Option<Sharing> {
+        Some(self.local.as_ref()?.shared_nodes.add(node))
+    }
+
+    /// Watches the nodes that share a room with this one, each with the number of participants between the two. Their
+    /// failure must be noticed fast. `None` without a cluster.
+    #[must_use]
+    pub fn watch_shared_nodes(&self) -> Option<watch::Receiver<BTreeMap<u64, usize>>> {
+        Some(self.local.as_ref()?.shared_nodes.watch())
+    }
+
+    /// Whether this node opens new rooms.
     #[must_use]
     pub fn accepts_new_rooms(&self) -> bool {
-        let Some(local) = &self.local else {
-            return true;
-        };
-        !local.is_draining() && local.view().node(local.id).is_some()
+        let local = self.local.as_ref();
+        local.is_none_or(|local| local.view().opens_rooms())
     }
 
     /// Whether rooms may be on other nodes.
@@ -237,15 +258,14 @@ impl Cluster {
         self.local.is_some()
     }
 
-    /// Whether this node owns a new room of this name.
+    /// Whether this node is the first in the order of a name. Other nodes then find its room without any report.
     #[must_use]
     pub fn owns_room(&self, room: &RoomName) -> bool {
         let Some(local) = &self.local else {
             return true;
         };
         let view = local.view();
-        let first = view.first(room.as_str());
-        first.is_some_and(|first| first.id == local.id) && !local.is_draining()
+        view.first(room).is_some_and(|first| first.id == local.id)
     }
 
     /// Whether this node has the room, or may create it. WebRTC clients can only join such rooms.
@@ -260,17 +280,29 @@ impl Cluster {
     /// If the room has a relayed participant with the same identity and `sip.callID`, the caller continues as that
     /// participant, and the others notice nothing.
     pub fn enter(&self, join: Join, audio: RelayedAudio) -> Entering {
+        self.enter_for(Purpose::Open, join, audio)
+    }
+
+    /// [`Self::enter`] for a room whose name has just been generated at random. No other region is asked about it.
+    pub fn enter_generated(&self, join: Join, audio: RelayedAudio) -> Entering {
+        self.enter_for(Purpose::OpenGenerated, join, audio)
+    }
+
+    fn enter_for(&self, purpose: Purpose, join: Join, audio: RelayedAudio) -> Entering {
         if let Some(backend) = &self.backend {
             return Entering::Later(backend.join(join));
         }
-        match &self.local {
-            Some(local)
-                if !local.decides_alone(&self.rooms, &join.room) || local.resumable.has(&join) =>
-            {
-                Entering::Later(JoinTask::spawn(local, &self.rooms, join, audio, None))
-            }
-            Some(_) | None => Entering::Now(self.rooms.join(join)),
+        let Some(local) = &self.local else {
+            return Entering::Now(self.rooms.join(join));
+        };
+        let view = local.view();
+        let is_here = (purpose == Purpose::OpenGenerated && view.opens_rooms())
+            || local.decides_alone(&self.rooms, &join.room);
+        if is_here && view.is_inside(local.id, &join.residency) && !local.resumable.has(&join) {
+            return Entering::Now(self.rooms.join(join));
         }
+        let start = Start::New(purpose);
+        Entering::Later(JoinTask::spawn(local, &self.rooms, join, audio, start))
     }
 
     /// Joins a caller to its room again after [`ParticipantSink::room_moved`]. Never blocks. `None` on a single node,
@@ -278,6 +310,7 @@ impl Cluster {
     pub fn reenter(
         &self,
         checkpoint: Checkpoint,
+        residency: Residency,
         leg: LegId,
         audio: RelayedAudio,
         sink: Arc<dyn ParticipantSink>,
@@ -294,7 +327,7 @@ impl Cluster {
             leg: Some(leg),
             client: None,
             room_config: None,
-            residency: Residency::ANYWHERE,
+            residency,
             replaces: Replaces::Anybody,
             sink,
             at,
@@ -304,24 +337,24 @@ impl Cluster {
             &self.rooms,
             join,
             audio,
-            Some(checkpoint),
+            Start::Again(Box::new(checkpoint)),
         ))
     }
 }
 
 impl LocalNode {
-    fn view(&self) -> RwLockReadGuard<'_, View> {
-        self.view.read().unwrap_or_else(PoisonError::into_inner)
+    /// May be held while a room is locked for a moment, but never the other way round.
+    fn locator(&self) -> MutexGuard<'_, Locator> {
+        self.locator.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn is_draining(&self) -> bool {
-        self.is_draining.load(Ordering::Relaxed)
+    fn view(&self) -> Arc<View> {
+        Arc::clone(self.locator().view())
     }
 
-    fn reported_hosts(&self) -> MutexGuard<'_, HashMap<RoomName, (u64, Instant), RandomState>> {
-        self.reported_hosts
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
+    fn entry_node(&self, node: u64) -> EntryNode {
+        let region = self.view().region_of(node).cloned();
+        EntryNode::new(self.shared_nodes.add(node), region)
     }
 
     fn remote_handles(&self) -> MutexGuard<'_, HashMap<u64, ParticipantHandle, RandomState>> {
@@ -329,33 +362,10 @@ impl LocalNode {
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
     }
+}
 
-    /// Whether this node hosts the room, or may create it, without asking other nodes.
-    fn decides_alone(&self, rooms: &Rooms, room: &RoomName) -> bool {
-        let now = Instant::now();
-        if rooms.has(room) {
-            return true;
-        }
-        let view = self.view();
-        let first = view.first(room.as_str());
-        let is_first = first.is_some_and(|first| first.id == self.id) && !self.is_draining();
-        let is_alone = is_first && view.nodes().len() == 1;
-        is_alone || (is_first && view.is_settled(now) && self.holder(room, now).is_none())
-    }
-
-    /// The other node that recently reported to host a room.
-    fn holder(&self, room: &RoomName, now: Instant) -> Option<u64> {
-        let reported_hosts = self.reported_hosts();
-        let (holder, reported_at) = reported_hosts.get(room)?;
-        let is_believed = now.saturating_duration_since(*reported_at) < REPORT_VALIDITY;
-        (is_believed && *holder != self.id).then_some(*holder)
-    }
-
-    fn remember_host(&self, room: RoomName, holder: u64, now: Instant) {
-        let mut reported_hosts = self.reported_hosts();
-        if reported_hosts.len() >= MAX_REPORTS {
-            reported_hosts.clear();
-        }
-        reported_hosts.insert(room, (holder, now));
+impl OwnRooms for Rooms {
+    fn instance(&self, room: &RoomName) -> Option<Instance> {
+        self.instance_of(room)
     }
 }

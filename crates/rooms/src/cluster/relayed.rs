@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
-use tandem_model::{ReasonCode, Residency, RoomName, Timestamp};
+use tandem_model::{ReasonCode, RoomName, Timestamp};
 use tandem_rtp_io::{LegId, MediaEvent, MediaEvents, NoSession, RelayKeys, RelaySession};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::room_notice::Notice;
@@ -68,7 +68,7 @@ impl Entry {
             room_config: request
                 .settings
                 .map(|settings| Box::new(from_wire::config(settings))),
-            residency: Residency::ANYWHERE,
+            residency: from_wire::residency(&request.residency)?,
             replaces: match request.origin.as_str() {
                 "" if request.replaces_nobody => Replaces::Nobody,
                 "" => Replaces::Anybody,
@@ -86,6 +86,7 @@ fn refusal(error: &JoinError) -> Notice {
     match *error {
         JoinError::Full { most } => Notice::Full(wire::Full { most }),
         JoinError::IdentityTaken => Notice::IdentityTaken(wire::Done {}),
+        JoinError::OutsideResidency => Notice::OutsideResidency(wire::Done {}),
     }
 }
 
@@ -178,10 +179,12 @@ impl RelayedParticipant {
             leg,
             entries,
         };
-        let joined = match rooms.join(Join {
+        let join = Join {
             leg: Some(leg),
             ..join
-        }) {
+        };
+        let gateway = local.entry_node(entry.request.from);
+        let joined = match rooms.join_through(join, Some(gateway)) {
             Ok(joined) => joined,
             Err(error) => {
                 local.media.close(leg);
@@ -294,6 +297,11 @@ impl RelayedParticipant {
             return Ok(());
         }
         let session = entry.session()?;
+        let gateway = self.local.entry_node(entry.request.from);
+        if let Err(error) = self.rooms.change_entry_node(&self.handle, gateway) {
+            entry.answer(refusal(&error));
+            return Ok(());
+        }
         self.local
             .relay
             .reopen(self.leg, &session)

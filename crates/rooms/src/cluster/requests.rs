@@ -1,6 +1,7 @@
 //! Requests of API clients about rooms on any node.
 
 use std::future::Future;
+use std::sync::Arc;
 
 use tandem_model::{RoomConfig, RoomName, Timestamp};
 use tandem_wire::internal as wire;
@@ -8,10 +9,10 @@ use tandem_wire::internal::rooms_client::RoomsClient;
 use tokio::task::JoinSet;
 use tonic::transport::Channel;
 use tonic::{Code, Status};
+use tracing::Instrument as _;
 
-use super::locate::RoomLocation;
+use super::locator::{Goal, Location, Purpose, RoomNode};
 use super::service::ELSEWHERE;
-use super::view::RoomNode;
 use super::{Cluster, LocalNode, REQUEST_TIMEOUT, from_wire, to_wire};
 use crate::{NoSuchRoom, ParticipantInfo, RoomInfo, UnknownParticipant};
 
@@ -27,6 +28,15 @@ pub struct NodeUnreachable {
     pub cause: String,
 }
 
+/// The items of all nodes that have answered.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Listing<T> {
+    /// In the order that the method names.
+    pub items: Vec<T>,
+    /// The nodes whose items are missing.
+    pub unreachable: Vec<u64>,
+}
+
 /// The node that hosts a room.
 enum Holder<'a> {
     Here,
@@ -35,38 +45,52 @@ enum Holder<'a> {
 }
 
 impl Cluster {
-    /// The rooms of all nodes that answer, sorted by name. If `names` is not empty, only rooms with these names.
-    pub async fn list_rooms(&self, names: &[&str]) -> Vec<RoomInfo> {
-        let mut infos = self.rooms.list_rooms(names);
-        let Some(local) = &self.local else {
-            return infos;
+    /// The rooms of all nodes that answer, sorted by name. If `names` is not empty, only rooms with these names. Nodes that
+    /// are known to be down are not asked.
+    pub async fn list_rooms(&self, names: &[&str]) -> Listing<RoomInfo> {
+        let mut listing = Listing {
+            items: self.rooms.list_rooms(names),
+            unreachable: Vec::new(),
         };
-        let others: Vec<RoomNode> = local.view().nodes().to_vec();
+        let Some(local) = &self.local else {
+            return listing;
+        };
+        let view = local.view();
         let mut asking = JoinSet::new();
-        for node in others
-            .iter()
-            .filter(|node| node.id != local.id && node.is_reachable)
-        {
-            let Ok(mut client) = local.connections.client(node) else {
+        for node in view.room_nodes().filter(|node| node.id != local.id) {
+            if !node.is_reachable() {
+                listing.unreachable.push(node.id);
                 continue;
-            };
+            }
+            let local = Arc::clone(local);
+            let node = node.clone();
             let names = names.iter().map(|name| (*name).to_owned()).collect();
-            let request = local.request(node.id, wire::ListRoomsRequest { names });
-            asking.spawn(async move {
-                let list = tokio::time::timeout(REQUEST_TIMEOUT, client.list_rooms(request)).await;
-                list.map_or_else(
-                    |_| Vec::new(),
-                    |list| list.map_or_else(|_| Vec::new(), |list| list.into_inner().rooms),
-                )
-            });
+            let list = async move { (node.id, local.list_at(&node, names).await) };
+            asking.spawn(list.in_current_span());
         }
-        let facts = asking.join_all().await.into_iter().flatten();
-        infos.extend(facts.filter_map(|facts| from_wire::room(facts).ok()));
-        infos.sort_by(|one, other| one.name.cmp(&other.name));
-        infos
+        for (node, list) in asking.join_all().await {
+            match list {
+                Ok(rooms) => listing.items.extend(rooms),
+                Err(_) => listing.unreachable.push(node),
+            }
+        }
+        listing
+            .items
+            .sort_by(|one, other| one.name.cmp(&other.name));
+        listing
     }
 
-    /// Creates a room on its owner node, or returns the existing one unchanged.
+    /// The nodes that may be running, but whose rooms this node cannot reach.
+    #[must_use]
+    pub fn silent_nodes(&self) -> Vec<u64> {
+        let Some(view) = self.local.as_ref().map(|local| local.view()) else {
+            return Vec::new();
+        };
+        let silent = view.nodes().iter().filter(|node| node.hides_rooms());
+        silent.map(|node| node.id).collect()
+    }
+
+    /// Opens a room on this node, or on the nearest one that opens rooms. An existing room is returned unchanged.
     ///
     /// # Errors
     /// [`NodeUnreachable`].
@@ -76,46 +100,45 @@ impl Cluster {
         config: &RoomConfig,
         at: Timestamp,
     ) -> Result<RoomInfo, NodeUnreachable> {
-        let Some((local, mut node)) = self.local.as_deref().zip(self.owner_of(name)) else {
-            return Ok(self.rooms.create_and_flush(name, config, at).await);
+        let (local, mut node) = match self.holder_for(name, Purpose::Open).await? {
+            Holder::Here => return Ok(self.rooms.create_and_flush(name, config, at).await),
+            Holder::There(local, node) => (local, node),
+            Holder::Nobody => return Err(self.no_node()),
         };
-        let mut cause = Status::aborted("the nodes do not agree on the owner of the room");
         for _ in 0..=MAX_REDIRECTS {
-            let named = if node.id == local.id {
-                match local.decide(&self.rooms, name).await {
-                    RoomLocation::Here => {
-                        return Ok(self.rooms.create_and_flush(name, config, at).await);
-                    }
-                    RoomLocation::Elsewhere(named) => named,
-                }
-            } else {
-                match local.create_at(&node, name, config, at).await {
-                    Ok(info) => return Ok(info),
-                    Err(status) => match redirect_target(&status) {
-                        Some(named) => named,
-                        None => return Err(node_unreachable(&node, &status)),
-                    },
-                }
+            let status = match local.create_at(&node, name, config, at).await {
+                Ok(info) => return Ok(info),
+                Err(status) => status,
             };
-            let Some(next) = local.view().node(named).cloned() else {
-                cause = Status::not_found("the room's owner is a node that is not known here");
-                break;
-            };
-            node = next;
+            let named = redirect_target(&status).and_then(|id| local.view().node(id).cloned());
+            node = named.ok_or_else(|| node_unreachable(&node, &status))?;
         }
-        Err(node_unreachable(&node, &cause))
+        let status = Status::aborted("the nodes do not agree on the host of the room");
+        Err(node_unreachable(&node, &status))
     }
 
-    /// The address of the other node that has a room or is to create it; `None` if that is this node, or none.
-    pub async fn node_for(&self, name: &RoomName) -> Option<String> {
-        let node = match self.holder(name).await {
-            Holder::Here => return None,
-            // An existing room stays on its node, even if another has become its owner.
-            Holder::There(_, node) => node,
-            Holder::Nobody => self.owner_of(name)?,
-        };
-        let is_here = self.local.as_ref().is_some_and(|local| local.id == node.id);
-        (!is_here).then_some(node.address)
+    fn no_node(&self) -> NodeUnreachable {
+        NodeUnreachable {
+            node: self.local.as_ref().map_or(0, |local| local.id),
+            cause: "it opens no rooms, and reaches no node that does".to_owned(),
+        }
+    }
+
+    /// The other node that has a room, or is ready to open it; `None` if that is this node, or none.
+    pub async fn node_for(&self, name: &RoomName) -> Option<RoomNode> {
+        self.other_holder(name, Purpose::Open).await
+    }
+
+    /// The other node that has a room; `None` if that is this node, or none that answers.
+    pub async fn host_of(&self, name: &RoomName) -> Option<RoomNode> {
+        self.other_holder(name, Purpose::LookUp).await
+    }
+
+    async fn other_holder(&self, name: &RoomName, purpose: Purpose) -> Option<RoomNode> {
+        match self.holder_for(name, purpose).await {
+            Ok(Holder::There(_, node)) => Some(node),
+            Ok(Holder::Here | Holder::Nobody) | Err(_) => None,
+        }
     }
 
     /// The participants of a room, sorted by the time they joined. Empty if the room does not exist.
@@ -126,7 +149,7 @@ impl Cluster {
         &self,
         name: &RoomName,
     ) -> Result<Vec<ParticipantInfo>, NodeUnreachable> {
-        let (local, node) = match self.holder(name).await {
+        let (local, node) = match self.holder_for(name, Purpose::LookUp).await? {
             Holder::Here | Holder::Nobody => return Ok(self.rooms.list_participants(name)),
             Holder::There(local, node) => (local, node),
         };
@@ -168,7 +191,7 @@ impl Cluster {
         name: &RoomName,
         identity: &str,
     ) -> Result<Result<(), UnknownParticipant>, NodeUnreachable> {
-        let (local, node) = match self.holder(name).await {
+        let (local, node) = match self.holder_for(name, Purpose::LookUp).await? {
             Holder::Here | Holder::Nobody => {
                 return Ok(self.rooms.remove_after_playout(name, identity).await);
             }
@@ -189,7 +212,7 @@ impl Cluster {
         &self,
         name: &RoomName,
     ) -> Result<Result<(), NoSuchRoom>, NodeUnreachable> {
-        let (local, node) = match self.holder(name).await {
+        let (local, node) = match self.holder_for(name, Purpose::LookUp).await? {
             Holder::Here | Holder::Nobody => {
                 return Ok(self.rooms.delete_after_playout(name).await);
             }
@@ -202,43 +225,40 @@ impl Cluster {
         found(deleted.await, &node, NoSuchRoom)
     }
 
-    /// Finds the node that hosts a room. Asks the owner first, and all nodes if the owner does not know.
-    async fn holder(&self, name: &RoomName) -> Holder<'_> {
-        let Some(local) = self.local.as_deref() else {
-            return Holder::Here;
+    async fn holder_for(
+        &self,
+        name: &RoomName,
+        purpose: Purpose,
+    ) -> Result<Holder<'_>, NodeUnreachable> {
+        // A node that is not yet a member knows no other node, and serves its clients itself.
+        let local = self.local.as_deref();
+        let Some(local) = local.filter(|local| !local.view().nodes().is_empty()) else {
+            return Ok(Holder::Here);
         };
-        if self.rooms.has(name) {
-            return Holder::Here;
-        }
-        let (owner, is_settled, nodes) = {
-            let view = local.view();
-            let owner: Vec<RoomNode> = view.owner(name.as_str()).cloned().into_iter().collect();
-            (
-                owner,
-                view.is_settled(std::time::Instant::now()) && !view.has_draining_node(),
-                view.nodes().to_vec(),
-            )
-        };
-        let mut answers = local.ask_all(owner.iter(), name).await;
-        let is_known = answers.iter().any(|(_, holder)| holder.is_some());
-        let is_here = owner.iter().any(|owner| owner.id == local.id);
-        // An owner that knows no host is believed only if hosts have had time to report to it.
-        if !is_known && !(is_settled && (is_here || !answers.is_empty())) {
-            answers = local
-                .ask_all(nodes.iter().filter(|node| node.is_reachable), name)
-                .await;
-        }
-        let known = local.holder(name, std::time::Instant::now());
-        let holder = known.or_else(|| answers.iter().find_map(|(_, holder)| *holder));
-        match holder.and_then(|id| nodes.into_iter().find(|node| node.id == id)) {
-            Some(node) if node.id == local.id => Holder::Here,
-            Some(node) => Holder::There(local, node),
-            None => Holder::Nobody,
+        match local.confirm(&self.rooms, Goal::new(name, purpose)).await {
+            Location::Here => Ok(Holder::Here),
+            Location::Elsewhere(id) | Location::Outside(id) => {
+                let node = local.view().node(id).cloned();
+                Ok(node.map_or(Holder::Nobody, |node| Holder::There(local, node)))
+            }
+            Location::Unreachable(node) => Err(NodeUnreachable {
+                node,
+                cause: "see `tandem cluster status`".to_owned(),
+            }),
+            Location::Nowhere => Ok(Holder::Nobody),
         }
     }
 }
 
 impl LocalNode {
+    async fn list_at(&self, node: &RoomNode, names: Vec<String>) -> Result<Vec<RoomInfo>, Status> {
+        let message = wire::ListRoomsRequest { names };
+        let list = self.ask(node, message, |mut client, request| async move {
+            client.list_rooms(request).await
+        });
+        list.await?.rooms.into_iter().map(from_wire::room).collect()
+    }
+
     async fn create_at(
         &self,
         node: &RoomNode,

@@ -1,6 +1,7 @@
 //! Serves the requests of other nodes about the rooms on this one.
 
 use std::sync::Arc;
+use std::time::Instant;
 
 use tandem_model::Timestamp;
 use tandem_telemetry::spans;
@@ -10,7 +11,7 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status};
 
-use super::locate::RoomLocation;
+use super::locator::{Goal, Location, Purpose};
 use super::relayed::{Entry, NOTICE_BOUND, RelayedParticipant};
 use super::{LocalNode, from_wire, to_wire};
 use crate::{Data, ParticipantHandle, Rooms};
@@ -35,13 +36,16 @@ impl Service {
 
     /// A node without the role `rooms` must not create any.
     fn may_have_rooms(&self) -> Result<(), Status> {
-        match self.local.view().node(self.local.id) {
-            Some(_) => Ok(()),
-            None => Err(Status::failed_precondition(
-                "this node does not have the role rooms",
-            )),
+        if self.local.view().has_rooms() {
+            return Ok(());
         }
+        let text = "this node does not have the role rooms";
+        Err(Status::failed_precondition(text))
     }
+}
+
+fn no_host() -> Status {
+    Status::unavailable("this node opens no rooms, and reaches no node that does")
 }
 
 #[tonic::async_trait]
@@ -55,16 +59,25 @@ impl wire::rooms_server::Rooms for Service {
         let (metadata, _, request) = request.into_parts();
         self.may_have_rooms()?;
         let room = from_wire::name(&request.room)?;
+        let goal = Goal {
+            residency: from_wire::residency(&request.residency)?,
+            ..Goal::new(&room, Purpose::Open)
+        };
+        let location = if self.local.view().is_inside(self.local.id, &goal.residency) {
+            self.local.confirm(&self.rooms, goal).await
+        } else {
+            Location::Outside(self.local.id)
+        };
         let (notices, stream) = mpsc::channel(NOTICE_BOUND);
         let entry = Entry { request, notices };
-        match self.local.decide(&self.rooms, &room).await {
-            RoomLocation::Elsewhere(node) => {
-                entry.answer(Notice::Elsewhere(wire::Elsewhere { node }))
-            }
-            RoomLocation::Here => {
+        match location {
+            Location::Here => {
                 let span = spans::room_participant(spans::sent_with(&metadata));
                 RelayedParticipant::admit(&self.local, &self.rooms, entry, span)?;
             }
+            Location::Elsewhere(node) => entry.answer(Notice::Elsewhere(wire::Elsewhere { node })),
+            Location::Outside(_) => entry.answer(Notice::OutsideResidency(wire::Done {})),
+            Location::Unreachable(_) | Location::Nowhere => return Err(no_host()),
         }
         Ok(Response::new(ReceiverStream::new(stream)))
     }
@@ -142,18 +155,47 @@ impl wire::rooms_server::Rooms for Service {
         request: Request<wire::FindRequest>,
     ) -> Result<Response<wire::FindReply>, Status> {
         self.may_have_rooms()?;
-        let room = from_wire::name(&request.into_inner().room)?;
-        let holder = self.local.find(&self.rooms, &room)?;
-        Ok(Response::new(wire::FindReply { holder }))
+        let query = from_wire::query(request.into_inner())?;
+        let now = Instant::now();
+        let answer = self.local.locator().answer(&query, &self.rooms, now);
+        Ok(Response::new(to_wire::answer(answer)))
+    }
+
+    async fn place(
+        &self,
+        request: Request<wire::PlaceRoomRequest>,
+    ) -> Result<Response<wire::PlaceRoomReply>, Status> {
+        let goal = from_wire::goal(request.into_inner())?;
+        let view = self.local.view();
+        // The search would delegate in turn, and two draining nodes could pass it back and forth.
+        if !view.opens_rooms() || !view.is_inside(self.local.id, &goal.residency) {
+            return Err(Status::unavailable("this node cannot open the room"));
+        }
+        let location = self.local.locate(&self.rooms, goal).await;
+        let node = match location {
+            Location::Here => self.local.id,
+            Location::Elsewhere(node) | Location::Outside(node) => node,
+            Location::Unreachable(_) | Location::Nowhere => return Err(no_host()),
+        };
+        let is_outside = matches!(location, Location::Outside(_));
+        Ok(Response::new(wire::PlaceRoomReply { node, is_outside }))
     }
 
     async fn held(
         &self,
         request: Request<wire::HeldRequest>,
     ) -> Result<Response<wire::HeldReply>, Status> {
-        self.local
-            .accept_report(&self.rooms, request.into_inner())
-            .map(Response::new)
+        let report = from_wire::report(request.into_inner())?;
+        let now = Instant::now();
+        let receipt = self
+            .local
+            .locator()
+            .accept_report(&report, &self.rooms, now);
+        // The sender may have turned out to be a rival, which gets a report in turn.
+        if !receipt.rivals.is_empty() {
+            self.local.reports_due.notify_one();
+        }
+        Ok(Response::new(to_wire::receipt(&receipt)))
     }
 
     async fn create_room(
@@ -163,10 +205,17 @@ impl wire::rooms_server::Rooms for Service {
         let request = request.into_inner();
         self.may_have_rooms()?;
         let room = from_wire::name(&request.room)?;
-        if let RoomLocation::Elsewhere(node) = self.local.decide(&self.rooms, &room).await {
-            let mut status = Status::aborted("another node has the room");
-            status.metadata_mut().insert(ELSEWHERE, node.into());
-            return Err(status);
+        let goal = Goal::new(&room, Purpose::Open);
+        match self.local.confirm(&self.rooms, goal).await {
+            Location::Here => {}
+            Location::Elsewhere(node) => {
+                let mut status = Status::aborted("another node has the room");
+                status.metadata_mut().insert(ELSEWHERE, node.into());
+                return Err(status);
+            }
+            Location::Outside(_) | Location::Unreachable(_) | Location::Nowhere => {
+                return Err(no_host());
+            }
         }
         let config = from_wire::config(request.settings.unwrap_or_default());
         let at = Timestamp {

@@ -1,9 +1,10 @@
 //! Converts this crate's types to messages for other nodes.
 
-use tandem_model::{Attributes, RoomConfig};
+use tandem_model::{Attributes, RoomConfig, RoomName};
 use tandem_room::{Permissions, Publishing, TrackInfo, TrackKind, TrackSource};
 use tandem_wire::internal as wire;
 
+use super::locator::{Answer, Goal, Purpose, Query, Receipt, Report};
 use crate::{
     Checkpoint, Departure, Join, ParticipantInfo, ParticipantKind, RemovalReason, Replaces,
     RoomInfo,
@@ -69,7 +70,70 @@ pub(crate) fn enter(join: &Join, from: u64) -> wire::EnterRequest {
             Replaces::Anybody | Replaces::Nobody => String::new(),
         },
         former: None,
+        residency: join.residency.names(),
     }
+}
+
+pub(super) fn query(query: &Query) -> wire::FindRequest {
+    wire::FindRequest {
+        from: query.from,
+        room: query.room.as_str().to_owned(),
+        claims: query.claims,
+        ignored: query.ignored.clone(),
+    }
+}
+
+pub(super) fn answer(answer: Answer) -> wire::FindReply {
+    wire::FindReply {
+        holder: answer.host,
+        claimant: answer.claimant,
+        is_claiming: answer.is_claiming,
+    }
+}
+
+pub(super) fn goal(goal: &Goal) -> wire::PlaceRoomRequest {
+    wire::PlaceRoomRequest {
+        room: goal.room.as_str().to_owned(),
+        residency: goal.residency.names(),
+        is_generated: goal.purpose == Purpose::OpenGenerated,
+        avoided: goal.avoided.clone(),
+    }
+}
+
+pub(super) fn report(report: &Report) -> wire::HeldRequest {
+    let mut message = wire::HeldRequest {
+        from: report.from,
+        ended: report.ended.iter().map(name).collect(),
+        ..wire::HeldRequest::default()
+    };
+    for (room, instance) in &report.open {
+        message.rooms.push(name(room));
+        message
+            .created_unix_nanos
+            .push(instance.created_at.unix_nanos);
+        message.occupancies.push(wire::RoomOccupancy {
+            residency: instance.residency.names(),
+            entry_nodes: instance.entry_nodes.clone(),
+            participants: instance.participants,
+        });
+    }
+    message
+}
+
+pub(super) fn receipt(receipt: &Receipt) -> wire::HeldReply {
+    let rivals = receipt.rivals.iter().map(|(room, node)| wire::Rival {
+        room: name(room),
+        node: *node,
+    });
+    wire::HeldReply {
+        superseded: receipt.superseded.iter().map(name).collect(),
+        rivals: rivals.collect(),
+        lease_s: u32::try_from(receipt.lease.as_secs()).unwrap_or(u32::MAX),
+    }
+}
+
+fn name(room: &RoomName) -> String {
+    room.as_str().to_owned()
 }
 
 pub(crate) fn checkpoint(checkpoint: &Checkpoint) -> wire::Checkpoint {

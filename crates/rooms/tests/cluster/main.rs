@@ -1,5 +1,6 @@
 //! Rooms in a cluster of several nodes.
 
+mod locality;
 mod messages;
 mod moves;
 mod support;
@@ -90,7 +91,7 @@ fn concurrent_first_callers_create_one_room() {
 }
 
 #[test]
-fn callers_of_a_lost_owner_meet_at_the_next_node() {
+fn callers_of_a_lost_host_meet_again() {
     let mut nodes = nodes(3);
     let lost = room_owned_by(&nodes[2], "lost");
     let kept = room_owned_by(&nodes[1], "kept");
@@ -111,7 +112,7 @@ fn callers_of_a_lost_owner_meet_at_the_next_node() {
         assert!(!stay.sink.has(|event| event == RoomEvent::Lost));
     }
 
-    // No node has noticed the loss yet: the next node in order hosts the room instead.
+    // No node has noticed the loss yet, and they find the new room all the same.
     let again = ToneParticipant::call(&nodes[0], &lost, "d", Codec::Pcmu, 440.0).joined();
     let later = ToneParticipant::call(&nodes[1], &lost, "e", Codec::Pcmu, 440.0).joined();
     let there = |node: &Node| node.cluster.here().list_participants(&lost).len();
@@ -143,13 +144,17 @@ fn callers_of_a_lost_gateway_are_removed() {
 #[test]
 fn returned_owner_redirects_to_the_existing_room() {
     let nodes = nodes(3);
-    let name = room_owned_by(&nodes[0], "moved");
-    set_alive(&nodes[1..], |_| true);
+    let mut names = (0..).map(|number| room(&format!("moved-{number}")));
+    let name = names.find(|name| nodes[0].cluster.owns_room(name));
+    let name = name.expect("each node has a share of the names");
     for node in &nodes[1..] {
         node.cluster.set_nodes(known(&nodes[1..], |_| true));
     }
     let first = ToneParticipant::call(&nodes[1], &name, "a", Codec::Pcmu, 440.0).joined();
     set_alive(&nodes, |_| true);
+    wait_until("the owner learns of the room", || {
+        nodes[0].block_on(nodes[0].cluster.host_of(&name)).is_some()
+    });
     let second = ToneParticipant::call(&nodes[0], &name, "b", Codec::Pcmu, 1000.0).joined();
     let third = ToneParticipant::call(&nodes[2], &name, "c", Codec::Pcmu, 1700.0).joined();
     let mut people: Vec<usize> = nodes
@@ -159,48 +164,10 @@ fn returned_owner_redirects_to_the_existing_room() {
     assert_eq!(people.remove(0), 0, "the owner only redirects");
     people.sort_unstable();
     assert_eq!(people, [0, 3]);
-    // After the report, the owner need not ask any node.
-    for node in &nodes {
-        node.block_on(node.cluster.report_rooms());
-    }
     let fourth = ToneParticipant::call(&nodes[0], &name, "d", Codec::Pcmu, 1700.0).joined();
     let listed = nodes[0].block_on(nodes[0].cluster.list_participants(&name));
     assert_eq!(listed.expect("answered").len(), 4);
     drop((first, second, third, fourth));
-}
-
-#[test]
-fn rooms_split_by_a_partition_stay_separate_until_reported() {
-    let nodes = nodes(3);
-    let name = room_owned_by(&nodes[0], "split");
-    for (node, side) in nodes.iter().zip([&nodes[..1], &nodes[1..], &nodes[1..]]) {
-        node.cluster.set_nodes(known(side, |_| true));
-    }
-    let one = ToneParticipant::call(&nodes[0], &name, "a", Codec::Pcmu, 440.0).joined();
-    let others = [1, 2].map(|node: usize| {
-        let identity = node.to_string();
-        ToneParticipant::call(&nodes[node], &name, &identity, Codec::Pcmu, 440.0).joined()
-    });
-    let people = || {
-        let there = |node: &Node| node.cluster.here().list_participants(&name).len();
-        nodes.iter().map(there).collect::<Vec<usize>>()
-    };
-    let split = people();
-    assert_eq!(
-        (split[0], split[1] + split[2], split[1] * split[2]),
-        (1, 2, 0)
-    );
-    set_alive(&nodes, |_| true);
-    let own = usize::from(split[1] == 0) + 1;
-    let outside = 3 - own;
-    let late = ToneParticipant::call(&nodes[outside], &name, "late", Codec::Pcmu, 440.0).joined();
-    assert_eq!(people()[0], 2, "other nodes find the owner's room");
-    assert_eq!(people()[own], 2);
-    drop((one, late));
-    wait_until("the owner's room ends", || people()[0] == 0);
-    let next = ToneParticipant::call(&nodes[0], &name, "next", Codec::Pcmu, 440.0).joined();
-    assert_eq!((people()[0], people()[own]), (0, 3));
-    drop((others, next));
 }
 
 #[test]
@@ -247,7 +214,7 @@ fn every_node_answers_client_requests() {
     let at = Timestamp { unix_nanos: 5 };
     let made = near.block_on(near.cluster.create_room(&name, &config, at));
     assert_eq!(&*made.expect("made").metadata, "about");
-    assert_eq!(rooms_of(&nodes), [0, 1], "on its owner node");
+    assert_eq!(rooms_of(&nodes), [0, 1], "on the node that has claimed it");
 
     let mut phone = ToneParticipant::call(near, &name, "caller", Codec::Pcmu, 440.0).joined();
     if let Some(Membership::Remote(participant)) = &mut phone.membership {
@@ -267,7 +234,7 @@ fn every_node_answers_client_requests() {
     assert_eq!(tracks(near).len(), 1);
     assert_eq!(tracks(near), tracks(far));
     for node in &nodes {
-        let listed = node.block_on(node.cluster.list_rooms(&[]));
+        let listed = node.block_on(node.cluster.list_rooms(&[])).items;
         assert_eq!(listed.len(), 1, "node {}", node.id);
         assert_eq!((listed[0].participants, listed[0].created_at), (1, at));
     }
@@ -320,10 +287,10 @@ fn abandoned_joins_leave_nothing() {
 }
 
 #[test]
-fn unreachable_owner_is_reported() {
+fn caller_without_any_host_is_refused() {
     let mut nodes = nodes(2);
     let name = room_owned_by(&nodes[1], "nowhere");
-    nodes[0].cluster.set_nodes(known(&nodes[1..], |_| true));
+    nodes[0].cluster.set_draining(true);
     nodes[1].kill();
     let phone = ToneParticipant::call(&nodes[0], &name, "a", Codec::Pcmu, 440.0);
     wait_until("the caller gets an error", || {
@@ -341,5 +308,5 @@ fn single_node_needs_no_cluster() {
     let entering = alone.enter(join(&room("r"), "a", None, &sink), audio(Codec::Pcmu));
     assert!(matches!(entering, Entering::Now(Ok(_))));
     assert!(alone.service().is_none());
-    assert_eq!(node.block_on(alone.list_rooms(&[])).len(), 1);
+    assert_eq!(node.block_on(alone.list_rooms(&[])).items.len(), 1);
 }

@@ -7,7 +7,7 @@ use tandem_test_kit::wait_until;
 
 use crate::rooms_of;
 use crate::support::{
-    Node, ToneParticipant, hear_each_other, join, known, nodes, room_owned_by, set_alive,
+    Node, ToneParticipant, hear_each_other, join, known, nodes, room, room_owned_by, set_alive,
 };
 
 /// A caller whose call has the same id at every gateway.
@@ -49,21 +49,19 @@ fn next_gateway_continues_the_participant() {
 fn younger_room_merges_into_the_older_one() {
     let nodes = nodes(3);
     for (times, remaining) in [([1, 2], [1, 0, 0]), ([2, 1], [0, 1, 0])] {
-        let name = room_owned_by(&nodes[0], &format!("split-{}", times[0]));
+        let name = room(&format!("split-{}", times[0]));
+        // The third node opens no rooms, and reaches one host after the other.
+        nodes[2].cluster.set_draining(true);
         let [mut one, mut other] = [(0, 440.0), (1, 1000.0)].map(|(host, hertz): (usize, _)| {
-            for node in [host, 2] {
-                nodes[node]
-                    .cluster
-                    .set_nodes(known(&nodes[host..=host], |_| true));
-            }
+            let side = || known(&nodes, |_| true).into_iter();
+            let side = || side().filter(|node| [nodes[host].id, nodes[2].id].contains(&node.id));
+            nodes[host].cluster.set_nodes(side().collect());
+            nodes[2].cluster.set_nodes(side().collect());
             caller(&nodes[2], &name, hertz, times[host])
         });
         assert_eq!(rooms_of(&nodes), [1, 1, 0]);
         set_alive(&nodes, |_| true);
         wait_until("one room has both callers", || {
-            nodes
-                .iter()
-                .for_each(|node| node.block_on(node.cluster.report_rooms()));
             nodes
                 .iter()
                 .any(|node| node.cluster.here().counts() == (1, 2))

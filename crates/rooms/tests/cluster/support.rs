@@ -4,11 +4,11 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use tandem_model::{Attributes, Residency, RoomName, Timestamp};
+use tandem_model::{Attributes, Region, Residency, RoomName, Timestamp};
 use tandem_rooms::{
     Cluster, Entering, Join, ParticipantHandle, ParticipantKind, ParticipantSink, PlainDial,
-    RelayedAudio, RemoteParticipant, Replaces, RoomDefaults, RoomEvent, RoomNode, RoomUpdate,
-    Rooms, STREAM_BOUND,
+    RelayedAudio, RemoteParticipant, Replaces, RoomDefaults, RoomEvent, RoomNode, RoomNodeState,
+    RoomUpdate, Rooms, STREAM_BOUND,
 };
 use tandem_rtp_io::{
     LegConfig, LegId, Media, MediaConfig, MediaEvent, MediaEvents, PortRange, Relay, RelayConfig,
@@ -72,6 +72,8 @@ impl Node {
                 .add_service(cluster.service().expect("part of a cluster"))
                 .serve_with_incoming(TcpListenerStream::new(listener));
             tokio::spawn(server);
+            let reporting = cluster.clone();
+            tokio::spawn(async move { reporting.keep_reporting().await });
             (cluster, address)
         });
         Self {
@@ -128,22 +130,36 @@ pub(crate) fn known(nodes: &[Node], is_alive: impl Fn(u64) -> bool) -> Vec<RoomN
     let known = nodes.iter().map(|node| RoomNode {
         id: node.id,
         address: node.address.to_string(),
-        is_alive: is_alive(node.id),
-        is_reachable: is_alive(node.id),
+        // The tens of an id are the node's region.
+        region: Some(region(node.id / 10)),
+        round_trip: Duration::ZERO,
+        has_rooms: true,
+        state: if is_alive(node.id) {
+            RoomNodeState::Ready
+        } else {
+            RoomNodeState::Silent
+        },
+        incarnation: 1,
     });
     known.collect()
+}
+
+pub(crate) fn region(number: u64) -> Region {
+    Region::try_new(&format!("region-{number}")).expect("a name")
 }
 
 pub(crate) fn room(text: &str) -> RoomName {
     RoomName::try_new(text).expect("a name")
 }
 
-/// The name of a room that this node owns.
+/// The name of a room that this node has claimed, so that its first participant opens it there.
 pub(crate) fn room_owned_by(node: &Node, series: &str) -> RoomName {
     let mut names = (0..).map(|number| room(&format!("{series}-{number}")));
-    names
-        .find(|name| node.cluster.owner_of(name).map(|owner| owner.id) == Some(node.id))
-        .expect("each node has a share of the names")
+    let name = names
+        .find(|name| node.cluster.owns_room(name))
+        .expect("each node has a share of the names");
+    assert_eq!(node.block_on(node.cluster.node_for(&name)), None);
+    name
 }
 
 #[derive(Default)]

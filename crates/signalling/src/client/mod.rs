@@ -36,9 +36,10 @@ use tandem_api_base::Handles;
 use tandem_api_base::auth::Keys;
 use tandem_api_base::shutdown::until;
 use tandem_control_plane::ControlPlane;
-use tandem_model::{Residency, RoomName};
+use tandem_model::{ReasonCode, Residency, RoomName};
 use tandem_rooms::{
-    Client, ClientFeatures, Cluster, Join, ParticipantInfo, ParticipantSink, PeerId, Replaces, Rtc,
+    Client, ClientFeatures, Cluster, EntryNode, Join, ParticipantInfo, ParticipantSink, PeerId,
+    Replaces, Rtc,
 };
 use tandem_wire::livekit::DisconnectReason;
 use tandem_wire::livekit_rtc as wire;
@@ -111,7 +112,7 @@ pub(crate) struct SignalOwner(mpsc::Receiver<BoxFuture<'static, ()>>);
 enum Origin {
     Client,
     /// The client's node. Unless it carries the client's media, that comes here directly.
-    Node(Option<MediaNode>),
+    Node(u64, Option<MediaNode>),
 }
 
 /// An accepted request of a client, which waits for its connection.
@@ -207,9 +208,10 @@ impl Signal {
         } = &admitted;
         let message = &request.message;
         let is_known = message.reconnect && self.sessions().contains_key(&*message.participant_sid);
-        let (is_forwarded, media_node) = match origin {
-            Origin::Client => (false, None),
-            Origin::Node(media_node) => (true, media_node),
+        let is_forwarded = matches!(origin, Origin::Node(..));
+        let (entry_node, media_node) = match origin {
+            Origin::Client => (None, None),
+            Origin::Node(node, media_node) => (self.rooms.entry_node(node), media_node),
         };
         // A session of this node resumes here, and a forwarded request is never forwarded again.
         let is_elsewhere = !is_known && !is_forwarded && !self.rooms.hosts(&joiner.room);
@@ -218,6 +220,7 @@ impl Signal {
         {
             return Ok(Accepted::Elsewhere(Box::new(node)));
         }
+        self.check_residency(joiner, entry_node.as_ref())?;
         self.check_room_instance(joiner)?;
         self.check_assignment(joiner)?;
         if message.reconnect {
@@ -226,8 +229,25 @@ impl Signal {
                 joiner: Box::new(admitted.joiner),
             });
         }
-        let session = self.join(admitted, client, media_node)?;
+        let session = self.join(admitted, client, entry_node, media_node)?;
         Ok(Accepted::Joined(Box::new(session)))
+    }
+
+    /// Refuses a client at a node outside the regions of a call in its room. The room checks that too, but not for a client
+    /// that resumes its session.
+    fn check_residency(&self, joiner: &Joiner, node: Option<&EntryNode>) -> Result<(), Refusal> {
+        let residency = self
+            .rooms
+            .here()
+            .residency(&joiner.room)
+            .unwrap_or_default();
+        if node.is_none_or(|node| residency.allows(node.region())) {
+            return Ok(());
+        }
+        let code = ReasonCode::OutsideRegions.code();
+        let text =
+            format!("{code}: this room must never leave {residency}: connect to a node there");
+        Err((StatusCode::FORBIDDEN, text))
     }
 
     /// Keeps the agent of a lost room out of its successor, which dispatches its own.
@@ -263,6 +283,7 @@ impl Signal {
         &self,
         admitted: Admitted,
         client: IpAddr,
+        entry_node: Option<EntryNode>,
         media_node: Option<MediaNode>,
     ) -> Result<Session, Refusal> {
         let Admitted {
@@ -290,10 +311,11 @@ impl Signal {
             .get_or_init(|| (rtc.clone(), peers.receiving()));
         let tokens = TokenRenewal::new(self.keys.clone(), &joiner.claims);
         let rooms = self.rooms.here();
-        let joined = rooms.join(Join {
+        let entry = Join {
             room_config,
             ..join(joiner, &request, peers.receiving(), sink.clone())
-        });
+        };
+        let joined = rooms.join_through(entry, entry_node);
         let joined = joined
             .map_err(|error| error.to_string())
             .and_then(|joined| {

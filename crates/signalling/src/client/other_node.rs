@@ -5,6 +5,7 @@ use std::net::IpAddr;
 use http::StatusCode;
 use prost::Message as _;
 use serde_json::{Map, Value};
+use tandem_rooms::Sharing;
 use tandem_wire::internal::forward_client::ForwardClient;
 use tandem_wire::internal::signal_frame::Frame;
 use tandem_wire::internal::{SignalFrame, SignalJoin};
@@ -18,6 +19,7 @@ use super::join::{Joiner, Refusal};
 use super::remote_peer::MediaOffer;
 use super::request::ClientRequest;
 use super::{Origin, Signal};
+use crate::claims::ROOM_SIDS;
 
 /// Messages that may wait for the other node.
 const MESSAGE_BOUND: usize = 64;
@@ -27,6 +29,7 @@ pub(super) struct OtherNode {
     to: mpsc::Sender<SignalFrame>,
     from: Streaming<SignalFrame>,
     offer: Option<MediaOffer>,
+    sharing: Option<Sharing>,
 }
 
 impl OtherNode {
@@ -37,12 +40,20 @@ impl OtherNode {
         request: &ClientRequest,
         client: IpAddr,
     ) -> Result<Option<Self>, Refusal> {
-        let Some(address) = signal.rooms.node_for(&joiner.room).await else {
+        // These clients cannot open the room, so they must not claim its name and draw its callers to their region.
+        let room_sids = joiner.claims.get(ROOM_SIDS);
+        let has_job = room_sids.is_some_and(|sids| sids.get(joiner.room.as_str()).is_some());
+        let host = if request.message.reconnect || has_job {
+            signal.rooms.host_of(&joiner.room).await
+        } else {
+            signal.rooms.node_for(&joiner.room).await
+        };
+        let Some(host) = host else {
             return Ok(None);
         };
         let plane = &signal.plane;
         let channel = plane
-            .channel(&address)
+            .channel(&host.address)
             .map_err(|error| unreachable(&error))?;
         let offer = signal.offer_media(client, joiner.kind);
         let join = SignalJoin {
@@ -52,6 +63,7 @@ impl OtherNode {
             client: client.to_string(),
             cluster: signal.cluster_name().to_owned(),
             media_node: offer.as_ref().map(|offer| offer.node.clone()),
+            from: plane.node_id(),
         };
         let (to, frames) = mpsc::channel(MESSAGE_BOUND);
         let frame = Some(Frame::Join(join));
@@ -62,7 +74,12 @@ impl OtherNode {
         let frames = ReceiverStream::new(frames);
         let joined = ForwardClient::new(channel).signal(frames).await;
         let from = joined.map_err(|status| refusal(&status))?.into_inner();
-        Ok(Some(Self { to, from, offer }))
+        Ok(Some(Self {
+            to,
+            from,
+            offer,
+            sharing: signal.rooms.share_room_with(host.id),
+        }))
     }
 
     /// Relays messages until one side ends the connection.
@@ -70,6 +87,7 @@ impl OtherNode {
         copy(client, self.to, self.from).await;
         // The offer keeps the client's TURN credentials valid, so it must live as long as the relay.
         drop(self.offer);
+        drop(self.sharing);
     }
 }
 
@@ -83,6 +101,8 @@ fn refusal(status: &Status) -> Refusal {
     let code = status.code();
     let http = if code == Code::Unauthenticated {
         StatusCode::UNAUTHORIZED
+    } else if code == Code::PermissionDenied {
+        StatusCode::FORBIDDEN
     } else if code == Code::InvalidArgument {
         StatusCode::BAD_REQUEST
     } else if code == Code::ResourceExhausted {
@@ -114,12 +134,16 @@ impl Signal {
                 .map_err(|_| Status::invalid_argument("the request is malformed"))?,
             has_two_connections: join.has_two_connections,
         };
-        let origin = Origin::Node(join.media_node.and_then(|offer| self.accept_media(offer)));
+        // A node with an earlier release names itself only in its offer.
+        let from = join.media_node.as_ref().map_or(join.from, |offer| offer.id);
+        let media_node = join.media_node.and_then(|offer| self.accept_media(offer));
+        let origin = Origin::Node(from, media_node);
         let accepted = self
             .accept(claims, || Ok(request), client, origin)
             .await
             .map_err(|(status, text)| match status {
                 StatusCode::UNAUTHORIZED => Status::unauthenticated(text),
+                StatusCode::FORBIDDEN => Status::permission_denied(text),
                 StatusCode::BAD_REQUEST => Status::invalid_argument(text),
                 StatusCode::TOO_MANY_REQUESTS => Status::resource_exhausted(text),
                 _ => Status::unavailable(text),

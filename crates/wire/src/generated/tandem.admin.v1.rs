@@ -1699,6 +1699,9 @@ pub struct ListTrunkHealthResponse {
     /// Ordered by trunk, then by node.
     #[prost(message, repeated, tag = "1")]
     pub items: ::prost::alloc::vec::Vec<TrunkHealth>,
+    /// The number of nodes that did not answer. Their items are missing.
+    #[prost(uint32, tag = "2")]
+    pub unreachable_nodes: u32,
 }
 /// An outbound trunk, as one gateway sees it.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -1922,6 +1925,9 @@ pub struct ListAgentsResponse {
     /// The jobs of current rooms, the oldest first.
     #[prost(message, repeated, tag = "2")]
     pub jobs: ::prost::alloc::vec::Vec<super::super::super::livekit::Job>,
+    /// The number of nodes that did not answer. The jobs of their rooms are missing.
+    #[prost(uint32, tag = "3")]
+    pub unreachable_nodes: u32,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct AgentWorker {

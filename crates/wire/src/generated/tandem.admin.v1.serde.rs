@@ -8642,12 +8642,18 @@ impl serde::Serialize for ListAgentsResponse {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListAgentsResponse", len)?;
         if true {
             struct_ser.serialize_field("workers", &self.workers)?;
         }
         if true {
             struct_ser.serialize_field("jobs", &self.jobs)?;
+        }
+        if true {
+            struct_ser.serialize_field("unreachable_nodes", &self.unreachable_nodes)?;
         }
         struct_ser.end()
     }
@@ -8661,12 +8667,15 @@ impl<'de> serde::Deserialize<'de> for ListAgentsResponse {
         const FIELDS: &[&str] = &[
             "workers",
             "jobs",
+            "unreachable_nodes",
+            "unreachableNodes",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             Workers,
             Jobs,
+            UnreachableNodes,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -8691,6 +8700,7 @@ impl<'de> serde::Deserialize<'de> for ListAgentsResponse {
                         match value {
                             "workers" => Ok(GeneratedField::Workers),
                             "jobs" => Ok(GeneratedField::Jobs),
+                            "unreachableNodes" | "unreachable_nodes" => Ok(GeneratedField::UnreachableNodes),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -8712,6 +8722,7 @@ impl<'de> serde::Deserialize<'de> for ListAgentsResponse {
             {
                 let mut workers__ = None;
                 let mut jobs__ = None;
+                let mut unreachable_nodes__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Workers => {
@@ -8726,6 +8737,14 @@ impl<'de> serde::Deserialize<'de> for ListAgentsResponse {
                             }
                             jobs__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::UnreachableNodes => {
+                            if unreachable_nodes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("unreachableNodes"));
+                            }
+                            unreachable_nodes__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -8734,6 +8753,7 @@ impl<'de> serde::Deserialize<'de> for ListAgentsResponse {
                 Ok(ListAgentsResponse {
                     workers: workers__.unwrap_or_default(),
                     jobs: jobs__.unwrap_or_default(),
+                    unreachable_nodes: unreachable_nodes__.unwrap_or_default(),
                 })
             }
         }
@@ -10488,9 +10508,15 @@ impl serde::Serialize for ListTrunkHealthResponse {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListTrunkHealthResponse", len)?;
         if true {
             struct_ser.serialize_field("items", &self.items)?;
+        }
+        if true {
+            struct_ser.serialize_field("unreachable_nodes", &self.unreachable_nodes)?;
         }
         struct_ser.end()
     }
@@ -10503,11 +10529,14 @@ impl<'de> serde::Deserialize<'de> for ListTrunkHealthResponse {
     {
         const FIELDS: &[&str] = &[
             "items",
+            "unreachable_nodes",
+            "unreachableNodes",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             Items,
+            UnreachableNodes,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -10531,6 +10560,7 @@ impl<'de> serde::Deserialize<'de> for ListTrunkHealthResponse {
                     {
                         match value {
                             "items" => Ok(GeneratedField::Items),
+                            "unreachableNodes" | "unreachable_nodes" => Ok(GeneratedField::UnreachableNodes),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -10551,6 +10581,7 @@ impl<'de> serde::Deserialize<'de> for ListTrunkHealthResponse {
                     V: serde::de::MapAccess<'de>,
             {
                 let mut items__ = None;
+                let mut unreachable_nodes__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Items => {
@@ -10559,6 +10590,14 @@ impl<'de> serde::Deserialize<'de> for ListTrunkHealthResponse {
                             }
                             items__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::UnreachableNodes => {
+                            if unreachable_nodes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("unreachableNodes"));
+                            }
+                            unreachable_nodes__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -10566,6 +10605,7 @@ impl<'de> serde::Deserialize<'de> for ListTrunkHealthResponse {
                 }
                 Ok(ListTrunkHealthResponse {
                     items: items__.unwrap_or_default(),
+                    unreachable_nodes: unreachable_nodes__.unwrap_or_default(),
                 })
             }
         }

@@ -1048,6 +1048,9 @@ pub struct SignalJoin {
     /// The forwarding node, if it offers to carry the client's media. Otherwise that goes directly to the room's node.
     #[prost(message, optional, tag = "6")]
     pub media_node: ::core::option::Option<MediaNode>,
+    /// The forwarding node. 0 from nodes with an earlier release.
+    #[prost(uint64, tag = "40")]
+    pub from: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct MediaNode {
@@ -3203,6 +3206,9 @@ pub struct EnterRequest {
     /// The codec, as a static RTP payload type.
     #[prost(uint32, tag = "5")]
     pub codec: u32,
+    /// The regions that the caller's audio must not leave; empty for anywhere.
+    #[prost(string, repeated, tag = "40")]
+    pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(string, tag = "6")]
     pub identity: ::prost::alloc::string::String,
     #[prost(string, tag = "7")]
@@ -3288,7 +3294,7 @@ pub struct AgentSettings {
 pub struct RoomNotice {
     #[prost(
         oneof = "room_notice::Notice",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12"
+        tags = "1, 2, 40, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12"
     )]
     pub notice: ::core::option::Option<room_notice::Notice>,
 }
@@ -3301,6 +3307,9 @@ pub mod room_notice {
         /// Another node has the room or decides about it. Repeat the request there.
         #[prost(message, tag = "2")]
         Elsewhere(super::Elsewhere),
+        /// The room or one of its participants is outside the caller's regions, or the caller is outside the room's.
+        #[prost(message, tag = "40")]
+        OutsideResidency(super::Done),
         #[prost(message, tag = "3")]
         Full(super::Full),
         /// The room has something to hear.
@@ -3413,14 +3422,49 @@ pub struct FindRequest {
     pub from: u64,
     #[prost(string, tag = "2")]
     pub room: ::prost::alloc::string::String,
+    /// Whether the requesting node wants to open the room, unless another node has it or has claimed it.
+    #[prost(bool, tag = "3")]
+    pub claims: bool,
+    /// Nodes that the answer must not name: they lack the room, or are of no use to the requesting node.
+    #[prost(uint64, repeated, tag = "4")]
+    pub ignored: ::prost::alloc::vec::Vec<u64>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct FindReply {
     /// The node that has the room. Absent if this node does not know it.
     #[prost(uint64, optional, tag = "1")]
     pub holder: ::core::option::Option<u64>,
+    /// Without a holder: the node that has claimed the name. It may be the requesting node.
+    #[prost(uint64, optional, tag = "2")]
+    pub claimant: ::core::option::Option<u64>,
+    /// Whether the answering node is still finding out if it may open the room.
+    #[prost(bool, tag = "3")]
+    pub is_claiming: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PlaceRoomRequest {
+    #[prost(string, tag = "1")]
+    pub room: ::prost::alloc::string::String,
+    /// The regions in which the room may be; empty for anywhere.
+    #[prost(string, repeated, tag = "2")]
+    pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether the name has just been generated, so that no room has it.
+    #[prost(bool, tag = "3")]
+    pub is_generated: bool,
+    /// Nodes that the requesting node cannot reach.
+    #[prost(uint64, repeated, tag = "4")]
+    pub avoided: ::prost::alloc::vec::Vec<u64>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PlaceRoomReply {
+    /// The node that has the room, or is ready to open it.
+    #[prost(uint64, tag = "1")]
+    pub node: u64,
+    /// Whether that node is outside the residency.
+    #[prost(bool, tag = "2")]
+    pub is_outside: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct HeldRequest {
     #[prost(uint64, tag = "1")]
     pub from: u64,
@@ -3429,12 +3473,43 @@ pub struct HeldRequest {
     /// For each of `rooms`. Empty from nodes with an earlier release.
     #[prost(fixed64, repeated, tag = "3")]
     pub created_unix_nanos: ::prost::alloc::vec::Vec<u64>,
+    /// For each of `rooms`. Empty from nodes with an earlier release.
+    #[prost(message, repeated, tag = "4")]
+    pub occupancies: ::prost::alloc::vec::Vec<RoomOccupancy>,
+    /// Rooms that the requesting node no longer has.
+    #[prost(string, repeated, tag = "5")]
+    pub ended: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
+/// The facts that decide whether a room can merge into another one with its name.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RoomOccupancy {
+    /// Empty for anywhere.
+    #[prost(string, repeated, tag = "1")]
+    pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The other nodes through which participants are connected.
+    #[prost(uint64, repeated, tag = "2")]
+    pub entry_nodes: ::prost::alloc::vec::Vec<u64>,
+    #[prost(uint32, tag = "3")]
+    pub participants: u32,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct HeldReply {
     /// The rooms of which the answering node has an older instance. Their participants must move there.
     #[prost(string, repeated, tag = "1")]
     pub superseded: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Other nodes that have a room with a reported name. The answering node may be among them.
+    #[prost(message, repeated, tag = "2")]
+    pub rivals: ::prost::alloc::vec::Vec<Rival>,
+    /// How long the answering node believes the report. 0 from nodes with an earlier release, which believe it for 5 s.
+    #[prost(uint32, tag = "3")]
+    pub lease_s: u32,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Rival {
+    #[prost(string, tag = "1")]
+    pub room: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub node: u64,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CreateRoomRequest {
@@ -3786,7 +3861,7 @@ pub mod rooms_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Rooms", "ReplaceAgents"));
             self.inner.unary(req, path, codec).await
         }
-        /// Returns the node that has a room, if this node knows it.
+        /// Returns the node that has a room, if this node knows it. May claim the room's name for the requesting node.
         pub async fn find(
             &mut self,
             request: impl tonic::IntoRequest<super::FindRequest>,
@@ -3808,7 +3883,29 @@ pub mod rooms_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Rooms", "Find"));
             self.inner.unary(req, path, codec).await
         }
-        /// Informs the owner node of rooms that currently run on the requesting node.
+        /// Finds a room, or prepares to open it here, for a node that cannot open rooms.
+        pub async fn place(
+            &mut self,
+            request: impl tonic::IntoRequest<super::PlaceRoomRequest>,
+        ) -> std::result::Result<tonic::Response<super::PlaceRoomReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Rooms/Place",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Rooms", "Place"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Reports rooms of the requesting node to an owner of their names, or to a node that has rooms with the same names.
         pub async fn held(
             &mut self,
             request: impl tonic::IntoRequest<super::HeldRequest>,
@@ -3993,12 +4090,17 @@ pub mod rooms_server {
             &self,
             request: tonic::Request<super::ReplaceAgentsRequest>,
         ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status>;
-        /// Returns the node that has a room, if this node knows it.
+        /// Returns the node that has a room, if this node knows it. May claim the room's name for the requesting node.
         async fn find(
             &self,
             request: tonic::Request<super::FindRequest>,
         ) -> std::result::Result<tonic::Response<super::FindReply>, tonic::Status>;
-        /// Informs the owner node of rooms that currently run on the requesting node.
+        /// Finds a room, or prepares to open it here, for a node that cannot open rooms.
+        async fn place(
+            &self,
+            request: tonic::Request<super::PlaceRoomRequest>,
+        ) -> std::result::Result<tonic::Response<super::PlaceRoomReply>, tonic::Status>;
+        /// Reports rooms of the requesting node to an owner of their names, or to a node that has rooms with the same names.
         async fn held(
             &self,
             request: tonic::Request<super::HeldRequest>,
@@ -4394,6 +4496,49 @@ pub mod rooms_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = FindSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Rooms/Place" => {
+                    #[allow(non_camel_case_types)]
+                    struct PlaceSvc<T: Rooms>(pub Arc<T>);
+                    impl<T: Rooms> tonic::server::UnaryService<super::PlaceRoomRequest>
+                    for PlaceSvc<T> {
+                        type Response = super::PlaceRoomReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::PlaceRoomRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Rooms>::place(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = PlaceSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

@@ -1,4 +1,4 @@
-import {Badge, Card, Field} from "../../shared/components";
+import {Alert, Badge, Card, Field} from "../../shared/components";
 import {request} from "../api/client";
 import type {Room} from "../api/messages";
 import {useQuery} from "../api/query";
@@ -32,11 +32,14 @@ const COLUMNS: Column<Room>[] = [
 
 export function RoomsPage() {
   const query = useQuery("live", () => request<{rooms: Room[]}>("livekit.RoomService/ListRooms", {}));
+  // LiveKit's list has no field for missing nodes, so the node says that in a header.
+  const warning = query.data?.headers.get("Tandem-Warning");
   return (
     <Page title="Rooms" summary="Callers, people and agents meet in rooms.">
       <div class="filters" role="search">
         <Field label="Search" placeholder="Name" {...bindParameter("search")} />
       </div>
+      {warning && <Alert tone="warning">Some rooms may be missing: {warning}</Alert>}
       <Card flush>
         <Loaded query={query}>
           {({message}) => (

@@ -17,7 +17,7 @@ use crate::output::show_item;
 use crate::output::table::{Cell, Column, Table};
 use crate::progress::Progress;
 use crate::style::Style;
-use crate::view::{View, poll, warn_if_partial};
+use crate::view::{View, poll};
 
 /// The size of a page when all pages are read.
 const BULK_PAGE: u32 = 2_000;
@@ -195,7 +195,6 @@ fn follow(
     let began = page.listed_at.and_then(from_timestamp);
     let mut known = HashSet::new();
     let mut not_before = None;
-    let mut unreachable = 0;
     loop {
         let changed = field!(page.calls)
             .into_items()
@@ -209,10 +208,6 @@ fn follow(
             for call in changed {
                 show_item(output, call.json(), out, Value::to_string)?;
             }
-        }
-        if unreachable != page.unreachable_nodes {
-            unreachable = page.unreachable_nodes;
-            warn_if_partial(page.json());
         }
         known = page.calls.iter().map(key).collect();
         // The first poll also returns older calls that did not fit on the first page. They are not changes.

@@ -5,7 +5,7 @@ use tandem_dispatch::{Entry, PinInput, PseudonymKey, entry, has_unique_room};
 use tandem_model::{
     AGENT_DIALLED_ATTRIBUTE, Attributes, ParticipantSid, ReasonCode, RoomConfig, RoomSid,
 };
-use tandem_rooms::{Cluster, Entering, Join, NotEntered, ParticipantKind, Replaces};
+use tandem_rooms::{Cluster, Entering, Join, NotEntered, ParticipantKind, RelayedAudio, Replaces};
 use tandem_telemetry::spans;
 
 use super::RoomParticipant;
@@ -17,7 +17,7 @@ use crate::forwarders::sink;
 use crate::services::Services;
 
 impl LiveCall {
-    /// Enters the room. If another node may own the room, the result arrives later as `GatewayCommand::Room`.
+    /// Enters the room. If the room may be on another node, the result arrives later as `GatewayCommand::Room`.
     pub(crate) fn enter(&mut self, cx: &mut CallContext<'_>) -> Option<Input> {
         let sink = sink(self.slot, cx.command_sender);
         self.open_leg(cx);
@@ -25,7 +25,8 @@ impl LiveCall {
             self.state_machine.set_wait_policy(&policy);
         }
         // A resumed call has rung its callees before the take-over.
-        if !self.failover.is_reentering() {
+        let is_resumed = self.failover.is_reentering();
+        if !is_resumed {
             self.apply_ring_policy();
         }
         if let Some(leg) = self.media.leg().filter(|_| self.suppresses_noise()) {
@@ -64,7 +65,15 @@ impl LiveCall {
         {
             inbound.pending_join = Some(Box::new(join.clone()));
         }
-        self.join_room(join, cx.cluster, cx.services)
+        // The room of a resumed call may still exist, and this call has not drawn its name.
+        let is_generated = !is_resumed
+            && matches!(&self.side, Side::Inbound(inbound) if has_unique_room(&inbound.rule));
+        let enter = if is_generated {
+            Cluster::enter_generated
+        } else {
+            Cluster::enter
+        };
+        self.join_room(join, enter, cx.cluster, cx.services)
     }
 
     /// The room and the participant: those that a resumed call has had, or new ones. `None` if the rule gives the room no
@@ -106,9 +115,15 @@ impl LiveCall {
     }
 
     /// Asks the room to admit the call. `None` if the answer comes later, as a [`RoomEvent`](tandem_rooms::RoomEvent).
-    fn join_room(&mut self, join: Join, cluster: &Cluster, services: &Services) -> Option<Input> {
+    fn join_room(
+        &mut self,
+        join: Join,
+        enter: fn(&Cluster, Join, RelayedAudio) -> Entering,
+        cluster: &Cluster,
+        services: &Services,
+    ) -> Option<Input> {
         let joining = spans::room_join(self.spans.call());
-        match joining.in_scope(|| cluster.enter(join, self.relayed_audio())) {
+        match joining.in_scope(|| enter(cluster, join, self.relayed_audio())) {
             Entering::Now(Ok(joined)) => {
                 self.participant = Some(RoomParticipant::Local(joined.handle));
                 self.entered(Some(&joined.room_sid));
@@ -144,7 +159,7 @@ impl LiveCall {
         services.plane.calls().update(&self.id, |record| {
             record.identity = Some(join.identity.clone())
         });
-        self.join_room(*join, cluster, services)
+        self.join_room(*join, Cluster::enter, cluster, services)
     }
 
     fn take_pending_join(&mut self) -> Option<Box<Join>> {
@@ -248,6 +263,7 @@ fn refusal_reason(refusal: NotEntered) -> ReasonCode {
     match refusal {
         NotEntered::Full => ReasonCode::RoomFull,
         NotEntered::IdentityTaken => ReasonCode::IdentityTaken,
+        NotEntered::OutsideResidency => ReasonCode::OutsideRegions,
         NotEntered::Unreachable => ReasonCode::RoomLost,
         NotEntered::BackendUnreachable => ReasonCode::LiveKitUnreachable,
         NotEntered::BackendRefused => ReasonCode::LiveKitRefused,

@@ -10,6 +10,9 @@ use crate::call::{CallContext, LiveCall};
 use crate::forwarders::sink;
 
 pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext<'_>) {
+    if let Some(participant) = &mut call.participant {
+        participant.become_local();
+    }
     let input = match event {
         RoomEvent::Heard => Input::Heard,
         RoomEvent::Unattended => Input::Unattended,
@@ -69,7 +72,9 @@ pub(crate) fn follow_room(call: &mut LiveCall, checkpoint: Checkpoint, cx: &Call
     if let Some(leg) = call.media.leg() {
         let audio = call.relayed_audio();
         let now = tandem_telemetry::now();
-        let participant = cx.cluster.reenter(checkpoint, leg, audio, sink, now);
+        let participant = cx
+            .cluster
+            .reenter(checkpoint, call.residency(), leg, audio, sink, now);
         call.participant = participant.map(RoomParticipant::Remote);
     }
 }

@@ -19,7 +19,7 @@ use crate::services::Services;
 pub(crate) enum RoomParticipant {
     /// In a room of this node.
     Local(ParticipantHandle),
-    /// In a room that another node may own; it may still be joining. Dropping it leaves the room.
+    /// In a room that may be on another node; it may still be joining. Dropping it leaves the room.
     Remote(RemoteParticipant),
     /// Removed from its room. These were its last attributes.
     Removed(Attributes),
@@ -32,6 +32,15 @@ impl RoomParticipant {
             Self::Local(handle) => Some(&handle.participant),
             Self::Remote(handle) => handle.participant(),
             Self::Removed(_) => None,
+        }
+    }
+
+    /// Becomes [`Self::Local`] if the search for its room has ended on this node.
+    fn become_local(&mut self) {
+        if let Self::Remote(remote) = self
+            && let Some(handle) = remote.take_local()
+        {
+            *self = Self::Local(handle);
         }
     }
 

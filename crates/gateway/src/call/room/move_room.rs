@@ -4,7 +4,7 @@ use std::time::Instant;
 
 use tandem_coordination::outbound::{MoveError, MoveRequest};
 use tandem_model::RoomName;
-use tandem_rooms::{Entering, Join, ParticipantKind, Replaces, RoomEvent};
+use tandem_rooms::{Entering, Join, JoinError, ParticipantKind, Replaces, RoomEvent};
 
 use super::RoomParticipant;
 use super::announcement::Announcement;
@@ -65,7 +65,7 @@ pub(crate) fn to_room(
 }
 
 /// Enters the new room, then leaves the old one, so that the call stays where it is if the new room is full. If
-/// another node may own the new room, the call is heard in the old room until it has entered, and ends if it cannot
+/// the new room is not on this node yet, the call is heard in the old room until it has entered, and ends if it cannot
 /// enter.
 fn change_room(
     call: &mut LiveCall,
@@ -118,7 +118,10 @@ fn change_room(
             });
             RoomParticipant::Local(joined.handle)
         }
-        Entering::Now(Err(_)) => return Err(MoveError::Full),
+        Entering::Now(Err(JoinError::OutsideResidency)) => return Err(MoveError::OutsideRegions),
+        Entering::Now(Err(JoinError::Full { .. } | JoinError::IdentityTaken)) => {
+            return Err(MoveError::Full);
+        }
         Entering::Later(handle) => {
             tracing::debug!(call = %call.id, "a call moves to a room of another node");
             RoomParticipant::Remote(handle)

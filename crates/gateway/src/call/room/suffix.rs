@@ -1,17 +1,17 @@
-//! Keeps a room that has only one call on the node of that call.
+//! Names the room of a single call so that no other node must be told of it.
 
 use tandem_dispatch::{Attempt, has_unique_room, room_name};
 use tandem_model::{DispatchRule, IdSuffix};
 use tandem_rooms::Cluster;
 
 /// How many random suffixes are tried to find a room name that this node owns. With three nodes, all fail for one call
-/// in 400,000; with ten nodes, for one in 30. Such a call is relayed to another node.
+/// in 400,000; with ten nodes, for one in 30. The room of such a call is reported like any other.
 const MAX_DRAWS: usize = 32;
 
 /// The random suffix of a call's room.
 ///
-/// The owner node of a room follows from the room's name alone, so this picks a suffix that makes this node the owner.
-/// The caller then enters at once, no audio is relayed, and other nodes find the room like any other.
+/// The owners of a name follow from the name alone, so this picks a suffix that makes this node the first of them.
+/// Other nodes then find the room by asking this one, and the call causes no message between nodes.
 pub(crate) fn local_room_suffix(
     cluster: &Cluster,
     rule: &DispatchRule,
