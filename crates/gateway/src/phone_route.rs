@@ -98,10 +98,13 @@ impl PhoneRoute {
     }
 
     /// Handles a request that got no response. Returns whether the dialog has left a flow through another node.
-    pub(crate) fn fall_back(&self, dialog: &mut Dialog) -> bool {
+    pub(crate) fn fall_back(&mut self, dialog: &mut Dialog) -> bool {
         let is_relayed = dialog.flow().relay().is_some() && self.direct.relay().is_none();
         if is_relayed {
             dialog.set_flow(self.direct);
+        } else {
+            // The other node may have failed only for a moment, so the next request tries the binding again.
+            self.phone.unfollow();
         }
         is_relayed
     }

@@ -67,8 +67,11 @@ pub(crate) fn divert(
     let Ok(call) = CallId::try_new(named_call(tag)) else {
         return false;
     };
+    // This thread has sent no request that such a response could answer. It may still have the call, while another gateway
+    // takes it over through this node's connection.
+    let is_foreign = !message.is_request() || !is_here(call.as_str());
     // Only the peer of a call knows the secret, so nobody can make the cluster search for a made-up dialog.
-    !is_here(call.as_str())
+    is_foreign
         && services.tags().has_secret(tag)
         && services
             .coordination

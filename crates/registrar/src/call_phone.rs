@@ -90,6 +90,11 @@ impl CallPhone {
         Some(newest)
     }
 
+    /// Lets [`Self::follow`] return the last binding again.
+    pub fn unfollow(&mut self) {
+        self.followed = None;
+    }
+
     fn with_binding(own: Option<&Binding>, bindings: &[Binding]) -> Self {
         let key = own.map(Binding::key);
         let keys = bindings.iter().map(Binding::key);

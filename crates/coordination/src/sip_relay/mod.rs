@@ -33,7 +33,7 @@ use lanes::Lanes;
 
 pub use service::SipRelayService;
 
-/// Enough for a new TLS connection to another continent.
+/// Enough for a new TLS connection to another continent, which takes four round trips with the request.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The SIP threads of this node. No method blocks.

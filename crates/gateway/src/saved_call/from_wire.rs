@@ -82,6 +82,7 @@ pub(crate) fn call(id: &CallId, facts: Bytes) -> Option<SavedCall> {
         session_expires: call.session_expires,
         tls_name: call.tls_name,
         peer_addresses: addresses(&call.peer_addresses)?,
+        relay: call.relay,
         phone: call.phone.map(|phone| SavedPhone {
             key: phone.key,
             instance: phone.instance,

@@ -44,6 +44,8 @@ pub(crate) struct SavedCall {
     pub(crate) peer_addresses: Vec<IpAddr>,
     /// `None` unless the peer is the phone of an account.
     pub(crate) phone: Option<SavedPhone>,
+    /// The node that has the peer's connection, if that is another one than the call's.
+    pub(crate) relay: Option<u64>,
     /// Whether the peer may receive the credentials of the outbound trunk. The target of a redirection may not.
     pub(crate) has_login: bool,
 }

@@ -45,6 +45,7 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
         remote_headers: call.facts.remote_headers.into_octets(),
         tls_name: call.tls_name,
         peer_addresses: texts(&call.peer_addresses),
+        relay: call.relay,
         phone: call.phone.map(|phone| wire::SavedPhone {
             key: phone.key,
             instance: phone.instance,

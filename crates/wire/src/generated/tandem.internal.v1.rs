@@ -1934,6 +1934,9 @@ pub struct SavedCall {
     /// Recognises the registrations of the peer, if it is the phone of an account.
     #[prost(message, optional, tag = "65")]
     pub phone: ::core::option::Option<SavedPhone>,
+    /// The node that has the peer's connection, if that is another one than the call's.
+    #[prost(uint64, optional, tag = "66")]
+    pub relay: ::core::option::Option<u64>,
     /// The accounts of the caller and of the callee.
     #[prost(string, optional, tag = "15")]
     pub from_account: ::core::option::Option<::prost::alloc::string::String>,

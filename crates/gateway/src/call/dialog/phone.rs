@@ -37,11 +37,31 @@ pub(crate) fn follow(call: &mut LiveCall) -> bool {
     flow.is_some()
 }
 
+/// Lets a call that another process had use the peer's connection at a third node again. The peer has not noticed the
+/// failure, and so would not reconnect.
+pub(crate) fn resume_relay(call: &mut LiveCall, relay: Option<u64>, services: &Services) {
+    let direct = call.flow;
+    if let Some(node) = relay.filter(|node| services.coordination.phones().can_reach(*node))
+        && let Some(dialog) = call.dialog()
+    {
+        dialog.set_flow(direct.through(node));
+    }
+}
+
 /// Gives up a flow through another node, on which a request has failed.
 pub(crate) fn fall_back(call: &mut LiveCall) {
-    let flow = route_and_dialog(call)
-        .and_then(|(route, dialog)| route.fall_back(dialog).then(|| dialog.flow()));
-    call.flow = flow.unwrap_or(call.flow);
+    let known = call.flow;
+    if let Some((route, dialog)) = route_and_dialog(call) {
+        if route.fall_back(dialog) {
+            call.flow = dialog.flow();
+        }
+    } else if let Some(dialog) = call
+        .dialog()
+        .filter(|dialog| dialog.flow().relay().is_some())
+    {
+        // A peer without an account has no bindings, so only the call's own flow is left.
+        dialog.set_flow(known);
+    }
 }
 
 fn route_and_dialog(call: &mut LiveCall) -> Option<(&mut PhoneRoute, &mut Dialog)> {

@@ -73,6 +73,7 @@ pub(super) fn restore(
         attempts.await_reconnection();
     }
     let saved_phone = saved.phone.take();
+    let relay = saved.relay;
     let failover = CallFailover {
         has_copy: true,
         has_moved: saved.has_moved,
@@ -100,6 +101,7 @@ pub(super) fn restore(
         call.peer_addresses.extend(&peer_addresses);
         call.pin_dialog_of_phone();
         phone::identify(call, Some(saved_phone.unwrap_or_default()), cx.services);
+        phone::resume_relay(call, relay, cx.services);
         if let Some(login) = login {
             call.requests.log_in(login);
         }

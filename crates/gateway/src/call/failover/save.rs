@@ -150,6 +150,7 @@ fn ringing_facts(call: &LiveCall, cx: &CallContext<'_>) -> Option<Bytes> {
 fn answered_call(call: &mut LiveCall, cx: &CallContext<'_>) -> Option<SavedCall> {
     let session = call.media.session().save(call.media.local())?;
     let dialog = call.dialog()?.save();
+    let relay = call.dialog()?.flow().relay();
     let record = cx.services.plane.calls().get(&call.id)?;
     let (request, targets) = match &call.side {
         Side::Inbound(_) => (None, &[][..]),
@@ -177,6 +178,7 @@ fn answered_call(call: &mut LiveCall, cx: &CallContext<'_>) -> Option<SavedCall>
             .and_then(|resolver| resolver.locals().tls_name(call.flow.name)),
         peer_addresses,
         phone: call.phone.as_deref().map(PhoneRoute::save),
+        relay,
         has_login: !call.requests.has_no_login(),
     })
 }
