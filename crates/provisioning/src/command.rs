@@ -194,7 +194,7 @@ pub struct TrunkOptionsUpdate {
 
 impl TrunkOptionsUpdate {
     /// Changes the options. A trunk with numbers is not idle.
-    pub(crate) fn apply_to(&self, stored: &mut Option<Box<TrunkOptions>>, numbers: &[PhoneNumber]) {
+    pub fn apply_to(&self, stored: &mut Option<Box<TrunkOptions>>, numbers: &[PhoneNumber]) {
         let mut options = stored.take().map(|options| *options).unwrap_or_default();
         set(&mut options.allowed_callers, self.allowed_callers.as_ref());
         set(&mut options.geo_region, self.geo_region.as_ref());

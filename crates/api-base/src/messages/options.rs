@@ -101,20 +101,17 @@ pub(crate) fn region(name: &str) -> Result<Region, ApiError> {
 
 /// The options of a new trunk.
 pub(crate) fn own_options(
-    named: TrunkOptionsUpdate,
+    named: &TrunkOptionsUpdate,
     residency: Residency,
 ) -> Option<Box<TrunkOptions>> {
     let options = TrunkOptions {
-        health_interval: named.health_interval.flatten(),
-        registration: named.registration.flatten(),
-        refer_trunk: named.refer_trunk.flatten(),
-        advertised_host: named.advertised_host.unwrap_or_default(),
-        international_prefix: named.international_prefix.unwrap_or_default(),
-        limits: named.limits.unwrap_or_default(),
         residency,
         ..TrunkOptions::default()
     };
-    options.boxed()
+    // A new trunk is an update of the defaults, so that no field can work in only one of the two.
+    let mut options = options.boxed();
+    named.apply_to(&mut options, &[]);
+    options
 }
 
 fn refer_trunk_of(id: &str) -> Result<Option<TrunkId>, ApiError> {

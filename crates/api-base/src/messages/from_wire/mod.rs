@@ -33,7 +33,7 @@ impl Reader<'_> {
         &self,
         info: wire::SipInboundTrunkInfo,
     ) -> Result<InboundTrunkSpec, ApiError> {
-        let options = own_options(info.own_fields()?, residency(&info.regions)?);
+        let options = own_options(&info.own_fields()?, residency(&info.regions)?);
         Ok(InboundTrunkSpec {
             name: info.name.into(),
             metadata: info.metadata.into(),
@@ -107,7 +107,7 @@ impl Reader<'_> {
         &self,
         info: wire::SipOutboundTrunkInfo,
     ) -> Result<OutboundTrunkSpec, ApiError> {
-        let options = own_options(info.outbound_fields()?, Residency::ANYWHERE);
+        let options = own_options(&info.outbound_fields()?, Residency::ANYWHERE);
         Ok(OutboundTrunkSpec {
             name: info.name.into(),
             metadata: info.metadata.into(),

@@ -54,15 +54,12 @@ impl Place {
 /// Events name rooms and numbers, and some precede the call that restricts their room. So a restriction that any call
 /// of this region could have applies to all events.
 pub(super) fn residency_of_events(catalog: &Catalog, region: Option<&Region>) -> Residency {
-    let routes = catalog
-        .country_routes()
-        .map(|route| match route.spec.policy {
-            tandem_model::RoutePolicy::FallBack => Residency::ANYWHERE,
-            tandem_model::RoutePolicy::NeverLeave => {
-                Residency::within(route.spec.regions.iter().cloned())
-            }
-        });
+    let routes = catalog.country_routes().map(|route| route.spec.residency());
+    let trunks = catalog.inbound_trunks().map(|trunk| trunk.residency());
+    let rules = catalog.dispatch_rules().map(|rule| rule.residency());
     routes
+        .chain(trunks)
+        .chain(rules)
         .filter(|residency| residency.allows(region))
         // They all allow `region`, so they always have an intersection.
         .fold(Residency::ANYWHERE, |common, residency| {
