@@ -77,6 +77,7 @@ class Receptionist extends voice.Agent {
 async function serve(job) {
   report(job, 'started', process.pid);
   const plan = JSON.parse(job.job.metadata);
+  job.room.on(RoomEvent.Reconnected, () => report(job, 'rejoined', Date.now() / 1000));
   job.room.on(RoomEvent.DtmfReceived, (_, digit) => report(job, 'key', digit));
   await job.connect(undefined, plan.keys_only ? AutoSubscribe.SUBSCRIBE_NONE : AutoSubscribe.SUBSCRIBE_ALL);
   report(job, 'joined');

@@ -10,6 +10,7 @@ The agent appends its events to the file that EVENTS names, one JSON object a li
 import asyncio
 import json
 import os
+import time
 
 from livekit import agents, api
 from livekit.agents.beta.tools.send_dtmf import send_dtmf_events
@@ -81,6 +82,7 @@ async def serve(job: agents.JobContext):
     report(job, "started", os.getpid())
     plan = json.loads(job.job.metadata)
     job.room.on("sip_dtmf_received", lambda key: report(job, "key", key.digit))
+    job.room.on("reconnected", lambda: report(job, "rejoined", time.time()))
     await job.connect()
     report(job, "joined")
     session = agents.AgentSession(

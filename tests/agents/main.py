@@ -1,15 +1,16 @@
-"""Runs the tests of scenarios.py and participants.py. `run` describes the arguments."""
+"""Runs the tests of scenarios.py, participants.py and moves.py. `run` describes the arguments."""
 import asyncio
 import os
 import sys
 import time
 import traceback
 
+import moves
 import participants
 import scenarios
 from world import World, run_main
 
-SUITES = {"python": scenarios.TESTS, "node": scenarios.TESTS, "sdk": participants.TESTS}
+SUITES = {"python": scenarios.TESTS, "node": scenarios.TESTS, "sdk": participants.TESTS, "cluster": moves.TESTS}
 MAX_REPEATED_TESTS = 3
 
 
@@ -18,7 +19,7 @@ def is_selected(name):
     return not filters or any(text in name for text in filters)
 
 
-async def run_test(world, test):
+async def run_test(suite, world, test):
     """Runs a test, prints its result, and returns whether it has passed."""
     begun = time.monotonic()
     has_passed = False
@@ -29,17 +30,17 @@ async def run_test(world, test):
     except Exception as error:
         print(traceback.format_exc() + world.log_tails())
         result = f"FAILED, {error}"
-    print(f"test {world.framework}::{test.__name__} ... {result} ({time.monotonic() - begun:.0f} s)", flush=True)
+    print(f"test {suite}::{test.__name__} ... {result} ({time.monotonic() - begun:.0f} s)", flush=True)
     await world.end_calls()
     return has_passed
 
 
 async def run_tests(framework, tests):
-    """Runs tests one after the other with one node and one worker, and returns those that have failed."""
+    """Runs tests one after the other with one world and one worker, and returns those that have failed."""
     if not tests:
         return []
-    async with World(framework) as world:
-        return [test for test in tests if not await run_test(world, test)]
+    async with moves.ClusterWorld("python") if framework == "cluster" else World(framework) as world:
+        return [test for test in tests if not await run_test(framework, world, test)]
 
 
 def names(tests_by_framework):

@@ -89,6 +89,7 @@ class Phone(asyncio.DatagramProtocol):
         self.invite = None
         self.dialog = None
         self.target = None
+        self.media_address = None
         self.speaker = None
         # Each item is the payload of PCMU or of a telephone event, for one packet.
         self.outbox = collections.deque()
@@ -115,9 +116,11 @@ class Phone(asyncio.DatagramProtocol):
         if not self.transport.is_closing():
             self.transport.sendto(packet, destination)
 
-    def datagram_received(self, packet, _):
-        is_rtp = packet[0] >> 6 == 2
-        self.after_delay(self.receive_rtp if is_rtp else self.receive_sip, packet)
+    def datagram_received(self, packet, source):
+        if packet[0] >> 6 == 2:
+            self.after_delay(self.receive_rtp, packet)
+        else:
+            self.after_delay(self.receive_sip, packet, source)
 
     # Signalling
 
@@ -153,10 +156,13 @@ class Phone(asyncio.DatagramProtocol):
         copied = [f"{name}: {value}" for name in ("Via", "From", "Call-ID", "CSeq") for value in request.headers(name)]
         self.send_sip([f"SIP/2.0 {status}", *copied, f"To: {self.tagged(request['To'])}"], body)
 
-    def receive_sip(self, packet):
+    def receive_sip(self, packet, source):
         message = Message(packet.decode())
         self.messages.append(message)
         if message.kind == "INVITE" and self.is_connected and ";tag=" in message["To"]:
+            # Another gateway may have taken the call over.
+            self.gateway = source
+            self.follow(message)
             self.respond(message, "200 OK", self.sdp())
         elif message.kind == "INVITE":
             self.respond(message, "100 Trying")
@@ -221,15 +227,16 @@ class Phone(asyncio.DatagramProtocol):
         self.is_connected = False
 
     def follow(self, message):
-        """Takes the remote target from a message, and starts to send audio to the port of its SDP."""
+        """Takes the remote target from a message, and sends audio to the address of its SDP from now on."""
         self.target = re.search("<(.*?)>", message["Contact"])[1]
+        if audio := re.search(r"m=audio (\d+)", message.body):
+            self.media_address = (re.search(r"c=IN IP4 (\S+)", message.body)[1], int(audio[1]))
         if not self.speaker:
-            port = int(re.search(r"m=audio (\d+)", message.body)[1])
-            self.speaker = asyncio.create_task(self.send_rtp(("127.0.0.1", port)))
+            self.speaker = asyncio.create_task(self.send_rtp())
 
     # Media
 
-    async def send_rtp(self, destination):
+    async def send_rtp(self):
         ssrc = secrets.randbits(32)
         begun = time.monotonic()
         count = 0
@@ -243,7 +250,7 @@ class Phone(asyncio.DatagramProtocol):
                 if int.from_bytes(payload[2:], "big") == PACKET_SAMPLES:
                     key_timestamp = timestamp
                 timestamp = key_timestamp
-            self.send(struct.pack("!BBHII", 0x80, payload_type, count & 0xFFFF, timestamp, ssrc) + payload, destination)
+            self.send(struct.pack("!BBHII", 0x80, payload_type, count & 0xFFFF, timestamp, ssrc) + payload, self.media_address)
             count += 1
             await asyncio.sleep(begun + count * PACKET_SECONDS - time.monotonic())
 

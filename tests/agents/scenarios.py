@@ -1,6 +1,7 @@
 """The tests. Each one runs with both frameworks, and may return a figure for its line of the output."""
 import asyncio
 import os
+import signal
 import time
 
 from phone import BLOCK_MS, WORDS, until
@@ -313,7 +314,7 @@ async def pause_of_the_node_starts_no_second_agent(world):
 
 
 @test
-async def agent_that_dialled_is_not_repeated_after_a_restart(world):
+async def agent_that_dialled_stays_through_a_crash_and_is_not_repeated(world):
     call = await greeted_caller(world)
     supervisor = await world.phone()
     request = {"sip_trunk_id": await world.trunk_to(supervisor), "sip_call_to": "+15550300", "room_name": call.room}
@@ -321,12 +322,19 @@ async def agent_that_dialled_is_not_repeated_after_a_restart(world):
     await supervisor.ring()
     await supervisor.answer()
     await call.converse()
+    killed_at = time.time()
     await world.restart_node()
+    seconds = await call.assert_same_agent(killed_at)
 
-    async def caller_is_back():
-        room = await world.twirp("livekit.RoomService/ListParticipants", {"room": call.room}, call.room)
-        return any("sip.ruleID" in participant["attributes"] for participant in room["participants"])
+    call.kill_agent()
+    await until("the job fails", lambda: any("had dialled" in event["job"]["state"].get("error", "") for event in call.webhooks("agent_job_ended")))
+    assert len(call.events("started")) == 1, "the job was started again"
+    return f"back after {seconds:.1f} s"
 
-    await world.poll("the call continues", caller_is_back)
-    dispatches = await world.twirp("livekit.AgentDispatchService/ListDispatch", {"room": call.room}, call.room)
-    assert not dispatches["agent_dispatches"], dispatches
+
+@test
+async def agent_stays_through_an_orderly_restart(world):
+    call = await greeted_caller(world)
+    stopped_at = time.time()
+    await world.restart_node(signal.SIGTERM)
+    return f"back after {await call.assert_same_agent(stopped_at):.1f} s"

@@ -51,10 +51,11 @@ def run_main(main):
 
 
 class Proxy:
-    """A TCP proxy in front of the node. It can cut the sockets of workers, and leaves those of their agents alone."""
+    """A TCP proxy in front of the nodes. It can cut the sockets of workers, and leaves those of their agents alone."""
 
-    def __init__(self, node_port):
-        self.node_port = node_port
+    def __init__(self, *nodes):
+        """`nodes` are addresses. A connection goes to the first one that accepts it."""
+        self.nodes = list(nodes)
         self.worker_sockets = set()
         self.refuses_until = 0
 
@@ -64,11 +65,17 @@ class Proxy:
             is_worker = request_line.startswith(b"GET /agent")
             if is_worker and time.monotonic() < self.refuses_until:
                 return
-            node_reader, node = await asyncio.open_connection("127.0.0.1", self.node_port)
+            node_reader, node = await self.connect()
             if is_worker:
                 self.worker_sockets |= {client, node}
             node.write(request_line)
             await asyncio.gather(self.copy(client_reader, node), self.copy(node_reader, client))
+
+    async def connect(self):
+        for address in self.nodes:
+            with contextlib.suppress(OSError):
+                return await asyncio.open_connection(*address)
+        raise ConnectionRefusedError
 
     @staticmethod
     async def copy(reader, writer):
@@ -90,9 +97,10 @@ class World:
         self.framework = framework
         self.worker_count = 0 if framework == "sdk" else worker_count
         self.webhooks = []
+        self.host = "127.0.0.1"
         self.http_port = free_port()
         self.sip_port = free_port()
-        self.proxy = Proxy(self.http_port)
+        self.proxy = Proxy((self.host, self.http_port))
         self.numbers = itertools.count(15551000)
         self.phones = []
         self.clients = []
@@ -119,14 +127,17 @@ class World:
         self.events_file.touch()
         self.http = await self.cleanup.enter_async_context(aiohttp.ClientSession(timeout=aiohttp.ClientTimeout(DEADLINE_SECONDS)))
 
-        ports = ["--http-port", str(self.http_port), "--sip-port", str(self.sip_port), "--grpc-port", "0", "--webrtc-port", "0"]
-        webhook_url = await self.receive_webhooks()
-        self.node = self.spawn("tandem", [TANDEM, "dev", "--data-dir", "data", "--webhook-url", webhook_url, *ports], os.environ)
-        await self.poll("the node is ready", self.is_ready)
+        await self.start_nodes(await self.receive_webhooks())
         server = await asyncio.start_server(self.proxy.serve, "127.0.0.1", 0)
         self.cleanup.callback(server.close)
-        self.start_workers(server.sockets[0].getsockname()[1])
+        self.proxy_url = f"ws://127.0.0.1:{server.sockets[0].getsockname()[1]}"
+        self.start_workers()
         await self.workers_registered()
+
+    async def start_nodes(self, webhook_url):
+        ports = ["--http-port", str(self.http_port), "--sip-port", str(self.sip_port), "--grpc-port", "0", "--webrtc-port", "0"]
+        self.node = self.spawn("tandem", [TANDEM, "dev", "--data-dir", "data", "--webhook-url", webhook_url, *ports], os.environ)
+        await self.poll("the node is ready", self.is_ready)
 
     async def receive_webhooks(self):
         """Starts a server that collects the node's events, and returns its URL."""
@@ -141,7 +152,7 @@ class World:
         await web.TCPSite(runner, "127.0.0.1", port).start()
         return f"http://127.0.0.1:{port}"
 
-    def start_workers(self, port):
+    def start_workers(self):
         if self.framework == "python":
             command = [sys.executable, "-B", HERE / "agent.py", "start"]
         elif self.framework == "node":
@@ -154,7 +165,7 @@ class World:
             # The environment is not inherited, because it may name an HTTP proxy or an account of LiveKit.
             self.spawn("workers", command, {
                 "PATH": os.environ["PATH"],
-                "LIVEKIT_URL": f"ws://127.0.0.1:{port}",
+                "LIVEKIT_URL": self.proxy_url,
                 "LIVEKIT_API_KEY": "devkey",
                 "LIVEKIT_API_SECRET": "secret",
                 "LIVEKIT_AGENTS_PRELOAD_LOCAL_INFERENCE": "0",
@@ -178,7 +189,7 @@ class World:
 
     async def command(self, *arguments):
         """Runs a command of `tandem` against the node."""
-        environment = {"LIVEKIT_URL": f"http://127.0.0.1:{self.http_port}", "LIVEKIT_API_KEY": "devkey", "LIVEKIT_API_SECRET": "secret"}
+        environment = {"LIVEKIT_URL": f"http://{self.host}:{self.http_port}", "LIVEKIT_API_KEY": "devkey", "LIVEKIT_API_SECRET": "secret"}
         process = await asyncio.create_subprocess_exec(TANDEM, *arguments, env=environment, stdout=subprocess.DEVNULL)
         assert await process.wait() == 0, f"tandem {' '.join(arguments)} has failed"
 
@@ -187,11 +198,11 @@ class World:
         await asyncio.sleep(seconds)
         self.node.send_signal(signal.SIGCONT)
 
-    async def restart_node(self):
-        """Kills the node, and returns when it runs again and has its workers back."""
+    async def restart_node(self, how=signal.SIGKILL):
+        """Ends the node with a signal, and returns when it runs again and has its workers back."""
         former_ids = await self.worker_ids()
-        self.node.kill()
-        self.node.wait()
+        self.node.send_signal(how)
+        await until("the node ends", lambda: self.node.poll() is not None, START_SECONDS)
         self.node = self.spawn("tandem", self.node.args, os.environ)
         await self.poll("the node is ready", self.is_ready)
         await self.workers_registered(former_ids)
@@ -210,14 +221,14 @@ class World:
 
     async def is_ready(self):
         with contextlib.suppress(aiohttp.ClientError):
-            async with self.http.get(f"http://127.0.0.1:{self.http_port}/readyz") as response:
+            async with self.http.get(f"http://{self.host}:{self.http_port}/readyz") as response:
                 return response.ok
 
     async def twirp(self, method, body, room=""):
         """Calls a method such as `livekit.SIP/CreateSIPDispatchRule`, as an administrator of `room`."""
         grants = api.VideoGrants(room=room, room_admin=True, room_create=True, room_list=True, room_record=True)
         token = api.AccessToken("devkey", "secret").with_grants(grants).with_sip_grants(api.SIPGrants(admin=True, call=True)).to_jwt()
-        url = f"http://127.0.0.1:{self.http_port}/twirp/{method}"
+        url = f"http://{self.host}:{self.http_port}/twirp/{method}"
         async with self.http.post(url, json=body, headers={"Authorization": f"Bearer {token}"}) as response:
             assert response.ok, f"{method}: {await response.text()}"
             return await response.json()
@@ -240,7 +251,7 @@ class World:
 
     async def phone(self, round_trip=0):
         loop = asyncio.get_running_loop()
-        phone = Phone(("127.0.0.1", self.sip_port), round_trip / 2)
+        phone = Phone((self.host, self.sip_port), round_trip / 2)
         await loop.create_datagram_endpoint(lambda: phone, local_addr=("127.0.0.1", 0))
         self.phones.append(phone)
         return phone
@@ -306,6 +317,13 @@ class Call:
     def webhooks(self, prefix):
         """Returns the events of this room whose names begin with `prefix`."""
         return [event for event in self.world.webhooks if event["event"].startswith(prefix) and event.get("room", {}).get("name") == self.room]
+
+    async def assert_same_agent(self, since):
+        """Checks that the first agent has joined again, and talks. Returns the seconds from `since` until it was back."""
+        await until("the agent joins again", lambda: [at for at in self.events("rejoined") if at > since])
+        await self.converse()
+        assert len(self.events("started")) == 1, "a second agent was started"
+        return self.events("rejoined")[-1] - since
 
     def kill_agent(self):
         os.kill(self.events("started")[-1], signal.SIGKILL)

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::time::Instant;
 
 use tandem_model::{JobId, Region, Residency, RoomName, WorkerId};
-use tandem_room::{Departure, RoomSnapshot};
+use tandem_room::{Departure, JobRecord, RoomSnapshot};
 
 use crate::pause::PauseDetector;
 use crate::pool::Pool;
@@ -157,6 +157,7 @@ impl Dispatcher {
                 job.worker = Some(worker.clone());
                 job.assignee = Some(worker.clone());
                 job.assignee_site = Some(site);
+                job.assigned_in = Some(job.room.sid.clone());
                 job.worker_lost_at = None;
                 job.claimant = None;
                 job.assignments += 1;
@@ -203,6 +204,7 @@ impl Dispatcher {
     ) {
         let ids = self.ids_by_room.remove(name).unwrap_or_default();
         let mut jobs: Vec<Job> = ids.iter().filter_map(|id| self.jobs.remove(id)).collect();
+        let mut ended = Vec::new();
         let is_obsolete = |job: &mut Job| !room.is_some_and(|room| self.pool.is_needed(job, room));
         for mut job in jobs.extract_if(.., is_obsolete).collect::<Vec<_>>() {
             self.pool.terminate(&job);
@@ -213,8 +215,17 @@ impl Dispatcher {
             if job.phase() != JobPhase::Ended {
                 self.pool.enter(&mut job, JobState::Succeeded, now);
             }
+            ended.push(job.id.clone());
+            let forget = Output::Forget(name.clone(), job.id);
+            self.pool.outputs.push_back(forget);
         }
         let Some(room) = room else { return };
+        // The snapshot still has the records of the jobs that have just ended.
+        for record in room.jobs.iter().filter(|one| !ended.contains(&one.id)) {
+            if jobs.iter().all(|job| job.id != record.id) {
+                jobs.extend(self.resume(record, room, residency, now));
+            }
+        }
         for wanted in self.pool.wanted_jobs(room) {
             if !jobs.iter().any(|job| wanted.is(job)) {
                 let mut job = Job::new(new_id(), &wanted, room, now);
@@ -235,6 +246,43 @@ impl Dispatcher {
                 .push(job.id.clone());
             self.jobs.insert(job.id.clone(), job);
         }
+    }
+
+    /// Forgets a job that continues on another node. Its worker is not told, and its agent follows the room.
+    pub fn release(&mut self, id: &JobId) {
+        // `update_room` drops the id from the list of its room.
+        if self.jobs.remove(id).is_some() {
+            self.pool.outputs.push_back(Output::Released(id.clone()));
+        }
+    }
+
+    /// Continues a job that has come with its room from another node.
+    fn resume(
+        &mut self,
+        record: &JobRecord,
+        room: &RoomSnapshot,
+        residency: &Residency,
+        now: Instant,
+    ) -> Option<Job> {
+        let mut job = Job::resume(record, room, now)?;
+        job.residency = residency.clone();
+        job.reported_phase = Some(job.phase());
+        self.pool.keep(&job);
+        if job.phase() != JobPhase::Ended {
+            let shown = Box::new(job.clone());
+            // After the loss of a node, the room is a new instance, for which nothing has been reported.
+            self.pool
+                .outputs
+                .push_back(if record.room == room.info.sid {
+                    Output::Adopted(shown)
+                } else {
+                    Output::NewPhase(shown)
+                });
+        }
+        if job.state == JobState::Pending {
+            self.pool.offer(&mut job, now);
+        }
+        Some(job)
     }
 
     /// Handles jobs whose deadline has passed. Call it several times a second: a longer gap counts as a pause of this node.
@@ -302,6 +350,7 @@ impl Dispatcher {
         job.room.clone_from(&room.info);
         job.room_calls = room.dialled_calls;
         if job.has_dialled() && !had_dialled {
+            self.pool.keep(job);
             self.pool.outputs.push_back(Output::Dialled(
                 job.room.name.clone(),
                 job.dispatch.id.clone(),
@@ -360,7 +409,8 @@ impl Dispatcher {
             self.pool.terminate(job);
             return self.pool.restart(job, JobFault::AgentLost, now);
         }
-        job.is_agent_lost = has_failed || reason == Some(Departure::Rejoining);
+        job.is_agent_lost =
+            has_failed || matches!(reason, Some(Departure::Rejoining | Departure::Shutdown));
         self.pool.enter(job, JobState::Left, now);
     }
 }

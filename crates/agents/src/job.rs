@@ -2,8 +2,10 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use tandem_model::{JobId, ReasonCode, Residency, WorkerId};
-use tandem_room::{Dispatch, ParticipantInfo, RoomInfo, RoomSnapshot};
+use tandem_model::{JobId, ReasonCode, Residency, RoomSid, WorkerId};
+use tandem_room::{
+    Assignment, Dispatch, JobKind, JobProgress, JobRecord, ParticipantInfo, RoomInfo, RoomSnapshot,
+};
 
 use crate::Site;
 
@@ -15,6 +17,9 @@ const RETRY_PAUSE: Duration = Duration::from_secs(5);
 pub(crate) const JOIN_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long an agent may be out of its room, as while it reconnects.
 const REJOIN_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long an agent may take to follow its room to another node. It notices a silent node after 4 s, and LiveKit's SDKs
+/// wait up to 7 s between two attempts.
+pub const FOLLOW_TIMEOUT: Duration = Duration::from_secs(15);
 /// How long an agent may still take to join after its worker's connection has ended. The worker may be dead, or may
 /// never have received the assignment.
 const ORPHAN_JOIN_TIMEOUT: Duration = Duration::from_secs(10);
@@ -46,6 +51,12 @@ pub struct Job {
     pub(crate) asked: Vec<WorkerId>,
     /// The worker that has last accepted the job.
     pub(crate) assignee: Option<WorkerId>,
+    /// The instance of the room in which that has happened.
+    pub(crate) assigned_in: Option<RoomSid>,
+    /// Whether the job has come from another node, and its agent has not been here yet.
+    pub(crate) is_following: bool,
+    /// Whether the job has placed a call on another node.
+    has_dialled_before: bool,
     /// The place of that worker, which is kept because the agent outlives the worker's connection.
     pub(crate) assignee_site: Option<Site>,
     /// The regions that the agent must be in.
@@ -70,17 +81,6 @@ pub enum JobPhase {
     Pending,
     Started,
     Ended,
-}
-
-/// The jobs that a worker takes from a dispatch: LiveKit's `JobType`.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum JobKind {
-    /// One for the room.
-    Room,
-    /// One for each participant, from its first track on.
-    Publisher,
-    /// One for each participant.
-    Participant,
 }
 
 /// The progress of a job.
@@ -141,6 +141,9 @@ impl Job {
             assignments: 0,
             asked: Vec::new(),
             assignee: None,
+            assigned_in: None,
+            is_following: false,
+            has_dialled_before: false,
             assignee_site: None,
             residency: Residency::ANYWHERE,
             worker_lost_at: None,
@@ -150,6 +153,75 @@ impl Job {
             calls_before_agent: None,
             reported_phase: None,
         }
+    }
+
+    /// Continues a job that has come with its room. `None` while the room lacks the participant that it is for.
+    pub(crate) fn resume(record: &JobRecord, room: &RoomSnapshot, now: Instant) -> Option<Self> {
+        let mut people = room.participants.iter().chain(&room.expected);
+        let participant = match &record.participant {
+            Some(identity) => Some(people.find(|one| one.identity == *identity)?),
+            None => None,
+        };
+        let mut dispatches = room.dispatches.iter();
+        let wanted = WantedJob {
+            dispatch: dispatches.find(|one| one.id == record.dispatch)?,
+            kind: record.kind,
+            participant,
+        };
+        let mut job = Self::new(record.id.clone(), &wanted, room, now);
+        job.state = match record.progress {
+            JobProgress::Waiting => JobState::Pending,
+            JobProgress::Started | JobProgress::Leaving => JobState::Left,
+            JobProgress::Succeeded => JobState::Succeeded,
+            JobProgress::Failed => JobState::Failed,
+        };
+        job.is_following = record.progress == JobProgress::Started;
+        job.is_agent_lost = job.is_following;
+        job.has_dialled_before = record.has_dialled;
+        if let Some(assignment) = &record.assignment {
+            job.assignments = assignment.number;
+            job.assigned_in = Some(assignment.room.clone());
+            job.identity = Some(assignment.identity.clone());
+            job.assignee = Some(assignment.worker.clone());
+            job.assignee_site = Some(Site {
+                region: assignment.region.clone(),
+                round_trip: Duration::MAX,
+                is_silent: false,
+            });
+            job.worker = Some(assignment.worker.clone());
+            job.calls_before_agent = Some(room.dialled_calls);
+        }
+        Some(job)
+    }
+
+    /// The facts that the room takes along if it moves.
+    pub(crate) fn record(&self) -> JobRecord {
+        JobRecord {
+            id: self.id.clone(),
+            room: self.room.sid.clone(),
+            dispatch: self.dispatch.id.clone(),
+            kind: self.kind,
+            participant: self.participant.as_ref().map(|one| one.identity.clone()),
+            progress: match self.state {
+                JobState::Pending | JobState::Offered => JobProgress::Waiting,
+                JobState::Left if !self.is_agent_lost => JobProgress::Leaving,
+                JobState::Assigned | JobState::Running | JobState::Left => JobProgress::Started,
+                JobState::Succeeded => JobProgress::Succeeded,
+                JobState::Failed => JobProgress::Failed,
+            },
+            assignment: self.assignment(),
+            has_dialled: self.has_dialled(),
+        }
+    }
+
+    fn assignment(&self) -> Option<Assignment> {
+        Some(Assignment {
+            number: self.assignments,
+            room: self.assigned_in.clone()?,
+            identity: self.identity.clone()?,
+            worker: self.assignee.clone()?,
+            region: self.assignee_site.as_ref()?.region.clone(),
+        })
     }
 
     #[must_use]
@@ -183,8 +255,10 @@ impl Job {
     /// Whether a call was placed into the room since the first assignment. Agents dial with their worker's API key, so
     /// such a call cannot be told from one of the application, and a wrong guess must not call anybody twice.
     pub(crate) fn has_dialled(&self) -> bool {
-        self.calls_before_agent
-            .is_some_and(|before| self.room_calls > before)
+        self.has_dialled_before
+            || self
+                .calls_before_agent
+                .is_some_and(|before| self.room_calls > before)
     }
 
     pub(crate) fn may_restart(&self) -> bool {
@@ -198,6 +272,7 @@ impl Job {
             JobState::Pending if !self.asked.is_empty() => RETRY_PAUSE,
             JobState::Offered => ANSWER_TIMEOUT,
             JobState::Assigned => return Some(self.join_deadline()),
+            JobState::Left if self.is_following => FOLLOW_TIMEOUT,
             JobState::Left => REJOIN_TIMEOUT,
             JobState::Pending | JobState::Running | JobState::Succeeded | JobState::Failed => {
                 return None;

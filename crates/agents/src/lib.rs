@@ -14,8 +14,9 @@ mod supervisor;
 mod worker;
 
 pub use dispatcher::{Availability, Dispatcher};
-pub use job::{Job, JobFault, JobKind, JobPhase, JobState};
+pub use job::{FOLLOW_TIMEOUT, Job, JobFault, JobPhase, JobState};
 pub use output::Output;
 pub use site::{Site, Sites};
 pub use supervisor::{Action, ListedDispatch, Supervisor};
+pub use tandem_room::JobKind;
 pub use worker::{Worker, WorkerStatus};

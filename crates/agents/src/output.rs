@@ -1,4 +1,5 @@
 use tandem_model::{DispatchId, JobId, RoomName, WorkerId};
+use tandem_room::JobRecord;
 
 use crate::{Job, JobFault};
 
@@ -17,4 +18,12 @@ pub enum Output {
     NewPhase(Box<Job>),
     /// The agent of this dispatch has placed a call, so the room must not request it again on another node.
     Dialled(RoomName, DispatchId),
+    /// Store the record of a job in its room, which takes it along if it moves.
+    Keep(RoomName, Box<JobRecord>),
+    /// Delete the record of a job from its room.
+    Forget(RoomName, JobId),
+    /// This node reports the end of a job from now on. Another has reported its present phase.
+    Adopted(Box<Job>),
+    /// Another node reports the end of a job.
+    Released(JobId),
 }

@@ -102,8 +102,10 @@ impl Pool {
     }
 
     pub(crate) fn is_needed(&self, job: &Job, room: &RoomSnapshot) -> bool {
-        let is_present =
-            |own: &ParticipantInfo| room.participants.iter().any(|one| one.sid == own.sid);
+        let is_present = |own: &ParticipantInfo| {
+            let mut people = room.participants.iter().chain(&room.expected);
+            people.any(|one| one.sid == own.sid)
+        };
         room.dispatches.iter().any(|one| one.id == job.dispatch.id)
             && job.participant.as_ref().is_none_or(is_present)
             && (job.worker.is_some() || self.kinds(&job.dispatch).contains(&job.kind))
@@ -183,12 +185,21 @@ impl Pool {
     pub(crate) fn enter(&mut self, job: &mut Job, state: JobState, now: Instant) {
         job.state = state;
         job.updated_at = now;
+        job.is_following = false;
+        self.keep(job);
         let phase = Some(job.phase());
         if job.reported_phase != phase {
             job.reported_phase = phase;
             self.outputs
                 .push_back(Output::NewPhase(Box::new(job.clone())));
         }
+    }
+
+    /// Has the present state of a job stored in its room.
+    pub(crate) fn keep(&mut self, job: &Job) {
+        let record = Box::new(job.record());
+        self.outputs
+            .push_back(Output::Keep(job.room.name.clone(), record));
     }
 
     pub(crate) fn report(&mut self, job: &mut Job, fault: JobFault) {

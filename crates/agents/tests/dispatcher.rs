@@ -223,6 +223,11 @@ impl Bench {
                 Output::Remove(_, identity) => texts.push(format!("remove {identity}")),
                 Output::Report(_, fault) => texts.push(fault.label().to_owned()),
                 Output::NewPhase(job) => self.phases.push(job.phase()),
+                // The simulation in moves.rs carries these out.
+                Output::Keep(..)
+                | Output::Forget(..)
+                | Output::Adopted(_)
+                | Output::Released(_) => {}
                 Output::Dialled(_, dispatch) => {
                     self.room.mark_dialled(&dispatch);
                 }

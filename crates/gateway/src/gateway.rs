@@ -414,10 +414,16 @@ impl TransactionUser for Gateway {
             GatewayCommand::Room(slot, event) => {
                 cx.with_call(Slot::of(slot), |call, cx| events::handle(call, event, cx))
             }
-            GatewayCommand::RoomMoved(slot, checkpoint) => cx
-                .with_call(Slot::of(slot), |call, cx| {
-                    fence::room_moved(call, checkpoint, cx)
-                }),
+            GatewayCommand::RoomMoved(slot, checkpoint) => {
+                cx.with_call(Slot::of(slot), |call, cx| {
+                    // The room's other callers wait for this one, which therefore does not wait for the fence.
+                    if checkpoint.is_planned() {
+                        events::follow_room(call, *checkpoint, cx);
+                    } else {
+                        fence::room_moved(call, checkpoint, cx);
+                    }
+                })
+            }
             GatewayCommand::Key(slot, key) => {
                 cx.with_call(Slot::of(slot), |call, cx| call.play_key(key, cx))
             }

@@ -22,6 +22,7 @@ use tandem_api::Running;
 use tandem_gateway::Services;
 use tandem_node::certificates::{Reloader, reload, sip_tls};
 use tandem_node::config::{Config, sections};
+use tandem_rooms::RoomMover;
 use tandem_sip_io::{SipIo, Tls};
 use tandem_sip_proto::OwnPort;
 use tandem_telemetry::{LogConfig, LogFormat, instruments};
@@ -263,11 +264,17 @@ impl Node {
         drain::transfer_leadership(coordination).await;
     }
 
-    /// Moves the calls to other nodes. Those that cannot move may continue here for `grace`.
+    /// Moves the rooms and calls to other nodes. Calls that cannot move may continue here for `grace`.
     async fn hand_over(&mut self, grace: Duration) -> LastCalls {
         // The servers still run meanwhile: the remaining calls need them for their agents and for rooms on other nodes.
         let coordination = self.state.coordination();
-        self.signalling.move_calls(coordination, grace).await
+        // The rooms go first, so that the next gateway of each call finds its room at its new place.
+        let rooms = RoomMover::new(self.rooms.all());
+        rooms.move_all().await;
+        tokio::select! {
+            last_calls = self.signalling.move_calls(coordination, grace) => last_calls,
+            never = rooms.keep_moving() => match never {},
+        }
     }
 
     /// Deals with the remaining calls, and stops all parts.

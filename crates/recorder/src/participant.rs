@@ -168,6 +168,11 @@ impl RecorderSink for Participant {
         }
     }
 
+    fn is_paused(&self) -> bool {
+        let state = self.state();
+        state.is_paused && state.ended_at.is_none()
+    }
+
     fn end(&self) {
         self.state().ended_at.get_or_insert_with(Instant::now);
         self.changed.notify_one();

@@ -77,6 +77,18 @@ impl Recorder {
     /// # Errors
     /// [`RecordingError::NoRoom`] and [`RecordingError::Busy`].
     pub fn start(&self, request: Request) -> Result<RecordingId, RecordingError> {
+        self.begin(request, false)
+    }
+
+    /// [`Self::start`] for a room that has come from another node during a pause. Keys or an API client end the pause.
+    ///
+    /// # Errors
+    /// As [`Self::start`].
+    pub fn start_paused(&self, request: Request) -> Result<RecordingId, RecordingError> {
+        self.begin(request, true)
+    }
+
+    fn begin(&self, request: Request, is_paused: bool) -> Result<RecordingId, RecordingError> {
         let archive = Arc::clone(&self.archive);
         let unix_nanos = now();
         let started_at = Instant::now();
@@ -93,9 +105,10 @@ impl Recorder {
             return Err(RecordingError::Busy);
         };
         // A recording that begins during a pause must not catch the card number that the pause is for.
-        let is_paused = live
-            .values()
-            .any(|other| other.room == request.room && other.participant.is_paused_by_keys());
+        let is_paused = is_paused
+            || live
+                .values()
+                .any(|other| other.room == request.room && other.participant.is_paused_by_keys());
         let participant = Arc::new(Participant::new(
             request.layout,
             archive.config.pause_keys.clone(),

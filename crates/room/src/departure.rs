@@ -6,7 +6,7 @@ pub enum Departure {
     Removed(RemovalReason),
     /// The connection of a client has failed.
     Lost,
-    /// A client has been told to join again, because its session cannot go on.
+    /// A client has been told to join again, because its session cannot go on. Or another gateway has taken over a call.
     Rejoining,
     /// An agent has left because of an error of its own.
     AgentError,

@@ -1,8 +1,13 @@
 use std::sync::Arc;
 
-use tandem_model::{AGENT_DIALLED_ATTRIBUTE, AgentDispatch, CallStatus, DispatchId, Timestamp};
+use tandem_model::{
+    AGENT_DIALLED_ATTRIBUTE, AgentDispatch, CallStatus, DispatchId, JobId, Timestamp,
+};
 
-use crate::{Departure, ParticipantInfo, ParticipantKind, Profile, RoomInfo};
+use crate::{
+    Departure, JobProgress, JobRecord, ParticipantInfo, ParticipantKind, Profile, RoomInfo,
+    SavedRoom,
+};
 
 /// The most dispatches of a room.
 const MAX_DISPATCHES: usize = 64;
@@ -26,7 +31,11 @@ impl Dispatch {
 pub struct RoomSnapshot {
     pub info: RoomInfo,
     pub participants: Vec<ParticipantInfo>,
+    /// The participants that are on their way from another node.
+    pub expected: Vec<ParticipantInfo>,
     pub dispatches: Vec<Arc<Dispatch>>,
+    /// Includes the jobs that have come with the room from another node.
+    pub jobs: Vec<JobRecord>,
     /// The agents that have left by themselves and have not returned, oldest first; 64 at most.
     pub departed_agents: Vec<AgentDeparture>,
     /// The outbound calls that have begun in the room, including those that have ended.
@@ -45,6 +54,7 @@ pub struct AgentDeparture {
 #[derive(Default)]
 pub(crate) struct Dispatches {
     all: Vec<Arc<Dispatch>>,
+    jobs: Vec<JobRecord>,
     departures: Vec<AgentDeparture>,
     dialled_calls: u64,
     dialling_dispatches: Vec<DispatchId>,
@@ -61,6 +71,79 @@ impl Dispatches {
 
     pub(crate) fn remove(&mut self, id: &str) {
         self.all.retain(|dispatch| dispatch.id.as_str() != id);
+        self.forget_orphans();
+    }
+
+    pub(crate) fn all(&self) -> &[Arc<Dispatch>] {
+        &self.all
+    }
+
+    pub(crate) fn jobs(&self) -> &[JobRecord] {
+        &self.jobs
+    }
+
+    /// Returns whether anything has changed.
+    pub(crate) fn keep_job(&mut self, job: JobRecord) -> bool {
+        if self.jobs.contains(&job) || self.all.iter().all(|one| one.id != job.dispatch) {
+            return false;
+        }
+        self.forget_job(&job.id);
+        self.jobs.push(job);
+        true
+    }
+
+    pub(crate) fn forget_job(&mut self, id: &JobId) {
+        self.jobs.retain(|job| job.id != *id);
+    }
+
+    pub(crate) fn has_started_job(&self) -> bool {
+        let mut jobs = self.jobs.iter();
+        jobs.any(|job| job.progress == JobProgress::Started)
+    }
+
+    /// Takes all dispatches and jobs of a room that was handed over.
+    pub(crate) fn adopt(&mut self, saved: &SavedRoom) {
+        for dispatch in &saved.dispatches {
+            self.add_with_jobs(dispatch, saved);
+        }
+    }
+
+    /// Takes the dispatches and jobs of a lost room.
+    pub(crate) fn inherit(&mut self, former: &SavedRoom) {
+        let mut missing = former.dispatches.clone();
+        missing.retain(|one| self.all.iter().all(|own| own.id != one.id));
+        // A newcomer may have opened this room first, and requested the same agents. Those know no conversation.
+        self.all
+            .retain(|own| missing.iter().all(|one| one.agent != own.agent));
+        self.forget_orphans();
+        for dispatch in &missing {
+            let mut jobs = former.jobs.iter();
+            let is_assigned =
+                jobs.any(|job| job.dispatch == dispatch.id && job.assignment.is_some());
+            // The only assignment of such a job may have been made after the last checkpoint.
+            if is_assigned || dispatch.agent.restart_policy != Dispatch::RESTART_NEVER {
+                self.add_with_jobs(dispatch, former);
+            }
+        }
+    }
+
+    fn add_with_jobs(&mut self, dispatch: &Arc<Dispatch>, saved: &SavedRoom) {
+        if self.all.len() >= MAX_DISPATCHES {
+            return;
+        }
+        self.all.push(Arc::clone(dispatch));
+        for job in saved.jobs.iter().filter(|job| job.dispatch == dispatch.id) {
+            if job.has_dialled {
+                self.mark_dialled(&dispatch.id);
+            }
+            self.jobs.push(job.clone());
+        }
+    }
+
+    /// Deletes the records of jobs whose dispatch was withdrawn.
+    fn forget_orphans(&mut self) {
+        self.jobs
+            .retain(|job| self.all.iter().any(|one| one.id == job.dispatch));
     }
 
     /// Keeps only the dispatches of `agent_name`, and adds one if there is none.
@@ -73,6 +156,7 @@ impl Dispatches {
         let first = self.all.first().map(|first| first.agent.clone());
         self.all
             .retain(|dispatch| Some(&*dispatch.agent.agent_name) == agent_name);
+        self.forget_orphans();
         if let Some(name) = agent_name.filter(|_| self.all.is_empty()) {
             let agent = AgentDispatch {
                 agent_name: name.into(),
@@ -114,11 +198,14 @@ impl Dispatches {
         &self,
         info: RoomInfo,
         participants: Vec<ParticipantInfo>,
+        expected: Vec<ParticipantInfo>,
     ) -> RoomSnapshot {
         RoomSnapshot {
             info,
             participants,
+            expected,
             dispatches: self.all.clone(),
+            jobs: self.jobs.clone(),
             departed_agents: self.departures.clone(),
             dialled_calls: self.dialled_calls,
         }

@@ -4,22 +4,27 @@
 //! [`Output`] lists the actions that follow from them. It has no lock, socket or clock: `tandem-rooms` finds rooms by
 //! name and carries out their outputs. Read [`Room`] and [`MediaPath`] first.
 
+mod arrivals;
 mod audience;
 mod departure;
 mod dispatch;
 mod info;
+mod job;
 mod lifecycle;
 mod output;
 mod participant;
 mod profile;
 mod room;
+mod saved;
 mod timeouts;
 mod track;
 
+pub use arrivals::ARRIVAL_TIMEOUT;
 pub use audience::{Audience, TrackPermission};
 pub use departure::{Departure, RemovalReason};
 pub use dispatch::{AgentDeparture, Dispatch, RoomSnapshot, TooManyDispatches};
 pub use info::{ParticipantInfo, RoomInfo};
+pub use job::{Assignment, JobKind, JobProgress, JobRecord};
 pub use lifecycle::{EndReason, Lifecycle, LifecycleEvent};
 pub use output::{MediaPath, Notification, Output};
 pub use profile::{ClientFeatures, ParticipantKind, Permissions, Profile, Publishing, Reception};
@@ -27,5 +32,6 @@ pub use room::{
     JoinError, MAX_TRACKS, PublishError, Room, Subject, SubscribeError, UnknownParticipant,
     UnknownTrack,
 };
+pub use saved::SavedRoom;
 pub use timeouts::Timeouts;
 pub use track::{TrackFeatures, TrackInfo, TrackKind, TrackSource};

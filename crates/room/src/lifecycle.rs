@@ -7,6 +7,8 @@ use crate::{Departure, ParticipantInfo, RoomInfo, TrackInfo};
 pub struct LifecycleEvent {
     pub room: RoomInfo,
     pub change: Lifecycle,
+    /// Whether the subject only changes its node. To applications, it then neither begins nor ends.
+    pub is_move: bool,
 }
 
 /// A beginning or an end. They are nested: tracks end before their participant, and participants before their room.

@@ -219,6 +219,12 @@ impl Participant {
         self.version += 1;
     }
 
+    /// Continues a participation that has begun on another node. Clients ignore updates with a lower version.
+    pub(crate) fn continue_from(&mut self, former: &ParticipantInfo) {
+        self.profile.joined_at = former.joined_at;
+        self.version = former.version.saturating_add(1);
+    }
+
     /// An empty value removes the attribute.
     pub(crate) fn merge_attributes(&mut self, changes: &[(&str, &str)]) {
         let attributes = &mut self.profile.attributes;

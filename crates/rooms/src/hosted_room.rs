@@ -1,3 +1,5 @@
+mod moves;
+
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::Instant;
@@ -17,11 +19,14 @@ use tracing::field::{DisplayValue, display};
 use crate::instance::Instance;
 use crate::join::CALL_ID;
 use crate::recorders::{RecorderSink, Recorders};
+use crate::recordings::Recordings;
 use crate::router::{IdMap, MediaRouter};
 use crate::{
     ChangedRooms, Data, EntryNode, Join, Joined, ParticipantHandle, ParticipantSink, Replaces,
     RoomEvent, RoomObserver, RoomUpdate,
 };
+
+pub(crate) use moves::{Gathering, MovingRoom};
 
 /// A room of this node. Carries out what its state machine decides.
 pub(crate) struct HostedRoom {
@@ -48,6 +53,9 @@ pub(crate) struct HostedRoom {
     recorders: Option<Recorders>,
     /// `None` until a caller of another node joins.
     watchers: Option<watch::Sender<()>>,
+    recordings: Recordings,
+    /// `None` unless the room has come from another node.
+    gathering: Option<Gathering>,
 }
 
 /// How many messages of API clients are remembered.
@@ -78,6 +86,8 @@ impl HostedRoom {
             opened_or_ended,
             recorders: None,
             watchers: None,
+            recordings: Recordings::default(),
+            gathering: None,
         }
     }
 
@@ -137,14 +147,6 @@ impl HostedRoom {
         self.watchers.get_or_insert_default().subscribe()
     }
 
-    /// Stops the events for a participant.
-    pub(crate) fn take_sink(
-        &mut self,
-        participant: &ParticipantSid,
-    ) -> Option<Arc<dyn ParticipantSink>> {
-        self.sink_by_participant.remove(participant)
-    }
-
     /// Whether the room must be discarded.
     pub(crate) fn has_ended(&self) -> bool {
         self.has_ended
@@ -178,8 +180,13 @@ impl HostedRoom {
             debug!(room = %self.state.sid(), call, "a participant is refused: audio would leave its regions");
             return Err(JoinError::OutsideResidency);
         };
-        let sid = ParticipantSid::from_random(rand::random());
-        let track = caller_track(&sid, &join.identity).expect("a generated id is short");
+        let sid = self
+            .state
+            .expected_sid(&join.identity, join.kind, &join.attributes)
+            // Another node has chosen this sid, and the id of a caller's track is longer.
+            .filter(|sid| caller_track(sid, "").is_ok())
+            .map_or_else(|| ParticipantSid::from_random(rand::random()), Clone::clone);
+        let track = caller_track(&sid, &join.identity).expect("the id is short");
         debug!(
             room = %self.state.sid(),
             participant = %sid,
@@ -288,6 +295,9 @@ impl HostedRoom {
         if self.state.is_over(now) {
             debug!(room = %self.state.sid(), "a room has been empty for its timeout");
             self.update(|room| room.handle_timeout(now));
+        } else if self.state.has_overdue_arrival(now) {
+            debug!(room = %self.state.sid(), "a participant has not followed its room");
+            self.update(|room| room.handle_timeout(now));
         }
     }
 
@@ -295,6 +305,7 @@ impl HostedRoom {
     pub(crate) fn update<T>(&mut self, change: impl FnOnce(&mut Room) -> T) -> T {
         // Also before the change: a room that has just lost its last dispatch still has agents to stop.
         let named_agent = self.state.names_agent();
+        let revision = self.state.revision();
         let result = change(&mut self.state);
         self.changed
             .add(self.state.name(), named_agent || self.state.names_agent());
@@ -334,6 +345,9 @@ impl HostedRoom {
                     self.opened_or_ended.add(self.state.name(), false);
                 }
             }
+        }
+        if self.state.revision() != revision {
+            self.report_revision();
         }
         self.follow_with_recorders();
         if let Some(watchers) = &self.watchers {
@@ -383,6 +397,7 @@ impl HostedRoom {
         let subjects = self.state.take_new_subjects();
         for subject in &subjects {
             if let Subject::RecordedCaller(caller) = subject
+                && !self.recordings.take_informed(caller)
                 && let Some(sink) = self.sink_by_participant.get(caller)
             {
                 sink.room_event(RoomEvent::Recorded);
@@ -392,8 +407,8 @@ impl HostedRoom {
     }
 
     fn follow_with_recorders(&mut self) {
-        self.with_subjects
-            .add(self.state.name(), self.state.may_have_subjects());
+        let is_relevant = self.state.may_have_subjects() || self.recordings.has_inherited();
+        self.with_subjects.add(self.state.name(), is_relevant);
         if let Some(recorders) = &mut self.recorders {
             recorders.follow(&self.state, &self.router);
         }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use tandem_model::{
     Attributes, ParticipantSid, Residency, RoomConfig, RoomName, RoomSid, Timestamp,
 };
-use tandem_room::{ClientFeatures, ParticipantKind, Permissions};
+use tandem_room::{ClientFeatures, ParticipantKind, Permissions, SavedRoom};
 use tandem_rtc_io::PeerId;
 use tandem_rtp_io::LegId;
 
@@ -34,6 +34,8 @@ pub struct Join {
     pub client: Option<Box<Client>>,
     /// Settings of the room, if this request creates it.
     pub room_config: Option<Box<RoomConfig>>,
+    /// The room as a caller has known it before it lost its node. A new instance continues it, with its agents.
+    pub former_room: Option<Arc<SavedRoom>>,
     pub replaces: Replaces,
     /// The regions in which the room may be while this participant is in it.
     pub residency: Residency,

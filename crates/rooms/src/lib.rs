@@ -14,6 +14,7 @@ mod instance;
 mod join;
 mod observer;
 mod recorders;
+mod recordings;
 mod registry;
 mod router;
 mod rpc;
@@ -24,12 +25,14 @@ pub use checkpoint::Checkpoint;
 pub use cluster::{
     Backend, BackendError, Change, Cluster, Dial, ENTER_TIMEOUT, Entering, Listing,
     NodeUnreachable, ParticipantLink, PlainDial, REQUEST_TIMEOUT, RelayedAudio, RemoteParticipant,
-    RoomNode, RoomNodeState, STREAM_BOUND, Service,
+    RoomMover, RoomNode, RoomNodeState, STREAM_BOUND, Service, decode_room, encode_room,
 };
 pub use entry_node::{EntryNode, Sharing};
 pub use join::{Client, Join, Joined, ParticipantHandle, Replaces};
 pub use observer::RoomObserver;
 pub use recorders::{RecorderSink, VoiceSource};
+pub use recordings::RecordingRequest;
+pub use registry::moves::JobsUpdate;
 pub use registry::recording::NewSubjects;
 pub use registry::{NoSuchRoom, RoomDefaults, Rooms};
 pub use router::{Bridge, Engines};
@@ -38,7 +41,7 @@ pub use sink::{Data, NotEntered, ParticipantSink, RoomEvent, RoomUpdate, Sender}
 pub use tandem_room::{
     Audience, ClientFeatures, Departure, Dispatch, EndReason, JoinError, Lifecycle, LifecycleEvent,
     MAX_TRACKS, ParticipantInfo, ParticipantKind, Permissions, PublishError, Publishing,
-    RemovalReason, RoomInfo, RoomSnapshot, Subject, SubscribeError, TooManyDispatches,
+    RemovalReason, RoomInfo, RoomSnapshot, SavedRoom, Subject, SubscribeError, TooManyDispatches,
     TrackFeatures, TrackInfo, TrackKind, TrackPermission, TrackSource, UnknownParticipant,
     UnknownTrack,
 };

@@ -19,6 +19,11 @@ pub trait RecorderSink: ParticipantSink {
 
     /// Called once, when the subject of the recording is gone or the recorder is no longer in the room.
     fn end(&self);
+
+    /// Whether the recording leaves out the audio for now. It then also begins paused on the room's next node.
+    fn is_paused(&self) -> bool {
+        false
+    }
 }
 
 /// The track that a frame of audio belongs to.
@@ -71,6 +76,10 @@ impl Recorders {
 
     pub(crate) fn is_empty(&self) -> bool {
         self.list.load().is_empty()
+    }
+
+    pub(crate) fn has_paused(&self) -> bool {
+        self.list.load().iter().any(|one| one.sink.is_paused())
     }
 
     /// Follows a change of the room: ends recordings, and connects new tracks.

@@ -1,5 +1,6 @@
 mod checkpoint;
 mod dispatches;
+pub(crate) mod moves;
 mod observer;
 mod placement;
 mod playout;
@@ -12,7 +13,9 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
-use tandem_model::{Attributes, Residency, RoomConfig, RoomName, RoomSid, Timestamp, TrackId};
+use tandem_model::{
+    Attributes, JobId, Residency, RoomConfig, RoomName, RoomSid, Timestamp, TrackId,
+};
 use tandem_room::{
     Audience, Departure, JoinError, ParticipantInfo, Permissions, PublishError, Room, RoomInfo,
     SubscribeError, Timeouts, TrackInfo, UnknownParticipant, UnknownTrack,
@@ -50,6 +53,10 @@ struct Shared {
 #[derive(Default)]
 struct Shard {
     rooms_by_name: HashMap<RoomName, Box<HostedRoom>, RandomState>,
+    /// Rooms that another node continues. They carry the audio of their participants until those have followed.
+    leaving_by_name: HashMap<RoomName, Box<HostedRoom>, RandomState>,
+    /// The jobs that have gone to another node with their rooms, until the dispatcher has learned that.
+    moved_jobs: HashMap<RoomName, Vec<JobId>, RandomState>,
 }
 
 /// Default settings of rooms that an API client creates.
@@ -122,17 +129,28 @@ impl Rooms {
         let room = match shard.rooms_by_name.get_mut(&join.room) {
             Some(room) => room,
             None => {
-                let unset = RoomConfig::default();
-                let config = join.room_config.as_deref().unwrap_or(&unset);
-                let timeouts = match join.client {
-                    Some(_) => self.client_timeouts(),
-                    None => self.call_timeouts(),
-                };
-                let room = self.new_room(&join.room, config, &join.attributes, timeouts, join.at);
+                let room = self.room_for(&join);
                 shard.rooms_by_name.entry(join.room.clone()).or_insert(room)
             }
         };
+        if let Some(former) = &join.former_room {
+            room.inherit(former, join.at);
+        }
         room.join(join, entry_node)
+    }
+
+    /// The room that its first participant opens.
+    fn room_for(&self, join: &Join) -> Box<HostedRoom> {
+        if let Some(former) = &join.former_room {
+            return self.new_successor(&join.room, former, join.at);
+        }
+        let unset = RoomConfig::default();
+        let config = join.room_config.as_deref().unwrap_or(&unset);
+        let timeouts = match join.client {
+            Some(_) => self.client_timeouts(),
+            None => self.call_timeouts(),
+        };
+        self.new_room(&join.room, config, &join.attributes, timeouts, join.at)
     }
 
     /// Leaves a room. Does nothing if the participant was already removed.
@@ -143,15 +161,13 @@ impl Rooms {
     /// [`Self::leave`] with the reason that the other participants learn.
     pub fn depart(&self, handle: &ParticipantHandle, reason: Departure) {
         let now = Instant::now();
-        self.change(&handle.room, |room| {
-            room.leave(&handle.participant, reason, now)
-        });
+        self.change_of(handle, |room| room.leave(&handle.participant, reason, now));
     }
 
     /// Leaves a room but keeps the leg, which has moved to a room of another node.
     pub fn leave_with_leg(&self, handle: &ParticipantHandle) {
         let now = Instant::now();
-        self.change(&handle.room, |room| {
+        self.change_of(handle, |room| {
             room.release_leg(&handle.participant);
             room.leave_with_leg(&handle.participant, now);
         });
@@ -161,21 +177,21 @@ impl Rooms {
     /// them.
     pub fn hand_over_leg(&self, old: &ParticipantHandle, new: &ParticipantHandle) {
         let now = Instant::now();
-        self.change(&old.room, |room| room.leave_with_leg(&old.participant, now));
+        self.change_of(old, |room| room.leave_with_leg(&old.participant, now));
         self.change(&new.room, |room| room.adopt_leg(&new.participant));
     }
 
     /// Merges attributes into a participant's. An empty value removes the attribute. Does nothing if the participant
     /// has left.
     pub fn set_attributes(&self, handle: &ParticipantHandle, attributes: &[(&str, &str)]) {
-        self.change(&handle.room, |room| {
+        self.change_of(handle, |room| {
             room.update(|room| room.set_attributes(&handle.participant, attributes))
         });
     }
 
     /// Changes the name and the metadata of a participant. Empty texts change nothing.
     pub fn set_description(&self, handle: &ParticipantHandle, name: &str, metadata: &str) {
-        self.change(&handle.room, |room| {
+        self.change_of(handle, |room| {
             room.update(|room| room.set_description(&handle.participant, name, metadata))
         });
     }
@@ -189,17 +205,13 @@ impl Rooms {
         handle: &ParticipantHandle,
         track: TrackInfo,
     ) -> Result<(), PublishError> {
-        self.change(&handle.room, |room| {
-            room.publish(&handle.participant, track)
-        })
-        .unwrap_or(Err(PublishError::UnknownParticipant))
+        self.change_of(handle, |room| room.publish(&handle.participant, track))
+            .unwrap_or(Err(PublishError::UnknownParticipant))
     }
 
     /// Ends a track of a client. Does nothing if it has already ended.
     pub fn unpublish(&self, handle: &ParticipantHandle, track: &TrackId) {
-        self.change(&handle.room, |room| {
-            room.unpublish(&handle.participant, track)
-        });
+        self.change_of(handle, |room| room.unpublish(&handle.participant, track));
     }
 
     /// Mutes or unmutes a track.
@@ -212,7 +224,7 @@ impl Rooms {
         track: &TrackId,
         is_muted: bool,
     ) -> Result<(), UnknownTrack> {
-        self.change(&handle.room, |room| {
+        self.change_of(handle, |room| {
             room.update(|room| room.set_muted(&handle.participant, track, is_muted))
         })
         .unwrap_or(Err(UnknownTrack))
@@ -228,7 +240,7 @@ impl Rooms {
         track: &TrackId,
         is_subscribed: bool,
     ) -> Result<(), SubscribeError> {
-        self.change(&handle.room, |room| {
+        self.change_of(handle, |room| {
             room.update(|room| room.set_subscribed(&handle.participant, track, is_subscribed))
         })
         .unwrap_or(Err(SubscribeError::UnknownParticipant))
@@ -236,21 +248,21 @@ impl Rooms {
 
     /// Mutes or unmutes a track on behalf of an API client. Does nothing if the track has ended.
     pub fn mute(&self, handle: &ParticipantHandle, track: &TrackId, is_muted: bool) {
-        self.change(&handle.room, |room| {
+        self.change_of(handle, |room| {
             room.mute(&handle.participant, track, is_muted)
         });
     }
 
     /// Replaces the permissions of a participant. Tracks that they no longer allow are unpublished.
     pub fn set_permissions(&self, handle: &ParticipantHandle, permissions: Permissions) {
-        self.change(&handle.room, |room| {
+        self.change_of(handle, |room| {
             room.set_permissions(&handle.participant, permissions)
         });
     }
 
     /// Restricts the participants that receive a client's tracks.
     pub fn set_audience(&self, handle: &ParticipantHandle, audience: Audience) {
-        self.change(&handle.room, |room| {
+        self.change_of(handle, |room| {
             room.update(|room| room.set_audience(&handle.participant, audience))
         });
     }
@@ -258,7 +270,7 @@ impl Rooms {
     /// Asks a client to continue in another room.
     pub fn move_client(&self, handle: &ParticipantHandle, destination: RoomInfo) {
         let moved = RoomUpdate::Moved(Arc::new(destination));
-        self.change(&handle.room, |room| {
+        self.change_of(handle, |room| {
             tracing::debug!(room = %room.state().sid(), participant = %handle.participant, "a client is asked to move");
 room.show_to(&handle.participant, &moved)
         });
@@ -279,7 +291,7 @@ room.show_to(&handle.participant, &moved)
     /// A snapshot of a participant; `None` if it has left.
     #[must_use]
     pub fn participant_of(&self, handle: &ParticipantHandle) -> Option<ParticipantInfo> {
-        self.change(&handle.room, |room| {
+        self.change_of(handle, |room| {
             room.state().participant_by_sid(&handle.participant)
         })?
     }
@@ -312,16 +324,16 @@ room.show_to(&handle.participant, &moved)
     /// Sends a message of a participant to others in its room.
     /// Returns the number of its receivers.
     pub fn send(&self, from: &ParticipantHandle, data: Data) -> usize {
-        self.change(&from.room, |room| room.send(Some(&from.participant), data))
+        self.change_of(from, |room| room.send(Some(&from.participant), data))
             .unwrap_or(0)
     }
 
     /// The current attributes of a participant; `None` if it has left.
     #[must_use]
     pub fn attributes(&self, handle: &ParticipantHandle) -> Option<Attributes> {
-        let shard = self.shard(&handle.room);
-        let room = shard.rooms_by_name.get(&handle.room)?.state();
-        room.attributes(&handle.participant).cloned()
+        self.change_of(handle, |room| {
+            room.state().attributes(&handle.participant).cloned()
+        })?
     }
 
     /// Whether this node hosts the room.
@@ -451,21 +463,29 @@ room.show_to(&handle.participant, &moved)
         let sid = RoomSid::from_random(rand::random());
         tracing::debug!(room = %sid, "a room is opened");
         let state = Room::new(sid, name.clone(), config, defaults, at, Instant::now());
+        let mut room = self.host(state);
+        // The observer comes first, so that it learns of the room's start before any other event.
+        self.add_observer(&mut room);
+        room.update(|room| dispatches::add_configured(room, config, first_participant, at));
+        room
+    }
+
+    fn host(&self, state: Room) -> Box<HostedRoom> {
         let mix = MixId(self.shared.next_mix.fetch_add(1, Ordering::Relaxed));
         let router = MediaRouter::new(Arc::clone(&self.shared.bridge), mix);
-        let mut room = Box::new(HostedRoom::new(
+        Box::new(HostedRoom::new(
             state,
             router,
             Arc::clone(&self.shared.changed),
             Arc::clone(&self.shared.with_subjects),
             Arc::clone(&self.shared.opened_or_ended),
-        ));
-        // The observer comes first, so that it learns of the room's start before any other event.
+        ))
+    }
+
+    fn add_observer(&self, room: &mut HostedRoom) {
         if let Some(observer) = self.shared.observer.get() {
             room.observe(Arc::clone(observer));
         }
-        room.update(|room| dispatches::add_configured(room, config, first_participant, at));
-        room
     }
 
     /// The timeouts of a room that a client creates.
@@ -487,19 +507,47 @@ room.show_to(&handle.participant, &moved)
 
     /// Changes a room, and discards it if that has ended it. `None` if the room does not exist.
     fn change<T>(&self, name: &RoomName, change: impl FnOnce(&mut HostedRoom) -> T) -> Option<T> {
-        let mut shard = self.shard(name);
-        let room = shard.rooms_by_name.get_mut(name)?;
-        let result = change(room);
-        if room.has_ended() {
-            shard.rooms_by_name.remove(name);
+        self.shard(name).change(name, change)
+    }
+
+    /// [`Self::change`] for the room of a participant, which may be one that is leaving this node.
+    fn change_of<T>(
+        &self,
+        handle: &ParticipantHandle,
+        change: impl FnOnce(&mut HostedRoom) -> T,
+    ) -> Option<T> {
+        let mut shard = self.shard(&handle.room);
+        match shard.leaving_room_of(handle) {
+            Some(room) => Some(change(room)),
+            None => shard.change(&handle.room, change),
         }
-        Some(result)
     }
 
     fn shard(&self, name: &RoomName) -> MutexGuard<'_, Shard> {
         let hash = self.shared.hasher.hash_one(name);
         let index = usize::try_from(hash % SHARDS as u64).expect("a remainder below 16 fits");
         locked(&self.shared.shards[index])
+    }
+}
+
+impl Shard {
+    fn change<T>(
+        &mut self,
+        name: &RoomName,
+        change: impl FnOnce(&mut HostedRoom) -> T,
+    ) -> Option<T> {
+        let room = self.rooms_by_name.get_mut(name)?;
+        let result = change(room);
+        if room.has_ended() {
+            self.rooms_by_name.remove(name);
+        }
+        Some(result)
+    }
+
+    fn leaving_room_of(&mut self, handle: &ParticipantHandle) -> Option<&mut HostedRoom> {
+        let room = self.leaving_by_name.get_mut(&handle.room)?;
+        room.state().identity(&handle.participant)?;
+        Some(room)
     }
 }
 

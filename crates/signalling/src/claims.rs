@@ -5,11 +5,14 @@ use serde_json::{Map, Value};
 use tandem_model::RoomName;
 use tandem_rooms::{Permissions, Publishing, TrackSource};
 
-/// The claim that binds an agent's token to the instance of the room that has its job: a map from name to sid.
+/// The claim that binds an agent's token to the instance of the room that has assigned its job: a map from name to sid.
 pub(crate) const ROOM_SIDS: &str = "tandemRoomSids";
 
 /// The claim that binds an agent's token to one assignment of its job: a [`JobClaim`].
 pub(crate) const JOB: &str = "tandemJob";
+
+/// The claim in which an agent carries its job and its dispatch, in case its room is lost: base64 of a saved room.
+pub(crate) const SAVED_JOB: &str = "tandemSavedJob";
 
 /// The value of the claim [`JOB`].
 #[derive(Serialize, Deserialize)]

@@ -5,7 +5,8 @@ use tandem_api_base::endpoints::Endpoints;
 use tandem_control_plane::Vault;
 use tandem_recorder::{Layout, Recorder, RecordingError};
 use tandem_rooms::{
-    ECHO_ROOM, NewSubjects, ParticipantInfo, RoomInfo, RoomSnapshot, Rooms, Subject,
+    ECHO_ROOM, NewSubjects, ParticipantInfo, RecordingRequest, RoomInfo, RoomSnapshot, Rooms,
+    Subject,
 };
 use tandem_telemetry::instruments;
 use tandem_wire::livekit as wire;
@@ -14,6 +15,7 @@ use wire::participant_egress_request::Options as ParticipantOptions;
 
 use super::config::{CallLayout, RecordingsConfig};
 use super::from_wire::Plan;
+use super::requested::plan_again;
 
 /// Starts the recordings that calls and the settings of rooms request.
 pub(super) struct Automatic {
@@ -44,16 +46,39 @@ impl Automatic {
     fn start(&self, new: &NewSubjects) {
         let egress = self.egress(new).unwrap_or_default();
         for subject in &new.subjects {
-            let Some(plan) = self.plan(&new.room, &egress, subject) else {
-                continue;
-            };
-            let mut request = plan.lenient();
-            self.endpoints.replace_forbidden(&mut request);
-            match self.recorder.start(request) {
-                // The room may have ended since it reported the subject.
-                Ok(_) | Err(RecordingError::NoRoom) => {}
-                Err(error) => report(&new.room.info, &error),
+            if let Some(plan) = self.plan(&new.room, &egress, subject) {
+                self.start_plan(plan, new, None);
             }
+        }
+        for kept in &new.inherited {
+            match plan_again(kept, &new.room) {
+                Ok(plan) => self.start_plan(plan, new, Some(kept)),
+                // The room repeats the request while participants are on their way.
+                Err(error) => {
+                    tracing::debug!(room = %new.room.info.sid, code = ?error.code, "a recording of the former node cannot go on now")
+                }
+            }
+        }
+    }
+
+    /// `kept` is the request of an API client, if the recording continues one of the room's former node.
+    fn start_plan(&self, plan: Plan, new: &NewSubjects, kept: Option<&RecordingRequest>) {
+        let room = &new.room.info;
+        let mut request = plan.lenient();
+        self.endpoints.replace_forbidden(&mut request);
+        let started = if new.is_paused {
+            self.recorder.start_paused(request)
+        } else {
+            self.recorder.start(request)
+        };
+        match (started, kept) {
+            (Ok(id), Some(kept)) => {
+                self.rooms
+                    .keep_recording(&room.name, &id.to_string(), kept.clone())
+            }
+            // The room may have ended since it reported the subject.
+            (Ok(_) | Err(RecordingError::NoRoom), _) => {}
+            (Err(error), _) => report(room, &error),
         }
     }
 

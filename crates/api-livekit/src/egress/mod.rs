@@ -7,6 +7,7 @@ mod file_name;
 mod from_wire;
 mod links;
 mod refused_methods;
+mod requested;
 mod start_request;
 mod subjects;
 mod to_wire;
@@ -25,16 +26,15 @@ use tandem_api_base::messages::from_wire::room_name;
 use tandem_api_base::shutdown::until;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
 use tandem_recorder::{Filter, Recorder, Recording, RecordingError, RecordingId, Status};
-use tandem_rooms::{Cluster, RoomSnapshot};
+use tandem_rooms::Cluster;
 use tandem_wire::livekit as wire;
 use tokio::sync::watch;
 
 use automatic::Automatic;
 use config::RecordingsConfig;
 use events::EgressWebhooks;
-use from_wire::Plan;
 use links::Links;
-use subjects::{find_audio_track, find_participant};
+use requested::StartRequest;
 use to_wire::{egress_info, recording_failed};
 
 const SERVICE: &str = "livekit.Egress";
@@ -102,9 +102,7 @@ impl EgressService {
         context: &Context,
         request: wire::StartEgressRequest,
     ) -> Outcome {
-        let plan = |room: &RoomSnapshot| start_request::plan(room, &request);
-        self.start_recording(context, "StartEgress", &request, &request.room_name, plan)
-            .await
+        self.start_recording(context, &request).await
     }
 
     /// `StartRoomCompositeEgress`: records the audio of a whole room.
@@ -113,15 +111,7 @@ impl EgressService {
         context: &Context,
         request: wire::RoomCompositeEgressRequest,
     ) -> Outcome {
-        let plan = |room: &RoomSnapshot| Ok(Plan::of_room(&room.info, &request));
-        self.start_recording(
-            context,
-            "StartRoomCompositeEgress",
-            &request,
-            &request.room_name,
-            plan,
-        )
-        .await
+        self.start_recording(context, &request).await
     }
 
     pub(crate) async fn start_participant_egress(
@@ -129,18 +119,7 @@ impl EgressService {
         context: &Context,
         request: wire::ParticipantEgressRequest,
     ) -> Outcome {
-        let plan = |room: &RoomSnapshot| {
-            let found = find_participant(room, &request.identity)?;
-            Ok(Plan::of_participant(&room.info, found, &request))
-        };
-        self.start_recording(
-            context,
-            "StartParticipantEgress",
-            &request,
-            &request.room_name,
-            plan,
-        )
-        .await
+        self.start_recording(context, &request).await
     }
 
     pub(crate) async fn start_track_egress(
@@ -148,23 +127,7 @@ impl EgressService {
         context: &Context,
         request: wire::TrackEgressRequest,
     ) -> Outcome {
-        let plan = |room: &RoomSnapshot| {
-            let track = find_audio_track(room, &request.track_id)?;
-            Ok(Plan::of_track(
-                &room.info,
-                track.publisher,
-                track.id,
-                &request,
-            ))
-        };
-        self.start_recording(
-            context,
-            "StartTrackEgress",
-            &request,
-            &request.room_name,
-            plan,
-        )
-        .await
+        self.start_recording(context, &request).await
     }
 
     /// `StopEgress`: ends a recording of any node.
@@ -286,24 +249,22 @@ impl EgressService {
     }
 
     /// Starts a recording on the node of its room. The answer waits until the file exists.
-    async fn start_recording(
-        &self,
-        context: &Context,
-        method: &str,
-        request: &impl Message,
-        room: &str,
-        plan: impl FnOnce(&RoomSnapshot) -> Result<Plan, ApiError>,
-    ) -> Outcome {
+    async fn start_recording<R: StartRequest>(&self, context: &Context, request: &R) -> Outcome {
         context.caller.check(Grant::RoomRecord)?;
-        let Some(room) = self.rooms.here().snapshot(&room_name("room_name", room)?) else {
+        let name = room_name("room_name", request.room_name())?;
+        let Some(room) = self.rooms.here().snapshot(&name) else {
             return self
                 .forwarder
-                .to_room_node(context, (SERVICE, method), request)
+                .to_room_node(context, (SERVICE, R::METHOD), request)
                 .await;
         };
-        let request = plan(&room)?.strict()?;
+        let kept = request.to_kept();
+        let request = request.plan(&room)?.strict()?;
         self.endpoints.check_request(&request).await?;
         let id = self.recorder.start(request).map_err(recording_failed)?;
+        self.rooms
+            .here()
+            .keep_recording(&name, &id.to_string(), kept);
         let recording = self.recorder.get(id).await.map_err(recording_failed)?;
         if recording.status == Status::Failed {
             return Err(ApiError::new(

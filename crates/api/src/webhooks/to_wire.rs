@@ -8,7 +8,9 @@ use tandem_api_base::messages::to_wire::{departed, participant, room, track};
 use tandem_call_log::{CallEvent, CallRecord, CallState, Direction, TransferStep};
 use tandem_coordination::usage::QuotaOwner;
 use tandem_model::CallId;
-use tandem_rooms::{Departure, EndReason, Lifecycle, LifecycleEvent, ParticipantInfo, TrackInfo};
+use tandem_rooms::{
+    Departure, EndReason, Lifecycle, LifecycleEvent, ParticipantInfo, RoomInfo, TrackInfo,
+};
 use tandem_wire::{canonical_json, livekit as wire};
 
 /// The fields of an event in a room. The values are messages in their canonical JSON form.
@@ -101,7 +103,14 @@ enum Owner<'a> {
 
 /// The event for a change in a room. An event that begins something comes with the final event to send if this node
 /// stops first.
-pub(super) fn room_report(LifecycleEvent { room: info, change }: &LifecycleEvent) -> Report {
+pub(super) fn room_report(event: &LifecycleEvent) -> Report {
+    let mut report = change_report(&event.room, &event.change);
+    // In a move, only the duty to send the final event passes from one node to the other.
+    report.event.take_if(|_| event.is_move);
+    report
+}
+
+fn change_report(info: &RoomInfo, change: &Lifecycle) -> Report {
     let room = canonical_json("livekit.Room", &room(info));
     let event = |name, detail| {
         Event::livekit(

@@ -305,6 +305,7 @@ impl Servers {
             leg: None,
             client: None,
             room_config: None,
+            former_room: None,
             residency: Residency::ANYWHERE,
             replaces: Replaces::Anybody,
             sink: Arc::new(Silent),

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -14,6 +15,7 @@ use tandem_model::{
     Residency, Revision, RoomName, Timestamp, TrunkId,
 };
 use tandem_registrar::SavedPhone;
+use tandem_rooms::{SavedRoom, decode_room};
 use tandem_rtp_proto::sdp::{Encryption, Policy, SavedSession};
 use tandem_rtp_proto::srtp::Seed;
 use tandem_rtp_proto::{Codec, Trust};
@@ -77,6 +79,7 @@ pub(crate) fn call(id: &CallId, facts: Bytes) -> Option<SavedCall> {
         },
         session: session(media)?,
         entry,
+        room: room(call.room_state),
         has_moved,
         request: optional(call.request, OutboundRequest::decode)?,
         session_expires: call.session_expires,
@@ -235,6 +238,18 @@ fn session(media: wire::SavedMedia) -> Option<SavedSession> {
         description: media.description,
         peer_description: media.peer_description,
     })
+}
+
+/// A call is worth more than the state of its room, so it also continues if that cannot be read.
+fn room(state: Bytes) -> Option<Arc<SavedRoom>> {
+    if state.is_empty() {
+        return None;
+    }
+    decode_room(state)
+        .inspect_err(
+            |error| tracing::warn!(%error, "the room of a saved call starts again from its rule"),
+        )
+        .ok()
 }
 
 fn entry(participant: wire::SavedParticipant) -> Option<Entry> {

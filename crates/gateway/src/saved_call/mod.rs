@@ -6,12 +6,14 @@ pub(crate) mod to_wire;
 
 use std::fmt;
 use std::net::IpAddr;
+use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_call_log::CallRecord;
 use tandem_coordination::outbound::OutboundRequest;
 use tandem_dispatch::Entry;
 use tandem_registrar::SavedPhone;
+use tandem_rooms::SavedRoom;
 use tandem_rtp_proto::Trust;
 use tandem_rtp_proto::sdp::SavedSession;
 use tandem_sip_io::Locals;
@@ -31,6 +33,8 @@ pub(crate) struct SavedCall {
     pub(crate) trust: Trust,
     /// `None` while the caller dials a PIN.
     pub(crate) entry: Option<Entry>,
+    /// The participant's room with its jobs, in case that is lost with the call's gateway.
+    pub(crate) room: Option<Arc<SavedRoom>>,
     pub(crate) has_moved: bool,
     /// `None` for an inbound call.
     pub(crate) request: Option<OutboundRequest>,

@@ -6,12 +6,17 @@ use bytes::Bytes;
 use prost::Message as _;
 use tandem_call_log::CallRecord;
 use tandem_dispatch::{Entry, PinInput};
+use tandem_rooms::{SavedRoom, encode_room};
 use tandem_rtp_proto::Trust;
 use tandem_rtp_proto::sdp::{Encryption, SavedSession};
 use tandem_sip_proto::{Flow, SavedDialog};
 use tandem_wire::internal as wire;
 
 use super::{RingingCall, SavedCall};
+
+/// The most octets of a room in the copy of each of its calls. Nearly all of them are the metadata of the room and of
+/// its dispatches. A larger room starts again from its rule.
+const MAX_ROOM_STATE_LEN: usize = 128 << 10;
 
 /// Equal calls have equal octets.
 pub(crate) fn call(call: SavedCall) -> Bytes {
@@ -30,6 +35,7 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
         dialog: Some(dialog(call.dialog)),
         media: Some(media(call.session, call.trust)),
         participant: call.entry.map(|entry| participant(entry, call.has_moved)),
+        room_state: call.room.as_deref().map(room_state).unwrap_or_default(),
         request: call.request.map(|request| request.encode()),
         ends_at_unix_nanos: call
             .record
@@ -157,6 +163,15 @@ fn media(session: SavedSession, trust: Trust) -> wire::SavedMedia {
         requires_encryption: session.policy.encryption == Encryption::Require,
         is_admitted: trust == Trust::Admitted,
     }
+}
+
+fn room_state(room: &SavedRoom) -> Bytes {
+    let octets = encode_room(room);
+    if octets.len() > MAX_ROOM_STATE_LEN {
+        tracing::debug!(room = %room.sid, "a room is too large for the copies of its calls");
+        return Bytes::new();
+    }
+    octets
 }
 
 fn participant(entry: Entry, has_moved: bool) -> wire::SavedParticipant {

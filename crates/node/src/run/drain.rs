@@ -5,7 +5,7 @@ use tandem_coordination::Coordination;
 use tandem_coordination::failover::HandOverOwner;
 use tandem_coordination::nodes::{Admission, HEARTBEAT_EXPIRY};
 use tandem_gateway::GatewayCommand;
-use tandem_rooms::Cluster;
+use tandem_rooms::{Cluster, RoomMover};
 use tandem_sip_io::CommandSender;
 
 /// Passes each Drain and Undrain on to the gateway and the rooms, until the future is dropped. Other nodes, and the
@@ -17,6 +17,7 @@ pub(super) async fn follow_admission(
     hand_over: Option<&HandOverOwner>,
 ) {
     let mut admission = coordination.nodes().watch_admission();
+    let room_mover = RoomMover::new(rooms);
     // The API starts before the gateway, so a Drain may have arrived already.
     admission.mark_changed();
     while admission.changed().await.is_ok() {
@@ -37,10 +38,21 @@ pub(super) async fn follow_admission(
             transfer_leadership(coordination).await;
         }
         let is_handing_over = *admission.borrow() == Admission::HandingOver;
+        if is_handing_over {
+            // The rooms go first, so that the next gateway of each call finds its room at its new place.
+            room_mover.move_all().await;
+        }
         if let Some(hand_over) = hand_over {
             hand_over.set_moving(is_handing_over);
         } else if is_handing_over && coordination.plane().calls().live() > 0 {
             tracing::warn!("calls cannot be handed over, and stay: set failover.enabled");
+        }
+        if is_handing_over {
+            tokio::select! {
+                never = room_mover.keep_moving() => match never {},
+                // The change is left to the next round of the loop.
+                _ = admission.changed() => admission.mark_changed(),
+            }
         }
     }
 }

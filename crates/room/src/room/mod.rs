@@ -1,5 +1,6 @@
 mod listeners;
 mod media;
+mod moves;
 mod report;
 mod subject;
 
@@ -15,6 +16,7 @@ use tandem_model::{
 pub use media::{MAX_TRACKS, PublishError, SubscribeError, UnknownTrack};
 pub use subject::Subject;
 
+use crate::arrivals::Arrivals;
 use crate::dispatch::Dispatches;
 use crate::output::Outputs;
 use crate::participant::Participant;
@@ -37,7 +39,14 @@ pub struct Room {
     max_participants: u32,
     timeouts: Timeouts,
     participants: Vec<Participant>,
+    arrivals: Arrivals,
     dispatches: Dispatches,
+    revision: u64,
+    predecessor: Option<RoomSid>,
+    /// Whether this instance has begun on another node.
+    is_adopted: bool,
+    /// Whether this instance continues on another node.
+    is_handed_over: bool,
     egress: Option<Sealed>,
     /// The subjects that [`Self::take_new_subjects`] has returned and that still exist.
     /// A subject is the target of a recording, such as the room, a participant or a track.
@@ -98,7 +107,12 @@ impl Room {
             max_participants: config.max_participants,
             timeouts: Timeouts::from_config(config, defaults),
             participants: Vec::new(),
+            arrivals: Arrivals::default(),
             dispatches: Dispatches::default(),
+            revision: 0,
+            predecessor: None,
+            is_adopted: false,
+            is_handed_over: false,
             egress: config.egress.clone(),
             known_subjects: BTreeSet::new(),
             empty_since: Some(now),
@@ -132,7 +146,11 @@ impl Room {
         // The participant that is replaced does not count, so a client can join a full room again.
         let others = people.filter(|(index, one)| !one.is_dependent() && Some(*index) != replaced);
         let most = usize::try_from(self.max_participants).unwrap_or(usize::MAX);
-        if most > 0 && !is_dependent && others.count() >= most {
+        let expected = self
+            .expected_people()
+            .filter(|one| one.sid != profile.sid)
+            .count();
+        if most > 0 && !is_dependent && others.count() + expected >= most {
             return Err(JoinError::Full {
                 most: self.max_participants,
             });
@@ -151,8 +169,11 @@ impl Room {
         };
         let index = self.participants.len();
         self.dispatches.note_join(&mut profile);
-        self.participants
-            .push(Participant::new(profile, needs_attendant, is_heard));
+        let mut participant = Participant::new(profile, needs_attendant, is_heard);
+        if let Some(former) = self.arrivals.arrive(participant.sid()) {
+            participant.continue_from(&former);
+        }
+        self.participants.push(participant);
         if !is_dependent {
             self.empty_since = None;
             self.has_been_entered = true;
@@ -173,8 +194,20 @@ impl Room {
     }
 
     /// Removes a participant that leaves by itself. Does nothing if it is not in the room.
-    pub fn leave(&mut self, participant: &ParticipantSid, reason: Departure, now: Instant) {
+    ///
+    /// While the room has an agent, a caller that leaves with [`Departure::Rejoining`] keeps its place for
+    /// [`ARRIVAL_TIMEOUT`](crate::ARRIVAL_TIMEOUT).
+    pub fn leave(&mut self, participant: &ParticipantSid, mut reason: Departure, now: Instant) {
         if let Some(index) = self.position(participant) {
+            if reason == Departure::Rejoining
+                && !self.participants[index].sees_room()
+                && !self.participants[index].is_dependent()
+            {
+                if self.dispatches.has_started_job() {
+                    return self.await_return(index, now);
+                }
+                reason = Departure::Left;
+            }
             let participant = self.take(index);
             self.dispatches
                 .note_departure(participant.profile(), reason);
@@ -214,6 +247,9 @@ impl Room {
         self.disconnect_all();
         for participant in std::mem::take(&mut self.participants) {
             self.notify_removed(participant, RemovalReason::RoomDeleted);
+        }
+        for missing in self.arrivals.take_all() {
+            self.report_missing(&missing, Departure::Removed(RemovalReason::RoomDeleted));
         }
         self.end(reason);
     }
@@ -259,6 +295,7 @@ impl Room {
     /// Replaces the metadata of the room.
     pub fn set_metadata(&mut self, metadata: &str) {
         self.metadata = metadata.into();
+        self.revision += 1;
         self.show_room();
     }
 
@@ -270,7 +307,9 @@ impl Room {
 
     /// Ends the room if its timeout has passed, and removes the agents and recorders that are left.
     pub fn handle_timeout(&mut self, now: Instant) {
-        if self.participants.iter().all(Participant::is_dependent) {
+        self.give_up_overdue(now);
+        let is_deserted = self.participants.iter().all(Participant::is_dependent);
+        if is_deserted && self.expected_people().next().is_none() {
             self.empty_since.get_or_insert(now);
         }
         if self.is_over(now) {
@@ -523,11 +562,13 @@ impl Room {
     /// # Errors
     /// [`TooManyDispatches`].
     pub fn add_dispatch(&mut self, dispatch: Dispatch) -> Result<(), TooManyDispatches> {
+        self.revision += 1;
         self.dispatches.add(dispatch)
     }
 
     /// Withdraws a request for an agent. Does nothing if the room does not have it.
     pub fn remove_dispatch(&mut self, id: &str) {
+        self.revision += 1;
         self.dispatches.remove(id);
     }
 
@@ -556,18 +597,21 @@ impl Room {
         id: DispatchId,
         created_at: Timestamp,
     ) {
+        self.revision += 1;
         self.dispatches.replace_agents(agent_name, id, created_at);
     }
 
-    /// Whether a dispatch names its agent.
+    /// Whether a dispatch names its agent, or has a job. A job may come from another node before any worker is here.
     #[must_use]
     pub fn names_agent(&self) -> bool {
-        self.dispatches.names_agent()
+        self.dispatches.names_agent() || !self.jobs().is_empty()
     }
 
     /// The room with its participants and dispatches.
     #[must_use]
     pub fn snapshot(&self) -> RoomSnapshot {
-        self.dispatches.snapshot(self.info(), self.participants())
+        let expected = self.arrivals.expected().cloned().collect();
+        self.dispatches
+            .snapshot(self.info(), self.participants(), expected)
     }
 }

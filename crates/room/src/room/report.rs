@@ -11,6 +11,7 @@ impl Room {
     pub fn observe(&mut self) {
         self.is_observed = true;
         self.report(|_| Lifecycle::Started);
+        self.report_expected();
     }
 
     /// Notes that the media of a client can flow. Only the first call has an effect.
@@ -27,6 +28,7 @@ impl Room {
             for position in 0..self.participants[index].tracks().len() {
                 self.report_published(index, position);
             }
+            self.arrivals.finish(self.participants[index].sid());
             self.notify_subscribed();
         }
     }
@@ -41,7 +43,9 @@ impl Room {
     }
 
     pub(super) fn report_unpublished(&mut self, index: usize, track: &TrackInfo) {
-        if self.participants[index].is_connected() {
+        let publisher = &self.participants[index];
+        // A caller that is expected back keeps its track.
+        if publisher.is_connected() && !self.arrivals.expects(publisher.sid()) {
             self.report(|room| {
                 Lifecycle::Unpublished(room.participants[index].info(), track.clone())
             });
@@ -49,8 +53,12 @@ impl Room {
     }
 
     pub(super) fn report_left(&mut self, participant: &Participant, reason: Departure) {
+        // The former node of the room has reported that an arriving participant has joined.
+        let has_joined =
+            participant.is_connected() || self.arrivals.is_connecting(participant.sid());
+        self.arrivals.finish(participant.sid());
         self.report(|_| {
-            if participant.is_connected() {
+            if has_joined {
                 Lifecycle::Left(participant.info(), reason)
             } else {
                 Lifecycle::Aborted(participant.info(), reason)
@@ -60,9 +68,11 @@ impl Room {
 
     pub(super) fn report(&mut self, change: impl FnOnce(&Self) -> Lifecycle) {
         if self.is_observed {
+            let change = change(self);
             let event = LifecycleEvent {
                 room: self.info(),
-                change: change(self),
+                is_move: self.is_move(&change),
+                change,
             };
             self.outputs.push(Output::Lifecycle(Box::new(event)));
         }

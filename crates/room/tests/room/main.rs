@@ -3,6 +3,7 @@
 mod lifecycle;
 mod listeners;
 mod model;
+mod moves;
 mod support;
 
 use std::time::Duration;

@@ -91,6 +91,8 @@ impl Observed {
                     }
                     self.notifications.push((participant, notification));
                 }
+                // Applications do not learn of moves.
+                Output::Lifecycle(event) if event.is_move => {}
                 Output::Lifecycle(event) => self.lifecycle.push(event.change),
                 Output::Ended => self.has_ended = true,
             }

@@ -3,11 +3,12 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
+use arc_swap::ArcSwapOption;
 use tandem_model::{Attributes, ParticipantSid, Timestamp};
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{mpsc, oneshot};
 
-use crate::{Data, Departure, ParticipantHandle, Rooms};
+use crate::{Data, Departure, ParticipantHandle, Rooms, SavedRoom};
 
 /// Attribute changes and keys that may wait to be sent.
 const CHANGE_BOUND: usize = 64;
@@ -37,6 +38,8 @@ pub struct RemoteParticipant {
     participant: Arc<OnceLock<ParticipantSid>>,
     /// Set if the room has turned out to be on this node. Changes then bypass the queue.
     pub(super) here: Arc<Mutex<Option<LocalParticipant>>>,
+    /// The last state that the room's node has reported.
+    pub(super) room: Arc<ArcSwapOption<SavedRoom>>,
     /// Dropping it ends the task, and a message does so without leaving the room. `None` if a backend owns the task.
     pub(super) task: Option<oneshot::Sender<()>>,
 }
@@ -103,6 +106,7 @@ impl RemoteParticipant {
             keeps_leg: Arc::default(),
             participant: Arc::default(),
             here: Arc::default(),
+            room: Arc::default(),
             task: None,
         };
         let link = ParticipantLink {
@@ -183,6 +187,12 @@ impl RemoteParticipant {
     #[must_use]
     pub fn participant(&self) -> Option<&ParticipantSid> {
         self.participant.get()
+    }
+
+    /// The room as its node has last reported it. Outdated if the room is on this node: see [`crate::Rooms::saved`].
+    #[must_use]
+    pub fn saved_room(&self) -> Option<Arc<SavedRoom>> {
+        self.room.load_full()
     }
 
     /// The participant's attributes, with the changes of API clients that have reached this node.

@@ -1,25 +1,33 @@
 //! Converts messages of other nodes to this crate's types.
 
 use std::net::SocketAddr;
+use std::sync::Arc;
 use std::time::Duration;
 
+use bytes::Bytes;
+use prost::Message as _;
 use tandem_model::{
-    AgentDispatch, Attributes, ParticipantSid, ReasonCode, Residency, RoomConfig, RoomName,
-    RoomSid, Sealed, Timestamp, TrackId,
+    AgentDispatch, Attributes, DispatchId, JobId, ParticipantSid, ReasonCode, Region, Residency,
+    RoomConfig, RoomName, RoomSid, Sealed, Timestamp, TrackId, WorkerId,
 };
 use tandem_room::{
-    ClientFeatures, Permissions, Publishing, TrackFeatures, TrackInfo, TrackKind, TrackSource,
+    Assignment, ClientFeatures, Dispatch, JobKind, JobProgress, JobRecord, Permissions, Publishing,
+    SavedRoom, TrackFeatures, TrackInfo, TrackKind, TrackSource,
 };
 use tandem_rtp_io::{RelayKeys, RelaySession};
 use tandem_rtp_proto::Codec;
 use tandem_wire::internal as wire;
+use tandem_wire::internal::job_state::Progress;
 use tandem_wire::internal::room_notice::Notice;
 use tonic::Status;
 
 use super::locator::{Answer, Goal, Location, Purpose, Query, Receipt, Report};
+use crate::hosted_room::MovingRoom;
 use crate::instance::Instance;
+use crate::recordings::SavedRecordings;
 use crate::{
-    Checkpoint, Departure, ParticipantInfo, ParticipantKind, RemovalReason, RoomEvent, RoomInfo,
+    Checkpoint, Departure, ParticipantInfo, ParticipantKind, RecordingRequest, RemovalReason,
+    RoomEvent, RoomInfo,
 };
 
 /// How long a node whose release names no lease believes a report.
@@ -123,20 +131,23 @@ pub(crate) fn attributes(pairs: std::collections::BTreeMap<String, String>) -> A
     boxed.collect()
 }
 
-pub(crate) fn config(settings: wire::RoomSettings) -> RoomConfig {
-    let agents = settings.agents.into_iter().map(|agent| AgentDispatch {
+fn agent(agent: wire::AgentSettings) -> AgentDispatch {
+    AgentDispatch {
         agent_name: agent.agent_name.into(),
         metadata: agent.metadata.into(),
         restart_policy: agent.restart_policy,
         deployment: agent.deployment.into(),
         attributes: attributes(agent.attributes),
-    });
+    }
+}
+
+pub(crate) fn config(settings: wire::RoomSettings) -> RoomConfig {
     RoomConfig {
         empty_timeout_s: settings.empty_timeout_s,
         departure_timeout_s: settings.departure_timeout_s,
         max_participants: settings.max_participants,
         metadata: settings.metadata.into(),
-        agents: agents.collect(),
+        agents: settings.agents.into_iter().map(agent).collect(),
         egress: settings.egress.map(Sealed::new),
         ..RoomConfig::default()
     }
@@ -176,6 +187,7 @@ pub(crate) fn event(message: wire::RoomNotice) -> Option<RoomEvent> {
         Notice::Removed(removed) => Some(RoomEvent::Removed(removal_reason(removed))),
         Notice::Entered(_)
         | Notice::Elsewhere(_)
+        | Notice::Moved(_)
         | Notice::Full(_)
         | Notice::IdentityTaken(_)
         | Notice::OutsideResidency(_)
@@ -190,7 +202,104 @@ pub(crate) fn checkpoint(room: &RoomName, checkpoint: wire::Checkpoint) -> Optio
     Some(Checkpoint {
         room: room.clone(),
         config: config(checkpoint.settings?),
+        saved: checkpoint.room.map(saved_room).transpose().ok()?,
         participant: participant(checkpoint.participant?).ok()?,
+        destination: None,
+    })
+}
+
+/// Reads the result of [`encode_room`](crate::encode_room).
+///
+/// # Errors
+/// `InvalidArgument`, with the part that is malformed.
+pub fn decode_room(octets: Bytes) -> Result<Arc<SavedRoom>, Status> {
+    saved_room(wire::RoomState::decode(octets).map_err(|_| broken("the room"))?)
+}
+
+pub(crate) fn saved_room(room: wire::RoomState) -> Result<Arc<SavedRoom>, Status> {
+    let sid = RoomSid::try_new(&room.sid).map_err(|_| broken("the room's id"))?;
+    let dispatches = room.dispatches.into_iter().map(dispatch);
+    let jobs = room.jobs.into_iter().map(|one| job(one, &sid));
+    Ok(Arc::new(SavedRoom {
+        created_at: Timestamp {
+            unix_nanos: room.created_unix_nanos,
+        },
+        config: config(room.settings.unwrap_or_default()),
+        residency: residency(&room.residency)?,
+        dispatches: dispatches.collect::<Result<_, _>>()?,
+        jobs: jobs.collect::<Result<_, _>>()?,
+        sid,
+    }))
+}
+
+fn dispatch_id(text: &str) -> Result<DispatchId, Status> {
+    DispatchId::try_new(text).map_err(|_| broken("the id of a dispatch"))
+}
+
+fn dispatch(dispatch: wire::DispatchState) -> Result<Arc<Dispatch>, Status> {
+    Ok(Arc::new(Dispatch {
+        id: dispatch_id(&dispatch.id)?,
+        agent: agent(dispatch.agent.unwrap_or_default()),
+        created_at: Timestamp {
+            unix_nanos: dispatch.created_unix_nanos,
+        },
+    }))
+}
+
+fn job(job: wire::JobState, room: &RoomSid) -> Result<JobRecord, Status> {
+    Ok(JobRecord {
+        id: JobId::try_new(&job.id).map_err(|_| broken("the id of a job"))?,
+        room: room.clone(),
+        dispatch: dispatch_id(&job.dispatch)?,
+        kind: match job.kind {
+            1 => JobKind::Publisher,
+            2 => JobKind::Participant,
+            _ => JobKind::Room,
+        },
+        progress: match job.progress() {
+            Progress::Waiting => JobProgress::Waiting,
+            Progress::Started => JobProgress::Started,
+            Progress::Leaving => JobProgress::Leaving,
+            Progress::Succeeded => JobProgress::Succeeded,
+            Progress::Failed => JobProgress::Failed,
+        },
+        participant: job.participant.map(Into::into),
+        assignment: job.assignment.map(assignment).transpose()?,
+        has_dialled: job.has_dialled,
+    })
+}
+
+fn assignment(assignment: wire::AssignmentState) -> Result<Assignment, Status> {
+    let region = assignment
+        .region
+        .as_deref()
+        .map(Region::try_new)
+        .transpose();
+    Ok(Assignment {
+        region: region.map_err(|_| broken("the region of a worker"))?,
+        number: assignment.number,
+        room: RoomSid::try_new(&assignment.room_sid).map_err(|_| broken("the room's id"))?,
+        identity: assignment.identity.into(),
+        worker: WorkerId::try_new(&assignment.worker).map_err(|_| broken("the id of a worker"))?,
+    })
+}
+
+pub(crate) fn moving_room(request: wire::AdoptRequest) -> Result<MovingRoom, Status> {
+    let participants = request.participants.into_iter().map(participant);
+    let recordings = request.recordings.into_iter().map(|one| RecordingRequest {
+        method: one.method.into(),
+        message: one.request,
+    });
+    Ok(MovingRoom {
+        name: name(&request.room)?,
+        saved: Arc::unwrap_or_clone(saved_room(request.state.unwrap_or_default())?),
+        participants: participants.collect::<Result<_, _>>()?,
+        has_been_entered: request.has_been_entered,
+        recordings: SavedRecordings {
+            requests: recordings.collect(),
+            is_paused: request.is_recording_paused,
+            is_recorded: request.is_recorded,
+        },
     })
 }
 

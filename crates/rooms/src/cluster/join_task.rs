@@ -4,6 +4,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
+use arc_swap::ArcSwapOption;
 use tandem_model::{ParticipantSid, ReasonCode, Residency};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::room_notice::Notice;
@@ -19,10 +20,11 @@ use super::{
     Change, ENTER_TIMEOUT, LocalNode, ParticipantLink, REQUEST_TIMEOUT, RelayedAudio,
     RemoteParticipant, from_wire, to_wire,
 };
+use crate::hosted_room::Gathering;
 use crate::join::CALL_ID;
 use crate::{
     Checkpoint, Data, Departure, Join, NotEntered, ParticipantHandle, RoomEvent, RoomUpdate, Rooms,
-    Sharing,
+    SavedRoom, Sharing,
 };
 
 /// Hosts that may fail to admit the caller in one round.
@@ -67,6 +69,8 @@ pub(super) struct JoinTask {
     purpose: Purpose,
     /// The host that has fallen silent. The next search does not wait for it.
     silent_host: Option<u64>,
+    /// The room of `checkpoint`, for the copy of the call.
+    saved_room: Arc<ArcSwapOption<SavedRoom>>,
     has_entered: bool,
     has_lost_audio: bool,
     /// Set once the room is on this node.
@@ -113,7 +117,13 @@ impl JoinTask {
             Start::Again(checkpoint) => (Purpose::Open, Some(*checkpoint)),
         };
         let (mut remote, link) = RemoteParticipant::new(join.attributes.clone());
+        remote.room.store(join.former_room.clone());
+        if let Some(planned) = checkpoint.as_ref().filter(|one| one.is_planned()) {
+            link.participant
+                .get_or_init(|| planned.participant.sid.clone());
+        }
         let task = Self {
+            saved_room: Arc::clone(&remote.room),
             keeps_leg: Arc::clone(&remote.keeps_leg),
             link,
             local: Arc::clone(local),
@@ -159,6 +169,10 @@ impl JoinTask {
         let Some(participant) = locked(&self.here).take() else {
             return;
         };
+        // The task that follows the room takes the caller out, as soon as its new path is ready.
+        if self.rooms.is_leaving(&participant.handle) {
+            return;
+        }
         if self.keeps_leg.load(Ordering::Relaxed) {
             self.rooms.leave_with_leg(&participant.handle);
         } else {
@@ -192,8 +206,13 @@ impl JoinTask {
                 self.renew_request();
             }
             let span = std::mem::replace(&mut joining, Span::none());
-            let stream = match self.find_room().instrument(span).await? {
+            let joined = match self.follow_move().await? {
+                Some(joined) => joined,
+                None => self.find_room().instrument(span).await?,
+            };
+            let stream = match joined {
                 JoinedRoom::Here(handle, heard) => {
+                    *current = None;
                     self.stay_here(handle, heard);
                     return Ok(());
                 }
@@ -209,6 +228,10 @@ impl JoinTask {
                 () = no_audio => true,
             };
             self.silent_host = is_silent.then_some(stream.node.id);
+            // The old path carries the audio until the next node has answered.
+            if self.destination().is_some() {
+                continue;
+            }
             tracing::debug!(
                 call = self.call(),
                 node = stream.node.id,
@@ -222,6 +245,45 @@ impl JoinTask {
             // Limits the rate of attempts if streams keep breaking at once.
             sleep(RETRY_PAUSE.saturating_sub(self.requested_at.elapsed())).await;
         }
+    }
+
+    /// The node that waits for the caller, during a planned move of its room.
+    fn destination(&self) -> Option<u64> {
+        self.checkpoint.as_ref()?.destination
+    }
+
+    /// Enters the room at the node that has adopted it. `None` if no move is planned, or if that node has failed.
+    async fn follow_move(&mut self) -> Result<Option<JoinedRoom>, RoomEvent> {
+        let Some(destination) = self.destination() else {
+            return Ok(None);
+        };
+        tracing::debug!(
+            call = self.call(),
+            node = destination,
+            "a caller follows its room"
+        );
+        if destination == self.local.id
+            && let Some(gathering) = self.rooms.gathering(&self.join.room)
+        {
+            gathering.join().await;
+        }
+        // The room may have moved on already, and then must not open here a second time.
+        let joined = if destination == self.local.id && !self.rooms.has(&self.join.room) {
+            None
+        } else {
+            self.enter_at(destination).await?
+        };
+        if let Some(checkpoint) = &mut self.checkpoint {
+            // If the old room is on this node, its end must not take the leg off its new path.
+            self.rooms.release_moved_leg(&checkpoint.handle());
+            if joined.is_none() {
+                checkpoint.destination = None;
+            }
+        }
+        if let Some(leg) = self.join.leg.filter(|_| joined.is_none()) {
+            self.local.media.leave(leg);
+        }
+        Ok(joined)
     }
 
     /// The field `call` of a log line.
@@ -241,6 +303,7 @@ impl JoinTask {
         if let Some(Checkpoint {
             participant,
             config,
+            saved,
             ..
         }) = &mut self.checkpoint
         {
@@ -248,6 +311,7 @@ impl JoinTask {
             self.join.name = participant.name.clone();
             self.join.metadata = participant.metadata.clone();
             self.join.room_config = Some(Box::new(config.clone()));
+            self.join.former_room.clone_from(saved);
         }
     }
 
@@ -256,7 +320,14 @@ impl JoinTask {
         if !std::mem::replace(&mut self.has_entered, true) {
             return sink.room_event(RoomEvent::Entered { heard });
         }
-        sink.room_event(RoomEvent::Fault(ReasonCode::RoomMoved));
+        let destination = self
+            .checkpoint
+            .as_mut()
+            .and_then(|one| one.destination.take());
+        // A planned move is no fault.
+        if destination.is_none() {
+            sink.room_event(RoomEvent::Fault(ReasonCode::RoomMoved));
+        }
         // A caller with a wait policy waits until its agent is back.
         sink.room_event(if heard {
             RoomEvent::Heard
@@ -284,7 +355,7 @@ impl JoinTask {
         self.report_entry(heard);
     }
 
-    /// Relays audio, changes and events until the stream breaks. The error is the caller's last event.
+    /// Relays audio, changes and events until the stream breaks or the room moves. The error is the caller's last event.
     async fn stay_there(&mut self, stream: &mut RoomStream) -> Result<(), RoomEvent> {
         let participant = ParticipantSid::try_new(&stream.entered.participant_sid)
             .map_err(|_| RoomEvent::NotEntered(NotEntered::Unreachable))?;
@@ -304,7 +375,12 @@ impl JoinTask {
         loop {
             tokio::select! {
                 notice = stream.notices.message() => match notice {
-                    Ok(Some(notice)) => self.handle_notice(notice)?,
+                    Ok(Some(notice)) => {
+                        self.handle_notice(notice)?;
+                        if self.destination().is_some() {
+                            return Ok(());
+                        }
+                    }
                     // No audio has reached the room's node. A pause of this node may explain that once.
                     Err(status) if status.code() == Code::DataLoss => {
                         let is_repeated = std::mem::replace(&mut self.has_lost_audio, true);
@@ -334,6 +410,12 @@ impl JoinTask {
                 self.keep_checkpoint(checkpoint);
             }
             return Ok(());
+        }
+        // A checkpoint always comes right before this message.
+        if let Some(Notice::Moved(moved)) = &message.notice
+            && let Some(checkpoint) = &mut self.checkpoint
+        {
+            checkpoint.destination = Some(moved.node);
         }
         if let Some(Notice::Key(key)) = &message.notice
             && let Ok(key) = key.parse()
@@ -371,6 +453,7 @@ impl JoinTask {
             }
         }
         drop(own);
+        self.saved_room.store(checkpoint.saved.clone());
         self.checkpoint = Some(checkpoint);
         self.join.sink.participant_updated();
     }
@@ -563,6 +646,7 @@ impl JoinTask {
                 .checkpoint
                 .as_ref()
                 .map(|checkpoint| to_wire::participant(&checkpoint.participant)),
+            follows_move: self.destination().is_some(),
             ..to_wire::enter(&self.join, self.local.id)
         };
         let request = self.local.request(node.id, message);
@@ -572,7 +656,10 @@ impl JoinTask {
             Ok::<_, Status>((first, notices))
         };
         let late = || Status::deadline_exceeded("no answer within the time limit");
-        let (first, notices) = tokio::time::timeout(ENTER_TIMEOUT, answer)
+        let gathering = self
+            .destination()
+            .map_or(Duration::ZERO, |_| Gathering::TIMEOUT);
+        let (first, notices) = tokio::time::timeout(ENTER_TIMEOUT + gathering, answer)
             .await
             .map_err(|_| late())??;
         match first {
@@ -600,6 +687,7 @@ impl JoinTask {
                 | Notice::Fault(_)
                 | Notice::Recorded(_)
                 | Notice::Checkpoint(_)
+                | Notice::Moved(_)
                 | Notice::Key(_)
                 | Notice::Packet(_),
             )

@@ -11,6 +11,7 @@ mod from_wire;
 mod join_task;
 mod locate;
 mod locator;
+mod moves;
 mod relayed;
 mod reports;
 mod requests;
@@ -19,7 +20,7 @@ mod to_wire;
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use ahash::RandomState;
 use dial::Connections;
@@ -43,9 +44,12 @@ use crate::{
 pub use backend::{Backend, BackendError};
 pub use client::{Change, ParticipantLink, RemoteParticipant};
 pub use dial::{Dial, PlainDial};
+pub use from_wire::decode_room;
 pub use locator::{RoomNode, RoomNodeState};
+pub use moves::RoomMover;
 pub use requests::{Listing, NodeUnreachable};
 pub use service::Service;
+pub use to_wire::encode_room;
 
 /// How long the host of a room may take to admit a participant. Enough for a new connection to another continent.
 pub const ENTER_TIMEOUT: Duration = Duration::from_millis(1500);
@@ -206,26 +210,6 @@ impl Cluster {
         Some(&self.local.as_ref()?.relay)
     }
 
-    /// The other nodes that could take a room now, the best first: those of this region, then the nearest. All are
-    /// inside `residency`, answer, and do not drain.
-    #[must_use]
-    pub fn candidates(&self, room: &RoomName, residency: &Residency) -> Vec<RoomNode> {
-        let Some(view) = self.local.as_ref().map(|local| local.view()) else {
-            return Vec::new();
-        };
-        let candidates = view.candidates(room, residency);
-        candidates.into_iter().cloned().collect()
-    }
-
-    /// Notes that a room has left this node for `host`. Searches that come here are sent there, and the owners of its name
-    /// forget this node. The new host need not do anything: every room that it opens is reported.
-    pub fn room_moved(&self, room: &RoomName, host: u64) {
-        if let Some(local) = &self.local {
-            local.locator().room_moved(room, host, Instant::now());
-            self.rooms.opened_or_ended().add(room, true);
-        }
-    }
-
     /// Another node as the way in of a participant, for [`Rooms::join_through`]; `None` without a cluster.
     #[must_use]
     pub fn entry_node(&self, node: u64) -> Option<EntryNode> {
@@ -309,13 +293,17 @@ impl Cluster {
     /// whose rooms never move.
     pub fn reenter(
         &self,
-        checkpoint: Checkpoint,
+        mut checkpoint: Checkpoint,
         residency: Residency,
         leg: LegId,
         audio: RelayedAudio,
         sink: Arc<dyn ParticipantSink>,
         at: Timestamp,
     ) -> Option<RemoteParticipant> {
+        // The call may have changed its participant while the news of the move was on its way.
+        if let Some(current) = self.rooms.participant_of(&checkpoint.handle()) {
+            checkpoint.participant = current;
+        }
         let former = checkpoint.participant.clone();
         let join = Join {
             room: checkpoint.room.clone(),
@@ -327,6 +315,7 @@ impl Cluster {
             leg: Some(leg),
             client: None,
             room_config: None,
+            former_room: checkpoint.saved.clone(),
             residency,
             replaces: Replaces::Anybody,
             sink,

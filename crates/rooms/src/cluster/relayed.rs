@@ -68,6 +68,7 @@ impl Entry {
             room_config: request
                 .settings
                 .map(|settings| Box::new(from_wire::config(settings))),
+            former_room: request.former_room.map(from_wire::saved_room).transpose()?,
             residency: from_wire::residency(&request.residency)?,
             replaces: match request.origin.as_str() {
                 "" if request.replaces_nobody => Replaces::Nobody,
@@ -139,6 +140,8 @@ pub(super) struct RelayedParticipant {
     entry: Entry,
     entered_at: Instant,
     was_resumed: bool,
+    /// Whether the gateway has been sent to the room's next node.
+    has_moved: bool,
     is_heard: bool,
     events: mpsc::Receiver<ParticipantEvent>,
     room_changes: watch::Receiver<()>,
@@ -205,6 +208,7 @@ impl RelayedParticipant {
             entry,
             entered_at: Instant::now(),
             was_resumed: false,
+            has_moved: false,
             is_heard: joined.heard,
             events,
             checkpoint: None,
@@ -221,9 +225,11 @@ impl RelayedParticipant {
         let brought = wire::Checkpoint {
             participant: self.entry.request.former.take(),
             settings: self.entry.request.settings.take(),
+            room: self.entry.request.former_room.take(),
         };
+        // A participant that was here all the time has a newer state than its gateway.
         if let Some(checkpoint) = from_wire::checkpoint(&self.handle.room, brought)
-            && checkpoint.participant.sid != self.handle.participant
+            && !(self.was_resumed && checkpoint.participant.sid == self.handle.participant)
         {
             self.rooms.restore(&self.handle, &checkpoint);
         }
@@ -283,7 +289,10 @@ impl RelayedParticipant {
             .local
             .remote_handles()
             .contains_key(&self.entry.request.session);
-        self.call.is_some() && !has_left && (self.was_resumed || self.silence().is_some())
+        self.call.is_some()
+            && !has_left
+            && !self.has_moved
+            && (self.was_resumed || self.silence().is_some())
     }
 
     fn resume(&mut self, entry: Entry) -> Result<(), Status> {
@@ -338,6 +347,12 @@ impl RelayedParticipant {
             }
             ParticipantEvent::Recorded => Notice::Recorded(wire::Done {}),
             ParticipantEvent::Fault(reason) => Notice::Fault(reason.code().into()),
+            ParticipantEvent::Moved(node, last) => {
+                self.has_moved = true;
+                self.send(Ok(Notice::Checkpoint(to_wire::checkpoint(&last))))
+                    .await;
+                Notice::Moved(wire::Elsewhere { node })
+            }
             ParticipantEvent::Removed(why) => {
                 self.send(Ok(Notice::Removed(to_wire::removed(why)))).await;
                 return Break(());
@@ -403,6 +418,8 @@ enum ParticipantEvent {
     Recorded,
     Fault(ReasonCode),
     Removed(RemovalReason),
+    /// This node has adopted the room.
+    Moved(u64, Box<Checkpoint>),
     /// No packets arrive from the caller's node any more.
     RelayLost,
 }
@@ -428,6 +445,13 @@ impl ParticipantSink for EventForwarder {
             RoomEvent::Fault(reason) => self.forward(ParticipantEvent::Fault(reason)),
             RoomEvent::Removed(why) => self.forward(ParticipantEvent::Removed(why)),
             RoomEvent::Entered { .. } | RoomEvent::NotEntered(_) | RoomEvent::Lost => {}
+        }
+    }
+
+    fn room_moved(&self, checkpoint: Checkpoint) {
+        // Without a destination, the end of the stream makes the gateway look for the room.
+        if let Some(node) = checkpoint.destination {
+            self.forward(ParticipantEvent::Moved(node, Box::new(checkpoint)));
         }
     }
 

@@ -13,7 +13,7 @@ use tonic::{Request, Response, Status};
 
 use super::locator::{Goal, Location, Purpose};
 use super::relayed::{Entry, NOTICE_BOUND, RelayedParticipant};
-use super::{LocalNode, from_wire, to_wire};
+use super::{LocalNode, from_wire, moves, to_wire};
 use crate::{Data, ParticipantHandle, Rooms};
 
 /// Metadata key of a redirect, with the id of the node to ask instead.
@@ -59,6 +59,11 @@ impl wire::rooms_server::Rooms for Service {
         let (metadata, _, request) = request.into_parts();
         self.may_have_rooms()?;
         let room = from_wire::name(&request.room)?;
+        if request.follows_move
+            && let Some(gathering) = self.rooms.gathering(&room)
+        {
+            gathering.join().await;
+        }
         let goal = Goal {
             residency: from_wire::residency(&request.residency)?,
             ..Goal::new(&room, Purpose::Open)
@@ -196,6 +201,22 @@ impl wire::rooms_server::Rooms for Service {
             self.local.reports_due.notify_one();
         }
         Ok(Response::new(to_wire::receipt(&receipt)))
+    }
+
+    async fn can_adopt(
+        &self,
+        request: Request<wire::CanAdoptRequest>,
+    ) -> Result<Response<wire::Done>, Status> {
+        moves::prepare(&self.local, &self.rooms, request.get_ref())?;
+        Ok(Response::new(wire::Done {}))
+    }
+
+    async fn adopt(
+        &self,
+        request: Request<wire::AdoptRequest>,
+    ) -> Result<Response<wire::Done>, Status> {
+        moves::adopt(&self.local, &self.rooms, request.into_inner())?;
+        Ok(Response::new(wire::Done {}))
     }
 
     async fn create_room(

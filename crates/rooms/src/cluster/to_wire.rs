@@ -1,10 +1,17 @@
 //! Converts this crate's types to messages for other nodes.
 
-use tandem_model::{Attributes, RoomConfig, RoomName};
-use tandem_room::{Permissions, Publishing, TrackInfo, TrackKind, TrackSource};
+use bytes::Bytes;
+use prost::Message as _;
+use tandem_model::{AgentDispatch, Attributes, RoomConfig, RoomName};
+use tandem_room::{
+    JobKind, JobProgress, JobRecord, Permissions, Publishing, SavedRoom, TrackInfo, TrackKind,
+    TrackSource,
+};
 use tandem_wire::internal as wire;
+use tandem_wire::internal::job_state::Progress;
 
 use super::locator::{Answer, Goal, Purpose, Query, Receipt, Report};
+use crate::hosted_room::MovingRoom;
 use crate::{
     Checkpoint, Departure, Join, ParticipantInfo, ParticipantKind, RemovalReason, Replaces,
     RoomInfo,
@@ -27,20 +34,23 @@ fn attribute_map(attributes_by_name: &Attributes) -> std::collections::BTreeMap<
     )
 }
 
-pub(crate) fn settings(config: &RoomConfig) -> wire::RoomSettings {
-    let agents = config.agents.iter().map(|agent| wire::AgentSettings {
+fn agent(agent: &AgentDispatch) -> wire::AgentSettings {
+    wire::AgentSettings {
         agent_name: agent.agent_name.to_string(),
         metadata: agent.metadata.to_string(),
         restart_policy: agent.restart_policy,
         deployment: agent.deployment.to_string(),
         attributes: attribute_map(&agent.attributes),
-    });
+    }
+}
+
+pub(crate) fn settings(config: &RoomConfig) -> wire::RoomSettings {
     wire::RoomSettings {
         empty_timeout_s: config.empty_timeout_s,
         departure_timeout_s: config.departure_timeout_s,
         max_participants: config.max_participants,
         metadata: config.metadata.to_string(),
-        agents: agents.collect(),
+        agents: config.agents.iter().map(agent).collect(),
         egress: config
             .egress
             .as_ref()
@@ -71,6 +81,8 @@ pub(crate) fn enter(join: &Join, from: u64) -> wire::EnterRequest {
         },
         former: None,
         residency: join.residency.names(),
+        former_room: join.former_room.as_deref().map(saved_room),
+        follows_move: false,
     }
 }
 
@@ -140,6 +152,76 @@ pub(crate) fn checkpoint(checkpoint: &Checkpoint) -> wire::Checkpoint {
     wire::Checkpoint {
         participant: Some(participant(&checkpoint.participant)),
         settings: Some(settings(&checkpoint.config)),
+        room: checkpoint.saved.as_deref().map(saved_room),
+    }
+}
+
+/// The form in which the copy of a call has its room. [`decode_room`](crate::decode_room) reads it.
+#[must_use]
+pub fn encode_room(room: &SavedRoom) -> Bytes {
+    saved_room(room).encode_to_vec().into()
+}
+
+fn saved_room(room: &SavedRoom) -> wire::RoomState {
+    let dispatches = room.dispatches.iter().map(|dispatch| wire::DispatchState {
+        id: dispatch.id.to_string(),
+        agent: Some(agent(&dispatch.agent)),
+        created_unix_nanos: dispatch.created_at.unix_nanos,
+    });
+    wire::RoomState {
+        sid: room.sid.to_string(),
+        created_unix_nanos: room.created_at.unix_nanos,
+        settings: Some(settings(&room.config)),
+        residency: room.residency.names(),
+        dispatches: dispatches.collect(),
+        jobs: room.jobs.iter().map(job).collect(),
+    }
+}
+
+fn job(job: &JobRecord) -> wire::JobState {
+    let progress = match job.progress {
+        JobProgress::Waiting => Progress::Waiting,
+        JobProgress::Started => Progress::Started,
+        JobProgress::Leaving => Progress::Leaving,
+        JobProgress::Succeeded => Progress::Succeeded,
+        JobProgress::Failed => Progress::Failed,
+    };
+    wire::JobState {
+        id: job.id.to_string(),
+        dispatch: job.dispatch.to_string(),
+        kind: match job.kind {
+            JobKind::Room => 0,
+            JobKind::Publisher => 1,
+            JobKind::Participant => 2,
+        },
+        participant: job.participant.as_deref().map(str::to_owned),
+        progress: progress.into(),
+        assignment: job.assignment.as_ref().map(|last| wire::AssignmentState {
+            number: last.number,
+            room_sid: last.room.to_string(),
+            identity: last.identity.to_string(),
+            worker: last.worker.to_string(),
+            region: last.region.as_ref().map(ToString::to_string),
+        }),
+        has_dialled: job.has_dialled,
+    }
+}
+
+pub(crate) fn moving_room(room: &MovingRoom, from: u64) -> wire::AdoptRequest {
+    let requests = room.recordings.requests.iter();
+    let recordings = requests.map(|request| wire::RecordingState {
+        method: request.method.to_string(),
+        request: request.message.clone(),
+    });
+    wire::AdoptRequest {
+        from,
+        room: room.name.to_string(),
+        state: Some(saved_room(&room.saved)),
+        participants: room.participants.iter().map(participant).collect(),
+        has_been_entered: room.has_been_entered,
+        recordings: recordings.collect(),
+        is_recording_paused: room.recordings.is_paused,
+        is_recorded: room.recordings.is_recorded,
     }
 }
 

@@ -12,9 +12,9 @@ use crate::join::ParticipantHandle;
 impl Rooms {
     /// `None` if the participant has left.
     pub(crate) fn checkpoint(&self, handle: &ParticipantHandle) -> Option<Checkpoint> {
-        self.change(&handle.room, |room| {
+        self.change_of(handle, |room| {
             let participant = room.state().participant_by_sid(&handle.participant)?;
-            Some(Checkpoint::new(room.state(), participant))
+            Some(room.checkpoint(participant))
         })?
     }
 
@@ -58,26 +58,29 @@ impl Rooms {
         });
     }
 
-    /// Ends a room in favour of its instance on another node. Callers and clients move there; that instance has its own
-    /// agents and recorders.
+    /// Ends a room in favour of its instance on another node. Callers and clients move there, and so do the agents that
+    /// this instance has inherited. The other instance has its own recorders, and no place for other agents.
     pub(crate) fn evacuate(&self, name: &RoomName) {
-        let moving = self.change(name, |room| {
-            let people = room.state().participants().into_iter();
-            let moving: Vec<_> = people
-                .filter(|one| !one.kind.is_dependent())
-                .filter_map(|one| {
-                    Some((
-                        room.take_sink(&one.sid)?,
-                        Checkpoint::new(room.state(), one),
-                    ))
-                })
-                .collect();
-            tracing::debug!(room = %room.state().sid(), participants = moving.len(), "a room moves to another node");
-room.update(Room::delete);
-            moving
+        let mut shard = self.shard(name);
+        let Some(mut room) = shard.rooms_by_name.remove(name) else {
+            return;
+        };
+        let mut inherited = room.state().jobs().to_vec();
+        inherited.retain(|job| {
+            let assignment = job.assignment.as_ref();
+            assignment.is_some_and(|one| one.room != *room.state().sid())
         });
+        let followers = room.take_followers(|participant| {
+            let mut agents = inherited.iter().filter_map(|job| job.assignment.as_ref());
+            !participant.kind.is_dependent()
+                || agents.any(|one| one.identity == participant.identity)
+        });
+        tracing::debug!(room = %room.state().sid(), participants = followers.len(), "a room yields to another instance");
+        shard.note_moved_jobs(name, &inherited);
+        room.update(Room::delete);
+        drop(shard);
         // Only now, so that no leg leaves the old mix after it has entered the new one.
-        for (sink, checkpoint) in moving.into_iter().flatten() {
+        for (sink, checkpoint) in followers {
             sink.room_moved(checkpoint);
         }
     }
@@ -93,6 +96,10 @@ fn complete_settings(room: &mut Room, checkpoint: &Checkpoint) {
     }
     if info.metadata.is_empty() && !config.metadata.is_empty() {
         room.set_metadata(&config.metadata);
+    }
+    // The room has inherited these dispatches, with their jobs.
+    if checkpoint.saved.is_some() {
+        return;
     }
     let present = room.config().agents;
     for agent in config

@@ -20,7 +20,7 @@ impl Rooms {
 
     /// Notes that the media of a client can flow. For the observer, the client joins only now.
     pub fn set_connected(&self, handle: &ParticipantHandle) {
-        self.change(&handle.room, |room| {
+        self.change_of(handle, |room| {
             tracing::debug!(room = %room.state().sid(), participant = %handle.participant, "a client has connected");
 room.update(|room| room.set_connected(&handle.participant))
         });

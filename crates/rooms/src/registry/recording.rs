@@ -7,7 +7,7 @@ use tandem_room::{RoomSnapshot, Subject};
 
 use super::{NoSuchRoom, Rooms};
 use crate::join::ParticipantHandle;
-use crate::{ChangedRooms, RecorderSink};
+use crate::{ChangedRooms, RecorderSink, RecordingRequest};
 
 /// The parts of a room that may need a recording now.
 pub struct NewSubjects {
@@ -15,6 +15,11 @@ pub struct NewSubjects {
     pub room: RoomSnapshot,
     /// LiveKit's `RoomEgress` of the room.
     pub egress: Option<Sealed>,
+    /// The recordings that API clients have started on the room's former node. Each is repeated here until
+    /// [`Rooms::keep_recording`] names it, or all participants have arrived.
+    pub inherited: Vec<RecordingRequest>,
+    /// Whether a recording was paused on the former node, so that the new ones must begin paused.
+    pub is_paused: bool,
 }
 
 impl Rooms {
@@ -37,6 +42,11 @@ impl Rooms {
         })
     }
 
+    /// Stores the request behind the recorder with this identity, so that the room's next node can repeat it.
+    pub fn keep_recording(&self, name: &RoomName, recorder: &str, request: RecordingRequest) {
+        self.change(name, |room| room.keep_recording(recorder, request));
+    }
+
     /// The rooms that may have new subjects for recordings.
     #[must_use]
     pub fn with_subjects(&self) -> &ChangedRooms {
@@ -48,8 +58,12 @@ impl Rooms {
     pub fn take_new_subjects(&self, name: &RoomName) -> Option<NewSubjects> {
         self.change(name, |room| {
             let subjects = room.take_new_subjects();
-            (!subjects.is_empty()).then(|| NewSubjects {
+            let inherited = room.poll_inherited_recordings();
+            let has_news = !subjects.is_empty() || !inherited.requests.is_empty();
+            has_news.then(|| NewSubjects {
                 subjects,
+                inherited: inherited.requests,
+                is_paused: inherited.is_paused,
                 room: room.state().snapshot(),
                 egress: room.state().egress().cloned(),
             })

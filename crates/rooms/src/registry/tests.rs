@@ -59,6 +59,7 @@ fn caller(room: &str, identity: &str, leg: u64, sink: &Arc<Recorder>) -> Join {
         leg: Some(LegId(leg)),
         client: None,
         room_config: None,
+        former_room: None,
         residency: Residency::ANYWHERE,
         replaces: Replaces::Anybody,
         sink: sink.clone(),

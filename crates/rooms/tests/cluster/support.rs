@@ -301,6 +301,7 @@ pub(crate) fn join(room: &RoomName, identity: &str, leg: Option<LegId>, sink: &A
         leg,
         client: None,
         room_config: None,
+        former_room: None,
         residency: Residency::ANYWHERE,
         replaces: Replaces::Anybody,
         sink: sink.clone(),

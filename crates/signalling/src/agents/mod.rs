@@ -18,12 +18,13 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use tandem_agents::{Availability, Dispatcher, JobKind, Output, Worker, WorkerStatus};
 use tandem_api_base::auth::Keys;
+use tandem_api_base::events::event::Report;
 use tandem_api_base::events::queue::EventQueue;
 use tandem_api_base::shutdown::until;
 use tandem_api_base::warnings::KnownWorkers;
 use tandem_coordination::Coordination;
 use tandem_model::{AgentDispatch, JobId, Region, RoomName, WorkerId};
-use tandem_rooms::Rooms;
+use tandem_rooms::{JobsUpdate, Rooms};
 use tandem_telemetry::instruments;
 use tandem_wire::livekit::{JobStatus, JobType};
 use tandem_wire::livekit_rtc as wire;
@@ -115,11 +116,14 @@ impl Agents {
 
     fn update_room(&self, name: &RoomName) {
         self.change(|state, now| {
-            let room = self.rooms.snapshot(name);
-            // Read after the snapshot, so that it covers every call in it. A room without one has ended meanwhile.
-            let residency = self.rooms.residency(name);
-            let room = room.filter(|_| residency.is_some());
-            let residency = residency.unwrap_or_default();
+            let JobsUpdate {
+                moved,
+                room,
+                residency,
+            } = self.rooms.take_jobs_update(name);
+            for job in &moved {
+                state.dispatcher.release(job);
+            }
             let new_id = || JobId::from_random(rand::random());
             state
                 .dispatcher
@@ -183,6 +187,13 @@ impl Agents {
         })
     }
 
+    /// Builds the report only if webhooks have a receiver.
+    fn report(&self, report: impl FnOnce() -> Report) {
+        if let Some(events) = &self.events {
+            events.send(report());
+        }
+    }
+
     /// Changes the dispatcher and carries out its outputs. Lock order: this state first, then rooms.
     fn change<T>(&self, change: impl FnOnce(&mut State, Instant) -> T) -> T {
         let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
@@ -217,11 +228,19 @@ impl Agents {
                         state = ?job.state,
                         "a job has a new phase"
                     );
-                    if let Some(events) = &self.events {
-                        events.send(webhooks::report(&job));
-                    }
+                    self.report(|| webhooks::report(&job));
                 }
                 Output::Dialled(room, dispatch) => self.rooms.mark_dialled(&room, &dispatch),
+                Output::Keep(room, job) => self.rooms.keep_job(&room, *job),
+                Output::Forget(room, job) => self.rooms.forget_job(&room, &job),
+                Output::Adopted(job) => {
+                    tracing::debug!(job = %job.id, room = %job.room.sid, "a job has come with its room");
+                    self.report(|| webhooks::adopted(&job));
+                }
+                Output::Released(job) => {
+                    tracing::debug!(%job, "a job has left with its room");
+                    self.report(|| webhooks::released(&job));
+                }
                 Output::Report(id, fault) => {
                     let job = state.dispatcher.job(id.as_str());
                     if let Some(job) = job {
@@ -312,6 +331,11 @@ impl RegisteredWorker {
         };
         let id = &self.registration.id;
         let assignment = self.agents.change(|state, now| {
+            // The room may have moved a moment ago. Its next node offers the job again, and must be the only one.
+            let room = &state.dispatcher.job(&response.job_id)?.room.name;
+            if !self.agents.rooms.has(room) {
+                return None;
+            }
             let job = state.dispatcher.answer(id, &response.job_id, answer, now)?;
             let token =
                 self.agents

@@ -4,6 +4,7 @@ use serde::Serialize;
 use serde_json::Value;
 use tandem_agents::{Job, JobPhase};
 use tandem_api_base::events::event::{Event, Report};
+use tandem_model::JobId;
 use tandem_wire::{canonical_json, livekit as wire};
 
 use super::to_wire;
@@ -40,6 +41,23 @@ pub(super) fn report(job: &Job) -> Report {
         event: Some(current),
         subject: job.id.to_string(),
         final_event: (name != ENDED).then(|| event(ENDED, &lost(shown))),
+    }
+}
+
+/// Makes this node responsible for the end of a job whose beginning another node has reported.
+pub(super) fn adopted(job: &Job) -> Report {
+    Report {
+        event: None,
+        ..report(job)
+    }
+}
+
+/// Leaves the end of a job to the node that continues it.
+pub(super) fn released(job: &JobId) -> Report {
+    Report {
+        event: None,
+        subject: job.to_string(),
+        final_event: None,
     }
 }
 

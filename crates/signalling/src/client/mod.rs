@@ -11,6 +11,7 @@ pub(crate) mod connection;
 mod data;
 mod events;
 pub(crate) mod ice_servers;
+mod job_token;
 mod join;
 mod other_node;
 pub(crate) mod remote_peer;
@@ -30,7 +31,6 @@ use std::time::Instant;
 use futures::future::BoxFuture;
 use http::StatusCode;
 use prost::Message as _;
-use serde::Deserialize as _;
 use serde_json::{Map, Value};
 use tandem_api_base::Handles;
 use tandem_api_base::auth::Keys;
@@ -49,11 +49,11 @@ use tokio::task::JoinSet;
 use wire::leave_request::Action;
 
 use crate::agents::Agents;
-use crate::claims::{JOB, JobClaim, ROOM_SIDS};
 use budgets::{Allowance, Budgets, Resource};
 use connection::Transport;
 use events::{EVENT_BOUND, Event, EventSink};
 use ice_servers::{IceServers, TurnAccess};
+use job_token::JobToken;
 use join::{JoinClaims, Joiner, Refusal};
 use other_node::OtherNode;
 use remote_peer::{MediaNode, RelayedParticipants};
@@ -214,15 +214,16 @@ impl Signal {
             Origin::Node(node, media_node) => (self.rooms.entry_node(node), media_node),
         };
         // A session of this node resumes here, and a forwarded request is never forwarded again.
-        let is_elsewhere = !is_known && !is_forwarded && !self.rooms.hosts(&joiner.room);
-        if is_elsewhere
+        if !is_known
+            && !is_forwarded
             && let Some(node) = OtherNode::connect(self, joiner, request, client).await?
         {
             return Ok(Accepted::Elsewhere(Box::new(node)));
         }
         self.check_residency(joiner, entry_node.as_ref())?;
-        self.check_room_instance(joiner)?;
-        self.check_assignment(joiner)?;
+        if let Some(job) = JobToken::of(joiner) {
+            job.check(self.rooms.here(), &self.agents)?;
+        }
         if message.reconnect {
             return Ok(Accepted::Returns {
                 sid: message.participant_sid.as_str().into(),
@@ -248,34 +249,6 @@ impl Signal {
         let text =
             format!("{code}: this room must never leave {residency}: connect to a node there");
         Err((StatusCode::FORBIDDEN, text))
-    }
-
-    /// Keeps the agent of a lost room out of its successor, which dispatches its own.
-    fn check_room_instance(&self, joiner: &Joiner) -> Result<(), Refusal> {
-        let sids = joiner.claims.get(ROOM_SIDS);
-        let Some(sid) = sids.and_then(|sids| sids.get(joiner.room.as_str())?.as_str()) else {
-            return Ok(());
-        };
-        let room = self.rooms.here().room(&joiner.room);
-        if room.is_some_and(|room| room.sid.as_str() == sid) {
-            return Ok(());
-        }
-        // Not 401: the agent should keep trying, as the room's node may only be paused.
-        let text = "the room of this agent's job has ended, or its node does not answer";
-        Err((StatusCode::SERVICE_UNAVAILABLE, text.to_owned()))
-    }
-
-    /// Keeps an agent that comes too late from displacing its successor, which has the same identity.
-    fn check_assignment(&self, joiner: &Joiner) -> Result<(), Refusal> {
-        if let Some(Ok(job)) = joiner.claims.get(JOB).map(JobClaim::deserialize)
-            && self.agents.is_superseded(job.id, job.assignment)
-        {
-            return Err((
-                StatusCode::UNAUTHORIZED,
-                "another agent has taken over this job".to_owned(),
-            ));
-        }
-        Ok(())
     }
 
     /// Joins a client to a room of this node.
@@ -348,6 +321,7 @@ impl Signal {
             last_sequence: 0,
             candidates: 0,
             watchdog: Watchdog::new(),
+            has_other_nodes: self.rooms.has_other_nodes(),
             allowance,
         })
     }
@@ -482,6 +456,7 @@ fn join(
             }),
         })),
         room_config: None,
+        former_room: None,
         residency: Residency::ANYWHERE,
         replaces: Replaces::Anybody,
         sink,

@@ -15,11 +15,11 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Code, Status, Streaming};
 
 use super::connection::{Transport, copy};
+use super::job_token::JobToken;
 use super::join::{Joiner, Refusal};
 use super::remote_peer::MediaOffer;
 use super::request::ClientRequest;
 use super::{Origin, Signal};
-use crate::claims::ROOM_SIDS;
 
 /// Messages that may wait for the other node.
 const MESSAGE_BOUND: usize = 64;
@@ -33,20 +33,19 @@ pub(super) struct OtherNode {
 }
 
 impl OtherNode {
-    /// Joins a client to its room on another node; `None` if no node has the room or may create it.
+    /// Joins a client to its room on another node; `None` if no other node has the room or is to open it.
     pub(super) async fn connect(
         signal: &Signal,
         joiner: &Joiner,
         request: &ClientRequest,
         client: IpAddr,
     ) -> Result<Option<Self>, Refusal> {
-        // These clients cannot open the room, so they must not claim its name and draw its callers to their region.
-        let room_sids = joiner.claims.get(ROOM_SIDS);
-        let has_job = room_sids.is_some_and(|sids| sids.get(joiner.room.as_str()).is_some());
-        let host = if request.message.reconnect || has_job {
-            signal.rooms.host_of(&joiner.room).await
-        } else {
-            signal.rooms.node_for(&joiner.room).await
+        // Agents and resuming clients cannot open the room, so they must not claim its name and draw its callers to their region.
+        let host = match JobToken::of(joiner) {
+            Some(job) => job.find_host(&signal.rooms).await,
+            None if signal.rooms.hosts(&joiner.room) => None,
+            None if request.message.reconnect => signal.rooms.host_of(&joiner.room).await,
+            None => signal.rooms.node_for(&joiner.room).await,
         };
         let Some(host) = host else {
             return Ok(None);

@@ -1,20 +1,25 @@
 //! New tokens for clients that stay in a room.
 
+use base64::Engine as _;
 use jsonwebtoken::get_current_timestamp;
-use serde::Serialize;
+use serde::{Deserialize as _, Serialize};
 use serde_json::{Map, Value};
 use tandem_api_base::auth::Keys;
 use tandem_model::Attributes;
 use tandem_model::RoomName;
-use tandem_rooms::ParticipantInfo;
+use tandem_rooms::{ParticipantInfo, Rooms, encode_room};
 
-use crate::claims::{JOB, ROOM_SIDS, RoomGrants, overwrite};
+use super::join::BASE64;
+use crate::claims::{JOB, JobClaim, ROOM_SIDS, RoomGrants, SAVED_JOB, overwrite};
 
 /// How long a renewed token is valid at least, in seconds.
 const VALIDITY_S: u64 = 10 * 60;
 
 /// The most octets of metadata and attributes in a renewed token. Browsers send it in a URL, whose length is limited.
 const MAX_DESCRIPTION: usize = 4 << 10;
+
+/// The most octets of a job with its dispatch in a renewed token. Proxies limit the length of header fields.
+const MAX_SAVED_JOB_LEN: usize = 2 << 10;
 
 /// The claims that describe a participant and its room.
 const RENEWED_CLAIMS: [&str; 13] = [
@@ -67,9 +72,24 @@ impl TokenRenewal {
         Self { keys, claims }
     }
 
+    /// The value of the claim [`SAVED_JOB`]. `None` unless the client is an agent whose job is in `room`, and is short.
+    fn saved_job(&self, room: &RoomName, rooms: &Rooms) -> Option<String> {
+        let job = JobClaim::deserialize(self.claims.get(JOB)?).ok()?;
+        let octets = encode_room(&rooms.saved(room)?.for_agent(job.id)?);
+        (octets.len() <= MAX_SAVED_JOB_LEN).then(|| BASE64.encode(octets))
+    }
+
     /// Returns a token with the current state of the participant. `None` if the key no longer exists.
-    pub(super) fn token(&self, info: &ParticipantInfo, room: &RoomName) -> Option<String> {
+    pub(super) fn token(
+        &self,
+        info: &ParticipantInfo,
+        room: &RoomName,
+        rooms: &Rooms,
+    ) -> Option<String> {
         let mut claims = self.claims.clone();
+        if let Some(job) = self.saved_job(room, rooms) {
+            claims.insert(SAVED_JOB.to_owned(), job.into());
+        }
         let now = get_current_timestamp();
         let first = claims
             .get("exp")

@@ -1945,6 +1945,9 @@ pub struct SavedCall {
     /// The header fields of the peer's INVITE or 200 that applications may read, one `name:value` in each line.
     #[prost(bytes = "bytes", tag = "17")]
     pub remote_headers: ::prost::bytes::Bytes,
+    /// A RoomState of the participant's room. Empty if it is not known.
+    #[prost(bytes = "bytes", tag = "45")]
+    pub room_state: ::prost::bytes::Bytes,
     /// The regions that the call never leaves. Empty for all.
     #[prost(string, repeated, tag = "50")]
     pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
@@ -3243,6 +3246,12 @@ pub struct EnterRequest {
     /// If set, the caller replaces only a caller that has entered with the same value.
     #[prost(string, tag = "16")]
     pub origin: ::prost::alloc::string::String,
+    /// The room that the caller was in before it lost its node.
+    #[prost(message, optional, tag = "45")]
+    pub former_room: ::core::option::Option<RoomState>,
+    /// Whether the caller follows a planned move. The answer then waits for the room's other callers.
+    #[prost(bool, tag = "46")]
+    pub follows_move: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct LeaveRequest {
@@ -3259,6 +3268,161 @@ pub struct Checkpoint {
     pub participant: ::core::option::Option<ParticipantFacts>,
     #[prost(message, optional, tag = "2")]
     pub settings: ::core::option::Option<RoomSettings>,
+    /// Absent from nodes with an earlier release.
+    #[prost(message, optional, tag = "45")]
+    pub room: ::core::option::Option<RoomState>,
+}
+/// A room without its participants, as another node continues it.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RoomState {
+    #[prost(string, tag = "1")]
+    pub sid: ::prost::alloc::string::String,
+    #[prost(fixed64, tag = "2")]
+    pub created_unix_nanos: u64,
+    /// Without agents: those are in `dispatches`.
+    #[prost(message, optional, tag = "3")]
+    pub settings: ::core::option::Option<RoomSettings>,
+    /// The names of regions; empty for anywhere.
+    #[prost(string, repeated, tag = "4")]
+    pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(message, repeated, tag = "5")]
+    pub dispatches: ::prost::alloc::vec::Vec<DispatchState>,
+    #[prost(message, repeated, tag = "6")]
+    pub jobs: ::prost::alloc::vec::Vec<JobState>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct DispatchState {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "2")]
+    pub agent: ::core::option::Option<AgentSettings>,
+    #[prost(fixed64, tag = "3")]
+    pub created_unix_nanos: u64,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct JobState {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub dispatch: ::prost::alloc::string::String,
+    /// LiveKit's JobType.
+    #[prost(uint32, tag = "3")]
+    pub kind: u32,
+    /// The identity of the participant that the job is for. Absent if it is for the room.
+    #[prost(string, optional, tag = "4")]
+    pub participant: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(enumeration = "job_state::Progress", tag = "5")]
+    pub progress: i32,
+    /// Absent until a worker has accepted the job.
+    #[prost(message, optional, tag = "6")]
+    pub assignment: ::core::option::Option<AssignmentState>,
+    #[prost(bool, tag = "7")]
+    pub has_dialled: bool,
+}
+/// Nested message and enum types in `JobState`.
+pub mod job_state {
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Progress {
+        Waiting = 0,
+        Started = 1,
+        /// The agent has left by itself, a moment ago.
+        Leaving = 2,
+        Succeeded = 3,
+        Failed = 4,
+    }
+    impl Progress {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Waiting => "WAITING",
+                Self::Started => "STARTED",
+                Self::Leaving => "LEAVING",
+                Self::Succeeded => "SUCCEEDED",
+                Self::Failed => "FAILED",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "WAITING" => Some(Self::Waiting),
+                "STARTED" => Some(Self::Started),
+                "LEAVING" => Some(Self::Leaving),
+                "SUCCEEDED" => Some(Self::Succeeded),
+                "FAILED" => Some(Self::Failed),
+                _ => None,
+            }
+        }
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AssignmentState {
+    /// Counted from 1.
+    #[prost(uint32, tag = "1")]
+    pub number: u32,
+    /// The instance of the room that the agent's token names.
+    #[prost(string, tag = "2")]
+    pub room_sid: ::prost::alloc::string::String,
+    /// The identity of the agent.
+    #[prost(string, tag = "3")]
+    pub identity: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub worker: ::prost::alloc::string::String,
+    /// The region of the worker's node.
+    #[prost(string, optional, tag = "5")]
+    pub region: ::core::option::Option<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CanAdoptRequest {
+    #[prost(string, tag = "2")]
+    pub room: ::prost::alloc::string::String,
+    /// The names of regions; empty for anywhere.
+    #[prost(string, repeated, tag = "1")]
+    pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct AdoptRequest {
+    #[prost(uint64, tag = "1")]
+    pub from: u64,
+    #[prost(string, tag = "2")]
+    pub room: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "3")]
+    pub state: ::core::option::Option<RoomState>,
+    /// The participants that are about to follow.
+    #[prost(message, repeated, tag = "4")]
+    pub participants: ::prost::alloc::vec::Vec<ParticipantFacts>,
+    #[prost(bool, tag = "5")]
+    pub has_been_entered: bool,
+    /// The requests of API clients for the recordings that were running.
+    #[prost(message, repeated, tag = "6")]
+    pub recordings: ::prost::alloc::vec::Vec<RecordingState>,
+    /// Whether a recording was paused.
+    #[prost(bool, tag = "7")]
+    pub is_recording_paused: bool,
+    /// Whether a recorder was in the room, so that its callers have heard the announcement.
+    #[prost(bool, tag = "8")]
+    pub is_recorded: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RecordingState {
+    /// A method of livekit.Egress, and its request.
+    #[prost(string, tag = "1")]
+    pub method: ::prost::alloc::string::String,
+    #[prost(bytes = "bytes", tag = "2")]
+    pub request: ::prost::bytes::Bytes,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RoomSettings {
@@ -3297,7 +3461,7 @@ pub struct AgentSettings {
 pub struct RoomNotice {
     #[prost(
         oneof = "room_notice::Notice",
-        tags = "1, 2, 40, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12"
+        tags = "1, 2, 40, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 45"
     )]
     pub notice: ::core::option::Option<room_notice::Notice>,
 }
@@ -3340,6 +3504,9 @@ pub mod room_notice {
         Packet(super::Packet),
         #[prost(message, tag = "12")]
         IdentityTaken(super::Done),
+        /// The room continues on this node. Audio flows on the present path until the caller has entered there.
+        #[prost(message, tag = "45")]
+        Moved(super::Elsewhere),
     }
 }
 /// A message between a caller and one other participant.
@@ -4041,6 +4208,50 @@ pub mod rooms_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Rooms", "DeleteRoom"));
             self.inner.unary(req, path, codec).await
         }
+        /// Succeeds if this node would adopt a room now. Searches for the room then wait for it here.
+        pub async fn can_adopt(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CanAdoptRequest>,
+        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Rooms/CanAdopt",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Rooms", "CanAdopt"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Continues a room that the requesting node has given up. Its participants follow.
+        pub async fn adopt(
+            &mut self,
+            request: impl tonic::IntoRequest<super::AdoptRequest>,
+        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Rooms/Adopt",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Rooms", "Adopt"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -4128,6 +4339,16 @@ pub mod rooms_server {
         async fn delete_room(
             &self,
             request: tonic::Request<super::ParticipantQuery>,
+        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status>;
+        /// Succeeds if this node would adopt a room now. Searches for the room then wait for it here.
+        async fn can_adopt(
+            &self,
+            request: tonic::Request<super::CanAdoptRequest>,
+        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status>;
+        /// Continues a room that the requesting node has given up. Its participants follow.
+        async fn adopt(
+            &self,
+            request: tonic::Request<super::AdoptRequest>,
         ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status>;
     }
     #[derive(Debug)]
@@ -4800,6 +5021,92 @@ pub mod rooms_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = DeleteRoomSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Rooms/CanAdopt" => {
+                    #[allow(non_camel_case_types)]
+                    struct CanAdoptSvc<T: Rooms>(pub Arc<T>);
+                    impl<T: Rooms> tonic::server::UnaryService<super::CanAdoptRequest>
+                    for CanAdoptSvc<T> {
+                        type Response = super::Done;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::CanAdoptRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Rooms>::can_adopt(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CanAdoptSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Rooms/Adopt" => {
+                    #[allow(non_camel_case_types)]
+                    struct AdoptSvc<T: Rooms>(pub Arc<T>);
+                    impl<T: Rooms> tonic::server::UnaryService<super::AdoptRequest>
+                    for AdoptSvc<T> {
+                        type Response = super::Done;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::AdoptRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Rooms>::adopt(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = AdoptSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

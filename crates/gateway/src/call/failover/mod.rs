@@ -18,11 +18,12 @@ pub(crate) mod save;
 pub(crate) mod unanswered;
 
 use std::collections::VecDeque;
+use std::sync::Arc;
 use std::time::Instant;
 
 use tandem_dispatch::Entry;
 use tandem_model::ReasonCode;
-use tandem_rooms::Checkpoint;
+use tandem_rooms::{Checkpoint, SavedRoom};
 
 use self::arrival::Arrival;
 use self::in_place::InPlace;
@@ -85,6 +86,8 @@ pub(crate) struct CallFailover {
     search: PhoneSearch,
     /// The participant of a resumed call, until it enters its room.
     entry: Option<Box<Entry>>,
+    /// The former state of that room, from which it continues if its node is lost too.
+    room: Option<Arc<SavedRoom>>,
     arrival: Option<Box<Arrival>>,
     in_place: Option<Box<InPlace>>,
 }
@@ -119,6 +122,10 @@ impl CallFailover {
 
     pub(super) fn take_entry(&mut self) -> Option<Box<Entry>> {
         self.entry.take()
+    }
+
+    pub(super) fn take_room(&mut self) -> Option<Arc<SavedRoom>> {
+        self.room.take()
     }
 
     pub(super) fn poll_timeout(&self) -> Option<Instant> {

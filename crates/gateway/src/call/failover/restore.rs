@@ -83,6 +83,7 @@ pub(super) fn restore(
             session_expires: saved.session_expires.take(),
         })),
         entry: saved.entry.take().map(Box::new),
+        room: saved.room.take(),
         ..CallFailover::default()
     };
     let peer_addresses = std::mem::take(&mut saved.peer_addresses);

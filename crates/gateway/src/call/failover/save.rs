@@ -1,11 +1,13 @@
 //! Saves the facts of calls: all of an answered one, and of a ringing one those that are needed to end it.
 
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use tandem_call_log::CallRecord;
 use tandem_coordination::failover::End;
 use tandem_dispatch::Entry;
+use tandem_rooms::SavedRoom;
 use tandem_rtp_proto::Trust;
 use tandem_sip_proto::Flow;
 
@@ -164,6 +166,7 @@ fn answered_call(call: &mut LiveCall, cx: &CallContext<'_>) -> Option<SavedCall>
             Some(participant) => Some(current_entry(call, participant, &record, cx)?),
             None => None,
         },
+        room: current_room(call, &record, cx),
         record,
         facts: call.facts.clone(),
         dialog,
@@ -181,6 +184,20 @@ fn answered_call(call: &mut LiveCall, cx: &CallContext<'_>) -> Option<SavedCall>
         relay,
         has_login: !call.requests.has_no_login(),
     })
+}
+
+/// `None` outside a room, and in the room of an external server.
+fn current_room(
+    call: &LiveCall,
+    record: &CallRecord,
+    cx: &CallContext<'_>,
+) -> Option<Arc<SavedRoom>> {
+    let here = cx.services.rooms.saved(record.room.as_ref()?);
+    match call.participant.as_ref()? {
+        // The search for its room may have led a remote participant to this node.
+        RoomParticipant::Remote(handle) => here.or_else(|| handle.saved_room()),
+        RoomParticipant::Local(_) | RoomParticipant::Removed(_) => here,
+    }
 }
 
 /// `None` if the participant was removed.

@@ -55,6 +55,7 @@ impl LiveCall {
             leg: self.media.leg(),
             client: None,
             room_config,
+            former_room: self.failover.take_room(),
             residency: self.residency(),
             replaces: self.replaces(),
             sink,

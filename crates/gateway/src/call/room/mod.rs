@@ -192,6 +192,8 @@ fn departure(reason: ReasonCode, is_reached: bool) -> Departure {
         | ReasonCode::TrunkTlsFailed => Departure::TrunkFailed,
         // LiveKit's agents end their session on this reason, which an agent expects after it has requested the end.
         ReasonCode::EndRequested => Departure::Left,
+        // The call goes on, and its agent must not end its session.
+        ReasonCode::TakenOver => Departure::Rejoining,
         _ if is_reached => Departure::Left,
         _ => Departure::Unavailable,
     }

@@ -97,6 +97,7 @@ fn change_room(
         leg: call.media.leg(),
         client: None,
         room_config: None,
+        former_room: None,
         residency: call.residency(),
         replaces: Replaces::Anybody,
         sink: sink.clone(),

@@ -103,6 +103,26 @@ fn room_outlives_its_node() {
 }
 
 #[test]
+fn stopping_node_hands_its_room_over() {
+    let mut cluster = Cluster::start();
+    let (host, [mut anna, mut bert]) = call_past_host(&cluster);
+    let other = (host + 1) % 3;
+    let change = json!({"room": "meeting", "identity": "sip_anna", "attributes": {"tier": "gold"},
+        "permission": {"can_subscribe": true, "can_publish": true}});
+    hear_each_other("at the first node", &mut anna, &mut bert);
+    let before = cluster.ask(other, "livekit.RoomService/UpdateParticipant", &change);
+    let room = only_room(&cluster, other, |_| true);
+
+    cluster.stop(host);
+    hear_each_other("at the next node", &mut anna, &mut bert);
+    assert_eq!(only_room(&cluster, other, |_| true), room);
+    let after = cluster.ask(other, "livekit.RoomService/GetParticipant", &change);
+    for field in ["sid", "joined_at", "attributes", "permission", "tracks"] {
+        assert_eq!(after[field], before[field], "{field}");
+    }
+}
+
+#[test]
 fn backlog_of_a_pause_is_dropped() {
     let dir = tempfile::tempdir().expect("a folder");
     let node = Node::start(dir.path(), &["--answer", "at-once"]);

@@ -165,10 +165,20 @@ impl Locator {
         // The permission is used up. Otherwise a room that has merged or moved could open here again.
         self.remove_intent(room, true);
         if rooms.instance(room).is_some() {
+            // An expected room has arrived.
+            self.remove_intent(room, false);
             self.directory.remove(room, self.view.own_id());
             self.reporter.opened(&self.view, room);
         } else {
             self.reporter.ended(&self.view, room);
+        }
+    }
+
+    /// Notes that another node is about to hand a room to this one. Searches that it sends here then wait for the room,
+    /// as they do for one that this node is about to open.
+    pub(crate) fn expect_room(&mut self, room: &RoomName, now: Instant) {
+        if self.intent(room, now).is_none() {
+            self.set_intent(room, false, now);
         }
     }
 

@@ -41,6 +41,10 @@ const RESUME_TIMEOUT: Duration = Duration::from_secs(60);
 const FAREWELL_TIMEOUT: Duration = Duration::from_secs(1);
 /// The interval of the WebSocket's own pings, which keep proxies from closing it, and of the room's counts.
 const PING_INTERVAL: Duration = Duration::from_secs(5);
+/// Seconds between two pings of an agent in a cluster, and until it gives up waiting for an answer. Only this tells it
+/// that its node has lost power, while its caller is already waiting on another.
+const AGENT_PING_INTERVAL_S: i32 = 1;
+const AGENT_PING_TIMEOUT_S: i32 = 4;
 /// How often a client gets a new token.
 const TOKEN_INTERVAL: Duration = Duration::from_secs(5 * 60);
 /// Departures that are repeated to a client that resumes.
@@ -75,6 +79,8 @@ pub(crate) struct Session {
     /// Candidates since the last description.
     pub(super) candidates: usize,
     pub(super) watchdog: Watchdog,
+    /// Whether another node could continue the room if this one fell silent.
+    pub(super) has_other_nodes: bool,
     pub(super) allowance: Allowance,
 }
 
@@ -274,12 +280,16 @@ impl Session {
     async fn begin(&mut self, connection: &mut Connection) -> Result<(), End> {
         let deleted = End::Leave(DisconnectReason::RoomDeleted, Action::Disconnect);
         let info = self.rooms.room(&self.handle.room).ok_or(deleted)?;
-        let response = wire::JoinResponse {
+        let mut response = wire::JoinResponse {
             // With two connections, the client waits for the receiving one.
             subscriber_primary: self.peers.receiving.is_some(),
             ice_servers: self.ice_servers(),
             ..to_wire::join(&info, &self.own, &self.others())
         };
+        if self.has_other_nodes && self.own.kind == ParticipantKind::Agent {
+            response.ping_interval = AGENT_PING_INTERVAL_S;
+            response.ping_timeout = AGENT_PING_TIMEOUT_S;
+        }
         self.shown.room = Some(info);
         // Twice the cost of an update, because the others are shown both its arrival and its departure.
         connection.charge(2 * self.cost_of_update() + response.encoded_len() / COPIES_PER_READ);
@@ -358,7 +368,11 @@ impl Session {
             Event::Removed(reason) => {
                 Err(End::Leave(disconnect_reason(reason), Action::Disconnect))
             }
-            Event::RoomMoved => Err(End::Leave(DisconnectReason::Migration, Action::Reconnect)),
+            Event::RoomMoved => {
+                // The token takes the participant's state to the next node, and must outlast a slow way there.
+                self.renew_token(connection).await;
+                Err(End::Leave(DisconnectReason::Migration, Action::Reconnect))
+            }
             Event::Resumed(transport) => {
                 tracing::debug!(room = %self.room_sid, participant = %self.own.sid, "a client has resumed");
                 connection.resume(*transport);
@@ -537,7 +551,7 @@ impl Session {
         destination: &RoomInfo,
         connection: &mut Connection,
     ) -> Result<(), End> {
-        let Some(token) = self.tokens.token(&self.own, &destination.name) else {
+        let Some(token) = self.tokens.token(&self.own, &destination.name, &self.rooms) else {
             return Ok(());
         };
         // Some SDKs take the token only from the first message, others only from the second.
@@ -563,7 +577,7 @@ impl Session {
     }
 
     async fn renew_token(&self, connection: &mut Connection) {
-        if let Some(token) = self.tokens.token(&self.own, &self.handle.room) {
+        if let Some(token) = self.tokens.token(&self.own, &self.handle.room, &self.rooms) {
             connection.send(Message::RefreshToken(token)).await;
         }
     }

@@ -121,6 +121,35 @@ fn simultaneous_callers_open_one_room() {
 }
 
 #[test]
+fn callers_during_a_move_open_no_second_room() {
+    for seed in seeds() {
+        let mut random = StdRng::seed_from_u64(seed);
+        let mut world = World::new(seed);
+        let names = names(5);
+        for room in &names {
+            // Only a node of another region is left for this room, so it is on its way for a long time.
+            world.call(31, room, Residency::ANYWHERE, Purpose::Open);
+        }
+        world.run_for(secs(1));
+        for node in NODES.into_iter().filter(|node| node / 10 == 3) {
+            world.drain(node);
+        }
+        world.run_for(secs(4));
+        for room in &names {
+            world.move_room(31, room);
+            for _ in 0..8 {
+                world.call(11, room, Residency::ANYWHERE, Purpose::Open);
+                world.run_for(Duration::from_millis(random.random_range(0..80)));
+            }
+        }
+        world.run_for(secs(5));
+        world.assert_settled();
+        assert!(names.iter().all(|room| world.hosts_of(room) != [31]));
+        assert_eq!(world.openings, names.len(), "seed {seed}");
+    }
+}
+
+#[test]
 fn chosen_name_costs_one_far_round_trip() {
     let mut world = World::new(0);
     for room in names(30) {

@@ -287,34 +287,79 @@ impl World {
         }
     }
 
-    /// Hands a room to the best other node, as a draining node does.
+    /// Asks the best other node whether it would adopt a room, as a draining node does.
     pub(super) fn move_room(&mut self, id: u64, name: &RoomName) {
-        let Some(node) = self
-            .nodes
-            .get(&id)
-            .filter(|node| node.rooms.contains_key(name))
-        else {
+        let node = self.nodes.get(&id);
+        let Some(node) = node.filter(|node| node.rooms.contains_key(name)) else {
             return;
         };
         let view = node.locator.view();
         let candidates = view.candidates(name, &node.rooms[name].residency);
-        let accepts = |to: &u64| {
-            self.nodes
-                .get(to)
-                .is_some_and(|to| !to.rooms.contains_key(name))
-        };
-        let Some(to) = candidates.iter().map(|node| node.id).find(accepts) else {
+        let Some(to) = candidates.first().map(|node| node.id) else {
             return;
         };
+        let expected = name.clone();
+        let name = name.clone();
+        self.request(
+            [id, to],
+            REQUEST_TIMEOUT,
+            move |world, reply| {
+                let now = world.now;
+                let node = world.node(to);
+                let is_free = !node.rooms.contains_key(&expected);
+                if is_free {
+                    node.locator.expect_room(&expected, now);
+                }
+                reply(world, is_free);
+            },
+            move |world, is_free| {
+                if is_free == Some(true) {
+                    world.hand_over(id, to, name);
+                }
+            },
+        );
+    }
+
+    /// Gives a room up, and sends it. If it does not arrive, its callers will notice that they have lost it.
+    fn hand_over(&mut self, id: u64, to: u64, name: RoomName) {
         let now = self.now;
-        let room = self.node(id).rooms.remove(name).unwrap();
-        for caller in room.gateway_by_caller.keys() {
-            self.callers.get_mut(caller).unwrap().host = Some(to);
+        let node = self.node(id);
+        let Some(room) = node.rooms.remove(&name) else {
+            return;
+        };
+        node.locator.room_moved(&name, to, now);
+        let sent = name.clone();
+        self.request(
+            [id, to],
+            REQUEST_TIMEOUT,
+            move |world, reply| {
+                world.adopt(id, to, &sent, room);
+                reply(world, ());
+            },
+            move |world, _| world.room_changed(id, &name),
+        );
+    }
+
+    fn adopt(&mut self, from: u64, id: u64, name: &RoomName, mut room: Room) {
+        // Callers may have hung up meanwhile, or may have found another room.
+        let former = self.nodes.get(&from).and_then(|node| node.rooms.get(name));
+        room.gateway_by_caller.retain(|caller, _| {
+            let is_back = former.is_some_and(|room| room.gateway_by_caller.contains_key(caller));
+            !is_back
+                && self
+                    .callers
+                    .get(caller)
+                    .is_some_and(|one| one.host == Some(from))
+        });
+        let is_free = !self.node(id).rooms.contains_key(name);
+        if room.gateway_by_caller.is_empty() || !is_free || !is_inside(id, &room.residency) {
+            return;
         }
-        self.node(to).rooms.insert(name.clone(), room);
-        self.node(id).locator.room_moved(name, to, now);
+        for caller in room.gateway_by_caller.keys() {
+            self.callers.get_mut(caller).unwrap().host = Some(id);
+        }
+        self.node(id).rooms.insert(name.clone(), room);
         self.room_changed(id, name);
-        self.room_changed(to, name);
     }
 }
 

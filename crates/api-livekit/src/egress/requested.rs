@@ -1,0 +1,99 @@
+//! The requests of API clients that start a recording. A room takes them along to its next node, which repeats them.
+
+use prost::Message;
+use tandem_api_base::ApiError;
+use tandem_rooms::{RecordingRequest, RoomSnapshot};
+use tandem_wire::livekit as wire;
+
+use super::from_wire::Plan;
+use super::start_request;
+use super::subjects::{find_audio_track, find_participant};
+
+/// The request of a method of `livekit.Egress` that starts a recording.
+pub(super) trait StartRequest: Message + Default {
+    const METHOD: &str;
+
+    fn room_name(&self) -> &str;
+
+    /// # Errors
+    /// The request cannot be served, or the room lacks the participant or track that it names.
+    fn plan(&self, room: &RoomSnapshot) -> Result<Plan, ApiError>;
+
+    /// The form that a room keeps.
+    fn to_kept(&self) -> RecordingRequest {
+        RecordingRequest {
+            method: Self::METHOD.into(),
+            message: self.encode_to_vec().into(),
+        }
+    }
+}
+
+/// The plan for a request that has come with its room.
+///
+/// # Errors
+/// As [`StartRequest::plan`]; also if the request is malformed, or only later versions know its method.
+pub(super) fn plan_again(kept: &RecordingRequest, room: &RoomSnapshot) -> Result<Plan, ApiError> {
+    let plan = match &*kept.method {
+        wire::StartEgressRequest::METHOD => plan_of::<wire::StartEgressRequest>,
+        wire::RoomCompositeEgressRequest::METHOD => plan_of::<wire::RoomCompositeEgressRequest>,
+        wire::ParticipantEgressRequest::METHOD => plan_of::<wire::ParticipantEgressRequest>,
+        wire::TrackEgressRequest::METHOD => plan_of::<wire::TrackEgressRequest>,
+        other => return Err(ApiError::invalid(format!("the method {other} is unknown"))),
+    };
+    plan(&kept.message, room)
+}
+
+fn plan_of<R: StartRequest>(octets: &[u8], room: &RoomSnapshot) -> Result<Plan, ApiError> {
+    let request = R::decode(octets).map_err(|error| ApiError::invalid(error.to_string()))?;
+    request.plan(room)
+}
+
+impl StartRequest for wire::StartEgressRequest {
+    const METHOD: &str = "StartEgress";
+
+    fn room_name(&self) -> &str {
+        &self.room_name
+    }
+
+    fn plan(&self, room: &RoomSnapshot) -> Result<Plan, ApiError> {
+        start_request::plan(room, self)
+    }
+}
+
+impl StartRequest for wire::RoomCompositeEgressRequest {
+    const METHOD: &str = "StartRoomCompositeEgress";
+
+    fn room_name(&self) -> &str {
+        &self.room_name
+    }
+
+    fn plan(&self, room: &RoomSnapshot) -> Result<Plan, ApiError> {
+        Ok(Plan::of_room(&room.info, self))
+    }
+}
+
+impl StartRequest for wire::ParticipantEgressRequest {
+    const METHOD: &str = "StartParticipantEgress";
+
+    fn room_name(&self) -> &str {
+        &self.room_name
+    }
+
+    fn plan(&self, room: &RoomSnapshot) -> Result<Plan, ApiError> {
+        let found = find_participant(room, &self.identity)?;
+        Ok(Plan::of_participant(&room.info, found, self))
+    }
+}
+
+impl StartRequest for wire::TrackEgressRequest {
+    const METHOD: &str = "StartTrackEgress";
+
+    fn room_name(&self) -> &str {
+        &self.room_name
+    }
+
+    fn plan(&self, room: &RoomSnapshot) -> Result<Plan, ApiError> {
+        let track = find_audio_track(room, &self.track_id)?;
+        Ok(Plan::of_track(&room.info, track.publisher, track.id, self))
+    }
+}
