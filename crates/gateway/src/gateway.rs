@@ -424,30 +424,25 @@ impl TransactionUser for Gateway {
                     }
                 })
             }
-            GatewayCommand::Key(slot, key) => {
-                cx.with_call(Slot::of(slot), |call, cx| call.play_key(key, cx))
-            }
+            GatewayCommand::Key(slot, key) => route::key(Slot::of(slot), key, cx),
             GatewayCommand::Rpc(slot, request) => cx.with_call(Slot::of(slot), |call, cx| {
                 events::handle_rpc(call, &request, cx)
             }),
             GatewayCommand::ParticipantUpdated(slot) => {
                 cx.with_call(Slot::of(slot), events::participant_updated)
             }
-            GatewayCommand::LastAttributes(slot, attributes) => cx
-                .with_call(Slot::of(slot), |call, _| {
-                    call.keep_last_attributes(attributes)
-                }),
+            GatewayCommand::LastAttributes(slot, attributes) => {
+                route::last_attributes(Slot::of(slot), attributes, cx)
+            }
             GatewayCommand::Redirected(slot, uri, found) => {
                 route::redirection(Slot::of(slot), &uri, found, cx)
             }
-            GatewayCommand::MediaHost(slot, name, found) => cx
-                .with_call(Slot::of(slot), |call, cx| {
-                    call.media_host_found(&name, &found, cx)
-                }),
-            GatewayCommand::PeerAddresses(slot, addresses) => cx
-                .with_call(Slot::of(slot), |call, _| {
-                    call.peer_addresses_found(&addresses)
-                }),
+            GatewayCommand::MediaHost(slot, name, found) => {
+                route::media_host(Slot::of(slot), &name, &found, cx)
+            }
+            GatewayCommand::PeerAddresses(slot, addresses) => {
+                route::peer_addresses(Slot::of(slot), &addresses, cx)
+            }
             GatewayCommand::Originate(order) => placing::begin(*order, cx),
             GatewayCommand::FallbackCall(slot, order) => {
                 fallback_call::begin(Slot::of(slot), *order, cx)

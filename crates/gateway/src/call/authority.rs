@@ -11,7 +11,8 @@ use tandem_dispatch::{Attempt, PinInput};
 use tandem_model::{AllowedAddress, Auth, CallId, InboundTrunk, TrunkId};
 use tandem_sip_proto::{Flow, Message, ReferRequest, RefusedNetworks};
 
-use super::{Inbound, LiveCall, Side};
+use super::options::CallProfile;
+use super::{Inbound, Side};
 use crate::edge::lists;
 use crate::services::Services;
 use crate::sip::dialog_tags::named_call;
@@ -44,8 +45,9 @@ impl<'a> Claimant<'a> {
         }
     }
 
-    /// Whether it uses the call's own flow, or an address that the call's trunk lists.
-    pub(super) fn controls(&self, call: &LiveCall) -> bool {
+    /// Whether it uses the call's own flow, or an address that the call's trunk lists. `peer_addresses` are the
+    /// canonical addresses of the host names in its dialog.
+    pub(super) fn controls(&self, call: CallProfile<'_>, peer_addresses: &[IpAddr]) -> bool {
         // A flow can be forged over UDP, and records show it. So it only counts together with the secret.
         if self.knows_secret
             && call.flow.transport == self.flow.transport
@@ -58,11 +60,11 @@ impl<'a> Claimant<'a> {
             return false;
         }
         let source = self.flow.peer.ip().to_canonical();
-        let is_called_server = match &call.side {
+        let is_called_server = match call.side {
             Side::Inbound(_) => false,
             // The addresses of a call that another process has placed are among those of the peer.
             Side::Outbound(outbound) => {
-                outbound.addresses().contains(&source) || call.peer_addresses.contains(source)
+                outbound.addresses().contains(&source) || peer_addresses.contains(&source)
             }
         };
         (self.knows_secret && is_called_server) || is_listed(call, source, self.services)
@@ -97,7 +99,11 @@ pub(crate) fn live_record(services: &Services, tag: &[u8]) -> Option<CallRecord>
 }
 
 /// Whether the peer of a call may have this node replace another call for it: both calls must have the same owner.
-pub(crate) fn owns_both(services: &Services, referrer: &LiveCall, replaced: &CallRecord) -> bool {
+pub(crate) fn owns_both(
+    services: &Services,
+    referrer: CallProfile<'_>,
+    replaced: &CallRecord,
+) -> bool {
     let Some(verdict) = &replaced.verdict else {
         return false;
     };
@@ -106,7 +112,7 @@ pub(crate) fn owns_both(services: &Services, referrer: &LiveCall, replaced: &Cal
     }
     let peer = referrer.flow.peer;
     let other_peer = replaced.parties.source;
-    let (trunk, is_vouched_for) = match &referrer.side {
+    let (trunk, is_vouched_for) = match referrer.side {
         Side::Inbound(inbound) => (
             inbound.trunk.as_ref().map(|trunk| &trunk.id),
             is_listed(referrer, peer.ip(), services) || credentials(referrer, services).is_some(),
@@ -120,8 +126,11 @@ pub(crate) fn owns_both(services: &Services, referrer: &LiveCall, replaced: &Cal
 }
 
 /// The credentials of the call's trunk, if it has a password.
-pub(super) fn credentials(call: &LiveCall, services: &Services) -> Option<(Auth, Option<TrunkId>)> {
-    let credentials = match &call.side {
+pub(super) fn credentials(
+    call: CallProfile<'_>,
+    services: &Services,
+) -> Option<(Auth, Option<TrunkId>)> {
+    let credentials = match call.side {
         Side::Inbound(inbound) => {
             let trunk = current_trunk(inbound, services)?;
             (trunk.spec.auth.clone(), Some(trunk.id.clone()))
@@ -145,9 +154,9 @@ fn current_trunk(inbound: &Inbound, services: &Services) -> Option<Arc<InboundTr
 
 /// Whether the call's trunk or rule lists this address. For an outbound call, this is the inbound trunk of its
 /// caller number: providers send from more addresses than the one that receives calls.
-pub(super) fn is_listed(call: &LiveCall, source: IpAddr, services: &Services) -> bool {
+pub(super) fn is_listed(call: CallProfile<'_>, source: IpAddr, services: &Services) -> bool {
     let lists = |addresses: &[AllowedAddress]| lists(addresses, source);
-    match &call.side {
+    match call.side {
         Side::Inbound(inbound) => {
             let trunk = current_trunk(inbound, services);
             let options = inbound.rule.spec.options.as_ref();

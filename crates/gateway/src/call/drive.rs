@@ -4,18 +4,20 @@ use std::time::Instant;
 
 use tandem_call::{CallStatus, Input, Output};
 use tandem_call_log::{CallEvent, CallState};
-use tandem_coordination::phones::{DialogRole, DialogState};
+use tandem_coordination::phones::DialogState;
 use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, ReasonCode};
 use tandem_rtp_io::LegReport;
-use tandem_sip_proto::Reliable;
+use tandem_rtp_proto::sdp::AudioStream;
 use tandem_telemetry::instruments;
 
-use super::dialog::{phone, sender};
+use super::dialog::sender;
 use super::failover::{arrival, in_place, resume, save};
+use super::media::trace;
 use super::outbound::{placing, responses};
 use super::session_timer::SessionStep;
 use super::wait::fallback_call;
-use super::{CallContext, LiveCall, Side, recording, ringing, trace, wait};
+use super::{CallContext, LiveCall, Side, phone, recording, ringing, wait};
+use crate::forwarders::media_cookie;
 use crate::record;
 use crate::services::Services;
 
@@ -55,12 +57,16 @@ impl LiveCall {
         self.deadline = None;
         self.state_machine.handle_timeout(cx.now);
         if self.announcement.handle_timeout(cx.now) {
-            self.set_attributes(&[(ANNOUNCEMENT_ATTRIBUTE, "")], cx.services);
+            self.participant
+                .set_attributes(&[(ANNOUNCEMENT_ATTRIBUTE, "")], cx.services);
         }
-        if let Side::Outbound(outbound) = &mut self.side {
-            outbound.handle_timeout(cx.endpoint, cx.now);
+        match &mut self.side {
+            Side::Inbound(inbound) => {
+                let timed_out = inbound.handle_timeout(self.flow, cx.endpoint, cx.now);
+                self.handle_inputs(timed_out, cx.now);
+            }
+            Side::Outbound(outbound) => outbound.handle_timeout(cx.endpoint, cx.now),
         }
-        self.reliable_due(cx);
         let transferred = self
             .transfer
             .handle_timeout(&self.media, cx.services, cx.now);
@@ -126,7 +132,7 @@ impl LiveCall {
 
     fn poll_timeout(&self) -> Option<Instant> {
         let of_invite = match &self.side {
-            Side::Inbound(inbound) => inbound.reliable.as_ref().and_then(Reliable::poll_timeout),
+            Side::Inbound(inbound) => inbound.poll_timeout(),
             Side::Outbound(outbound) => outbound.poll_timeout(),
         };
         [
@@ -152,7 +158,11 @@ impl LiveCall {
             tracing::debug!(call = %self.id, ?output, "a call carries out an output");
         }
         match output {
-            Output::Ring => self.ring(cx),
+            Output::Ring => {
+                if let Side::Inbound(inbound) = &mut self.side {
+                    inbound.ring(self.flow, cx.endpoint, cx.now);
+                }
+            }
             Output::Enter => return self.enter(cx),
             Output::Answer => self.answer(cx),
             Output::Refuse { status, reason } => self.refuse(status, reason, cx),
@@ -177,9 +187,14 @@ impl LiveCall {
             Output::Start => {
                 self.media.start_answered(cx.services);
                 self.remember_answer(cx.now, cx.services);
-                cx.ringing.report_connected(self);
+                cx.ringing
+                    .report_connected(self.profile(), self.participant.id().cloned());
             }
-            Output::SendDtmf => return placing::send_dtmf(self, cx),
+            Output::SendDtmf => {
+                if let Side::Outbound(outbound) = &self.side {
+                    return outbound.send_dtmf(&self.media, cx.services);
+                }
+            }
             Output::Release(reason) => self.release(reason, cx),
         }
         None
@@ -191,7 +206,8 @@ impl LiveCall {
             // First, so that no greeting is released for a peer that has answered on hold.
             self.follow_hold(cx);
         }
-        self.set_attributes(&[("sip.callStatus", status.as_str())], cx.services);
+        self.participant
+            .set_attributes(&[("sip.callStatus", status.as_str())], cx.services);
         if status == CallStatus::Ringing {
             cx.services.plane.calls().tell(&self.id, CallEvent::Rings);
         }
@@ -200,7 +216,27 @@ impl LiveCall {
         }
         // Not at the answer: the tones of a PIN must not be recorded.
         if status == CallStatus::Active {
-            recording::begin(self, cx);
+            recording::begin(self.profile(), cx.node(), cx.siprec);
+        }
+    }
+
+    /// Opens the media leg, once.
+    pub(super) fn open_leg(&mut self, cx: &CallContext<'_>) {
+        if self.media.awaits_leg() {
+            let options = self.profile().media_options();
+            let cookie = media_cookie(self.slot, cx.command_sender);
+            self.media
+                .open_leg(&options, cookie, self.flow, cx.services);
+        }
+    }
+
+    /// Applies the negotiated stream to the media leg, the trace and the record.
+    pub(super) fn apply_stream(&mut self, stream: AudioStream, services: &Services) {
+        if self
+            .media
+            .update_stream(stream, &self.id, self.flow, services)
+        {
+            self.media.report_stream(&stream, self.profile(), services);
         }
     }
 
@@ -209,17 +245,17 @@ impl LiveCall {
         if let Some(leg) = self.media.leg()
             && let Some(playing) = self.hold.poll_music()
         {
-            let music = playing.music(&self.id, self.wait_policy(), cx.node());
+            let music = playing.music(&self.id, self.profile().wait_policy(), cx.node());
             cx.services.media.set_music(leg, music);
         }
         // Before the answer, `sendonly` is early media.
-        if !self.state_machine.is_answered() || self.participant.is_none() {
+        if !self.is_answered() || !self.participant.exists() {
             return;
         }
         if let Some(stream) = self.media.stream() {
             let changes = self.hold.follow_direction(stream.direction);
             if !changes.is_empty() {
-                self.set_attributes(&changes, cx.services);
+                self.participant.set_attributes(&changes, cx.services);
             }
         }
         self.hold.report(&self.id, cx.services);
@@ -229,7 +265,8 @@ impl LiveCall {
     pub(super) fn remember_answer(&mut self, now: Instant, services: &Services) {
         self.spans.answered();
         services.coordination.usage().answer(&self.id);
-        self.report_dialog(DialogState::Confirmed, services);
+        self.profile()
+            .report_dialog(DialogState::Confirmed, services);
         instruments::call_answered(now.elapsed() + (now - self.began));
         services.plane.calls().update(&self.id, |record| {
             record.state = CallState::Active;
@@ -261,7 +298,8 @@ impl LiveCall {
                 outbound.end(reason);
             }
         }
-        self.depart(reason, cx.services);
+        self.participant
+            .depart(&self.side, self.final_status, reason, cx.services);
         self.closing = Some(reason);
         // Without a leg no statistics will arrive, so the record is complete now.
         if !self.media.close(cx.services) {
@@ -292,7 +330,7 @@ impl LiveCall {
             instruments::call_level(below);
         }
         self.spans.ended(self.final_status, reason, report.as_ref());
-        trace::ended(self, report.as_ref(), cx.services);
+        trace::ended(self.sip_call_id(), report.as_ref(), cx.services);
         let now = tandem_telemetry::now();
         let calls = cx.services.plane.calls();
         let complete =
@@ -310,23 +348,10 @@ impl LiveCall {
         tracing::debug!(call = %self.id, %reason, status = self.final_status, "a call ended");
     }
 
-    /// Shows a call in the presence of its account, if it has one.
-    pub(super) fn report_dialog(&self, state: DialogState, services: &Services) {
-        if let Some(account) = &self.facts.account {
-            let role = match self.side {
-                Side::Inbound(_) => DialogRole::Initiator,
-                Side::Outbound(_) => DialogRole::Recipient,
-            };
-            services
-                .coordination
-                .phones()
-                .set_dialog(&account.id, &self.id, role, state);
-        }
-    }
-
     /// The account's phone is no longer the peer of the call.
     pub(super) fn release_account(&mut self, services: &Services) {
-        self.report_dialog(DialogState::Terminated, services);
+        self.profile()
+            .report_dialog(DialogState::Terminated, services);
         self.facts.account = None;
         self.phone = None;
     }

@@ -1,9 +1,18 @@
 //! One call, and the work that it does for each event.
 //!
 //! An event finds its call once, by [`CallContext::with_call`]. The call passes it to its state machine, and `drive.rs`
-//! carries out the outputs. Parts with state of their own are types of their own: [`CallMedia`], [`SessionRefresh`],
-//! [`CallHold`], [`OutgoingTransfer`] and others. Procedures that involve several parts or a second call, such as a transfer
-//! or a fallback, are functions of their modules.
+//! carries out the outputs.
+//!
+//! Each *part* of a call is a type with private fields: [`CallMedia`], [`SessionRefresh`], [`CallHold`],
+//! [`OutgoingTransfer`] and others. A part does not see the call. It is given what it uses, and returns what the call must
+//! do next: an input for the state machine, or a request to send. Two narrow views serve as such arguments:
+//!
+//! | Whole | View |
+//! |---|---|
+//! | [`LiveCall`] | [`CallProfile`]: parties, flow and settings, read-only |
+//! | [`CallContext`] | [`LocalNode`]: settings and services, without the endpoint and the other calls |
+//!
+//! Only code that connects several parts, or two calls, takes the whole.
 
 mod authority;
 mod dialog;
@@ -12,9 +21,11 @@ pub(crate) mod failover;
 mod hold;
 pub(crate) mod inbound;
 mod media;
+mod media_events;
 mod node;
 mod options;
 pub(crate) mod outbound;
+mod phone;
 mod recording;
 pub(crate) mod ringing;
 pub(crate) mod room;
@@ -22,7 +33,6 @@ pub(crate) mod route;
 mod session_timer;
 mod spans;
 pub(crate) mod table;
-mod trace;
 pub(crate) mod transfer;
 pub(crate) mod wait;
 
@@ -30,11 +40,11 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use tandem_call::Call;
-use tandem_model::{CallId, DispatchRule, InboundTrunk, ReasonCode};
+use tandem_model::{CallId, DispatchRule, InboundTrunk, ReasonCode, Residency};
 use tandem_rooms::{Cluster, Join};
 use tandem_sip_io::{CommandSender, Resolver};
 use tandem_sip_proto::{
-    Dialog, DialogClient, DialogRequest, Endpoint, Flow, Message, Reliable, ServerTx,
+    Dialog, DialogClient, DialogRequest, Endpoint, Flow, ForkingUac, Message, Reliable, ServerTx,
 };
 
 use self::dialog::sender::PeerAddresses;
@@ -43,6 +53,7 @@ use self::hold::CallHold;
 use self::media::CallMedia;
 use self::media::dtmf::DtmfFilter;
 use self::node::LocalNode;
+use self::options::CallProfile;
 use self::outbound::Outbound;
 use self::ringing::Ringing;
 use self::ringing::revocation::Revocations;
@@ -87,7 +98,7 @@ pub(crate) struct LiveCall {
     /// DTMF from the peer.
     dtmf: DtmfFilter,
     session: SessionRefresh,
-    participant: Option<RoomParticipant>,
+    participant: RoomParticipant,
     hold: CallHold,
     announcement: Announcement,
     end_request: EndRequest,
@@ -127,6 +138,52 @@ enum Side {
     Inbound(Box<Inbound>),
     /// We called.
     Outbound(Box<Outbound>),
+}
+
+impl Side {
+    /// The `Call-ID` of its messages.
+    fn sip_call_id(&self) -> &[u8] {
+        match self {
+            Self::Inbound(inbound) => inbound.dialog.call_id(),
+            Self::Outbound(outbound) => outbound.sip_call_id(),
+        }
+    }
+
+    /// The dialog, once there is one.
+    fn dialog(&mut self) -> Option<&mut Dialog> {
+        match self {
+            Self::Inbound(inbound) => Some(&mut inbound.dialog),
+            Self::Outbound(outbound) => outbound.dialog(),
+        }
+    }
+
+    /// Our INVITE, while it has no final response.
+    fn pending_invite(&mut self) -> Option<&mut ForkingUac> {
+        match self {
+            Self::Inbound(_) => None,
+            Self::Outbound(outbound) => outbound.invite(),
+        }
+    }
+
+    /// The dialog or early dialog that a request belongs to.
+    fn dialog_of(&mut self, request: &Message) -> Option<&mut Dialog> {
+        let dialog = match self {
+            Self::Inbound(inbound) => &mut inbound.dialog,
+            Self::Outbound(outbound) => outbound.dialog_of(request)?,
+        };
+        Some(dialog).filter(|dialog| dialog.is_named_by(request))
+    }
+
+    /// Whether the peer has this tag in the dialog or an early dialog. `0` stands for no tag (RFC 3891 §6.1).
+    fn has_remote_tag(&self, remote_tag: &[u8]) -> bool {
+        match self {
+            Self::Inbound(inbound) => {
+                let own = inbound.dialog.remote_tag();
+                own == remote_tag || (own.is_empty() && remote_tag == b"0")
+            }
+            Self::Outbound(outbound) => outbound.has_remote_tag(remote_tag),
+        }
+    }
 }
 
 /// State of an inbound call.
@@ -173,8 +230,10 @@ impl<'a> CallContext<'a> {
         LocalNode {
             config: self.config,
             services: self.services,
+            cluster: self.cluster,
             command_sender: self.command_sender,
             resolver: self.resolver,
+            is_draining: self.is_draining,
         }
     }
 
@@ -230,8 +289,8 @@ impl<'a> CallContext<'a> {
         self.shared.calls() >= self.config.max_calls
     }
 
-    fn location(&self) -> Location<'_> {
-        Location::new(self.services, self.cluster)
+    fn location(&self) -> Location<'a> {
+        self.node().location()
     }
 
     /// The id of a new call of this thread.
@@ -265,7 +324,7 @@ impl LiveCall {
             phone: None,
             dtmf: DtmfFilter::default(),
             session: call.session,
-            participant: None,
+            participant: RoomParticipant::Absent,
             hold: CallHold::default(),
             announcement: Announcement::default(),
             end_request: EndRequest::default(),
@@ -281,12 +340,39 @@ impl LiveCall {
         }
     }
 
+    fn profile(&self) -> CallProfile<'_> {
+        CallProfile {
+            id: &self.id,
+            slot: self.slot,
+            side: &self.side,
+            facts: &self.facts,
+            flow: self.flow,
+            is_answered: self.is_answered(),
+            span: self.spans.call(),
+        }
+    }
+
+    fn is_answered(&self) -> bool {
+        self.state_machine.is_answered()
+    }
+
+    /// The regions that may have any part of this call.
+    fn residency(&self) -> Residency {
+        self.profile().residency()
+    }
+
     /// The `Call-ID` of its messages.
     fn sip_call_id(&self) -> &[u8] {
-        match &self.side {
-            Side::Inbound(inbound) => inbound.dialog.call_id(),
-            Side::Outbound(outbound) => outbound.sip_call_id(),
-        }
+        self.side.sip_call_id()
+    }
+
+    /// Custom header fields of the BYE, CANCEL or refusal that ends a call. Requested fields replace those of the trunk.
+    fn closing_fields(&self, services: &Services) -> Vec<(String, String)> {
+        let mut fields = self
+            .profile()
+            .fields(false, || self.participant.attributes(services));
+        self.end_request.apply_to(&mut fields);
+        fields
     }
 
     /// The INVITE that created the dialog of an inbound call.
@@ -299,30 +385,7 @@ impl LiveCall {
 
     /// The dialog, once there is one.
     fn dialog(&mut self) -> Option<&mut Dialog> {
-        match &mut self.side {
-            Side::Inbound(inbound) => Some(&mut inbound.dialog),
-            Side::Outbound(outbound) => outbound.dialog(),
-        }
-    }
-
-    /// The dialog or early dialog that a request belongs to.
-    fn dialog_of(&mut self, request: &Message) -> Option<&mut Dialog> {
-        let dialog = match &mut self.side {
-            Side::Inbound(inbound) => &mut inbound.dialog,
-            Side::Outbound(outbound) => outbound.dialog_of(request)?,
-        };
-        Some(dialog).filter(|dialog| dialog.is_named_by(request))
-    }
-
-    /// Whether the peer has this tag in the dialog or an early dialog. `0` stands for no tag (RFC 3891 §6.1).
-    fn has_remote_tag(&self, remote_tag: &[u8]) -> bool {
-        match &self.side {
-            Side::Inbound(inbound) => {
-                let own = inbound.dialog.remote_tag();
-                own == remote_tag || (own.is_empty() && remote_tag == b"0")
-            }
-            Side::Outbound(outbound) => outbound.has_remote_tag(remote_tag),
-        }
+        self.side.dialog()
     }
 
     /// Our Contact in the dialog; empty without a dialog.
@@ -334,11 +397,8 @@ impl LiveCall {
 
     /// Sends a request in the dialog. Returns `false` without a dialog, or if too many requests are pending.
     fn ask(&mut self, ask: DialogRequest, endpoint: &mut Endpoint, now: Instant) -> bool {
-        dialog::phone::follow(self);
-        let dialog = match &mut self.side {
-            Side::Inbound(inbound) => Some(&mut inbound.dialog),
-            Side::Outbound(outbound) => outbound.dialog(),
-        };
+        phone::follow(self);
+        let dialog = self.side.dialog();
         dialog.is_some_and(|dialog| self.requests.ask(dialog, ask, endpoint, now).is_ok())
     }
 

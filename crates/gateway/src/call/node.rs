@@ -1,10 +1,12 @@
 //! The piece of a call's context that its parts are given.
 
 use tandem_model::CallId;
+use tandem_rooms::Cluster;
 use tandem_sip_io::{CommandSender, Resolver};
 
 use crate::command::GatewayCommand;
 use crate::config::GatewayConfig;
+use crate::residency::Location;
 use crate::services::Services;
 
 /// The settings and handles of the node that a call runs on.
@@ -15,13 +17,19 @@ use crate::services::Services;
 pub(super) struct LocalNode<'a> {
     pub(super) config: &'a GatewayConfig,
     pub(super) services: &'a Services,
+    pub(super) cluster: &'a Cluster,
     /// The mailbox of the call's thread, for results that arrive later.
     pub(super) command_sender: &'a CommandSender<GatewayCommand>,
     /// Absent for a moment at the start of the node.
     pub(super) resolver: Option<&'a Resolver>,
+    pub(super) is_draining: bool,
 }
 
-impl LocalNode<'_> {
+impl<'a> LocalNode<'a> {
+    pub(super) fn location(self) -> Location<'a> {
+        Location::new(self.services, self.cluster)
+    }
+
     /// The id of a new call of this thread.
     pub(super) fn new_call_id(self) -> CallId {
         // Ids are drawn until one maps to this thread, so that requests find the call without a shared table.

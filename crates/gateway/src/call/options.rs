@@ -1,21 +1,43 @@
 //! The settings that apply to a call. They come from its trunk and rule, or from the request that has placed it.
 
+use tandem_coordination::phones::{DialogRole, DialogState};
 use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::{Attempt, BuiltInRule, HiddenParty, PinInput, merged_media};
-use tandem_model::{HeaderRules, MediaConfig, Residency, RingPolicy, TrunkOptions, WaitPolicy};
+use tandem_model::{
+    Attributes, CallId, HeaderRules, MediaConfig, Residency, RingPolicy, TrunkOptions, WaitPolicy,
+};
+use tandem_sip_proto::Flow;
+use tracing::Span;
 
-use super::{Inbound, LiveCall, Side};
+use super::{Inbound, Side};
 use crate::edge::admits;
+use crate::facts::Facts;
 use crate::login::Origin;
 use crate::services::Services;
 use crate::sip::header_filter::HeaderFilter;
 use crate::sip::headers;
 use crate::sip::offer::{account_media, outbound_media};
+use crate::slot::Slot;
 use crate::toll::policy::TollPolicy;
 
-impl LiveCall {
+/// A read-only view of a call: its parties, its peer's flow, and the settings that apply to it.
+///
+/// Most decisions need no more than this. A function that takes it cannot change the call, nor reach any of its parts.
+#[derive(Clone, Copy)]
+pub(super) struct CallProfile<'a> {
+    pub(super) id: &'a CallId,
+    pub(super) slot: Slot,
+    pub(super) side: &'a Side,
+    pub(super) facts: &'a Facts,
+    pub(super) flow: Flow,
+    pub(super) is_answered: bool,
+    /// The parent of the spans of work for this call.
+    pub(super) span: &'a Span,
+}
+
+impl<'a> CallProfile<'a> {
     /// The input of the matcher for this call.
-    pub(super) fn attempt<'a>(&'a self, inbound: &'a Inbound, pin: PinInput) -> Attempt<'a> {
+    pub(super) fn attempt(&self, inbound: &'a Inbound, pin: PinInput) -> Attempt<'a> {
         Attempt {
             called: &self.facts.called,
             caller: &self.facts.caller,
@@ -28,8 +50,8 @@ impl LiveCall {
     }
 
     /// The trunk settings that only Tandem has.
-    pub(super) fn options(&self) -> Option<&TrunkOptions> {
-        match &self.side {
+    pub(super) fn options(&self) -> Option<&'a TrunkOptions> {
+        match self.side {
             Side::Inbound(inbound) => inbound.trunk.as_ref()?.spec.options.as_deref(),
             Side::Outbound(outbound) => outbound.request().dial.trunk.options.as_deref(),
         }
@@ -41,8 +63,8 @@ impl LiveCall {
     }
 
     /// The trunk's mapping between header fields and attributes.
-    pub(super) fn header_rules(&self) -> Option<&HeaderRules> {
-        match &self.side {
+    pub(super) fn header_rules(&self) -> Option<&'a HeaderRules> {
+        match self.side {
             Side::Inbound(inbound) => inbound.trunk.as_ref().map(|trunk| &trunk.spec.headers),
             Side::Outbound(outbound) => Some(&outbound.request().dial.trunk.headers),
         }
@@ -50,7 +72,7 @@ impl LiveCall {
 
     /// Whether noise is removed from the peer's audio.
     pub(super) fn suppresses_noise(&self) -> bool {
-        match &self.side {
+        match self.side {
             Side::Inbound(inbound) => {
                 let trunk = inbound.trunk.as_ref();
                 trunk.is_some_and(|trunk| trunk.spec.krisp_enabled)
@@ -62,7 +84,7 @@ impl LiveCall {
 
     /// The media options.
     pub(super) fn media_options(&self) -> MediaConfig {
-        match &self.side {
+        match self.side {
             Side::Inbound(inbound) => account_media(
                 merged_media(inbound.trunk.as_deref(), &inbound.rule),
                 self.facts.account.as_deref(),
@@ -73,14 +95,14 @@ impl LiveCall {
 
     /// Whether the room does not see the phone number of the peer. This also applies to calls that the peer requests.
     pub(super) fn hides_number(&self) -> bool {
-        match &self.side {
+        match self.side {
             Side::Inbound(inbound) => self.facts.is_private || inbound.rule.spec.hide_phone_number,
             Side::Outbound(outbound) => outbound.request().participant.hide_phone_number,
         }
     }
 
     pub(super) fn wait_policy(&self) -> Option<WaitPolicy> {
-        match &self.side {
+        match self.side {
             Side::Inbound(inbound) => inbound.rule.spec.attributes.wait_policy().cloned(),
             // The API has refused requests with a malformed policy.
             Side::Outbound(outbound) => {
@@ -89,15 +111,15 @@ impl LiveCall {
         }
     }
 
-    pub(super) fn ring_policy(&self) -> Option<&RingPolicy> {
-        match &self.side {
+    pub(super) fn ring_policy(&self) -> Option<&'a RingPolicy> {
+        match self.side {
             Side::Inbound(inbound) => inbound.rule.spec.attributes.ring_policy(),
             Side::Outbound(_) => None,
         }
     }
 
     pub(super) fn built_in_rule(&self) -> Option<BuiltInRule> {
-        match &self.side {
+        match self.side {
             Side::Inbound(inbound) => BuiltInRule::of(inbound.rule.id.as_str()),
             Side::Outbound(_) => None,
         }
@@ -106,7 +128,7 @@ impl LiveCall {
     /// The owner of calls that the peer requests by REFER, which inherit the limits of this call. Otherwise the holder
     /// of a limited key could call an accomplice, who refers the call anywhere.
     pub(super) fn call_owner(&self) -> CallOwner {
-        match &self.side {
+        match self.side {
             Side::Outbound(outbound) => outbound.request().owner.clone(),
             Side::Inbound(_) => CallOwner {
                 narrowed: self
@@ -121,7 +143,7 @@ impl LiveCall {
     /// The trunk and address that select the credentials for challenges to our requests. `None` for an outbound call:
     /// it has the credentials of its trunk from the start, or must not use any.
     pub(super) fn origin(&self) -> Option<Origin> {
-        match &self.side {
+        match self.side {
             Side::Inbound(inbound) => Some(Origin::new(inbound.trunk.clone(), self.flow.peer.ip())),
             Side::Outbound(_) => None,
         }
@@ -129,7 +151,7 @@ impl LiveCall {
 
     /// Whether the caller has an account, or a trunk has admitted it by password or address.
     pub(super) fn is_admitted(&self) -> bool {
-        let trunk = match &self.side {
+        let trunk = match self.side {
             Side::Inbound(inbound) => inbound.trunk.as_deref(),
             Side::Outbound(_) => None,
         };
@@ -138,12 +160,8 @@ impl LiveCall {
     }
 
     /// The limits for this call, or for a transfer of it that `owner` requests.
-    pub(super) fn toll_policy<'a>(
-        &'a self,
-        owner: &'a CallOwner,
-        services: &Services,
-    ) -> TollPolicy<'a> {
-        match &self.side {
+    pub(super) fn toll_policy(&self, owner: &'a CallOwner, services: &Services) -> TollPolicy<'a> {
+        match self.side {
             Side::Inbound(inbound) => {
                 TollPolicy::of_inbound(inbound.trunk.as_deref(), &self.facts.called, owner)
             }
@@ -155,7 +173,7 @@ impl LiveCall {
     }
 
     /// The number of the peer.
-    pub(super) fn peer_number(&self) -> &str {
+    pub(super) fn peer_number(&self) -> &'a str {
         match self.side {
             Side::Inbound(_) => &self.facts.caller,
             Side::Outbound(_) => &self.facts.called,
@@ -163,26 +181,39 @@ impl LiveCall {
     }
 
     /// The filter for header fields of the peer, whose INVITE or 200 is in the call's facts.
-    pub(super) fn header_filter<'a>(&self, services: &'a Services) -> HeaderFilter<'a> {
+    pub(super) fn header_filter<'s>(&self, services: &'s Services) -> HeaderFilter<'s> {
         let hidden = || HiddenParty::new(self.peer_number(), self.facts.remote_headers.fields());
         HeaderFilter::new(services.tags(), self.hides_number().then(hidden))
     }
 
     /// Custom header fields of the call's trunk, for our messages. `literal` adds those with a fixed value.
-    pub(super) fn fields(&self, literal: bool, services: &Services) -> Vec<(String, String)> {
+    ///
+    /// `attributes` reads those of the participant. That takes the lock of its room, so it is only called if needed.
+    pub(super) fn fields(
+        &self,
+        literal: bool,
+        attributes: impl FnOnce() -> Attributes,
+    ) -> Vec<(String, String)> {
         let Some(rules) = self.header_rules() else {
             return Vec::new();
         };
         if rules.from_attributes.is_empty() {
-            return headers::fields(rules, literal, &tandem_model::Attributes::new());
+            return headers::fields(rules, literal, &Attributes::new());
         }
-        headers::fields(rules, literal, &self.attributes(services))
+        headers::fields(rules, literal, &attributes())
     }
 
-    /// Custom header fields of the BYE, CANCEL or refusal that ends a call. Requested fields replace those of the trunk.
-    pub(super) fn closing_fields(&self, services: &Services) -> Vec<(String, String)> {
-        let mut fields = self.fields(false, services);
-        self.end_request.apply_to(&mut fields);
-        fields
+    /// Shows a call in the presence of its account, if it has one.
+    pub(super) fn report_dialog(&self, state: DialogState, services: &Services) {
+        if let Some(account) = &self.facts.account {
+            let role = match self.side {
+                Side::Inbound(_) => DialogRole::Initiator,
+                Side::Outbound(_) => DialogRole::Recipient,
+            };
+            services
+                .coordination
+                .phones()
+                .set_dialog(&account.id, self.id, role, state);
+        }
     }
 }

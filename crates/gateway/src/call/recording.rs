@@ -1,29 +1,32 @@
 //! Decides whether the SIPREC recorder gets a call.
 
 use tandem_model::{RECORDING_ATTRIBUTE, ReasonCode};
+use tandem_rtp_io::LegId;
 
-use super::{CallContext, LiveCall, Side};
-use crate::siprec::RecordedCall;
+use super::Side;
+use super::node::LocalNode;
+use super::options::CallProfile;
+use crate::siprec::{RecordedCall, RecordingSessions};
 
 /// Begins the recording session of a call that is to be recorded.
-pub(super) fn begin(call: &LiveCall, cx: &mut CallContext<'_>) {
-    let Some(config) = &cx.config.siprec else {
+pub(super) fn begin(call: CallProfile<'_>, node: LocalNode<'_>, sessions: &mut RecordingSessions) {
+    let Some(config) = &node.config.siprec else {
         return;
     };
-    if !config.records_all && !is_requested(call, cx) {
+    if !config.records_all && !is_requested(call, node) {
         return;
     }
     // A recorder without a region of its own is in that of this gateway, which the call allows.
     if config.region.is_some() && !call.facts.residency.allows(config.region.as_ref()) {
-        return cx.services.notice(&call.id, ReasonCode::OutsideRegions);
+        return node.services.notice(call.id, ReasonCode::OutsideRegions);
     }
-    cx.siprec.begin(&call.id, config, cx.resolver);
+    sessions.begin(call.id, config, node.resolver);
 }
 
-pub(super) fn recorded_call(call: &LiveCall) -> RecordedCall<'_> {
+pub(super) fn recorded_call(call: CallProfile<'_>, leg: Option<LegId>) -> RecordedCall<'_> {
     RecordedCall {
-        id: &call.id,
-        leg: call.media.leg(),
+        id: call.id,
+        leg,
         flow: call.flow,
         peer_number: (!call.hides_number()).then(|| call.peer_number()),
         own_number: match call.side {
@@ -34,9 +37,9 @@ pub(super) fn recorded_call(call: &LiveCall) -> RecordedCall<'_> {
 }
 
 /// Whether the rule or the trunk of a call requests a recording.
-fn is_requested(call: &LiveCall, cx: &CallContext<'_>) -> bool {
-    let catalog = cx.services.plane.catalog();
-    let rule = match &call.side {
+fn is_requested(call: CallProfile<'_>, node: LocalNode<'_>) -> bool {
+    let catalog = node.services.plane.catalog();
+    let rule = match call.side {
         Side::Inbound(inbound) => Some(&inbound.rule),
         Side::Outbound(outbound) => outbound
             .request()
@@ -44,7 +47,7 @@ fn is_requested(call: &LiveCall, cx: &CallContext<'_>) -> bool {
             .as_ref()
             .and_then(|id| catalog.dispatch_rule(id)),
     };
-    let attributes = match &call.side {
+    let attributes = match call.side {
         Side::Inbound(inbound) => &*inbound.rule.spec.attributes,
         Side::Outbound(outbound) => &outbound.request().participant.attributes,
     };

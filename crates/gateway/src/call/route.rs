@@ -1,21 +1,20 @@
 //! Passes events to their calls. These are the events that concern one part of a call, and those that need a response
 //! or a clean-up even if their call is gone.
 
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 
 use tandem_call::Input;
 use tandem_call_log::{CallEvent, MoveStep};
 use tandem_coordination::outbound::{MoveError, TransferError};
-use tandem_model::{CallId, ReasonCode};
+use tandem_model::{Attributes, CallId, ReasonCode};
 use tandem_rtp_io::MediaEvent;
 use tandem_sip_io::LookupResult;
 use tandem_sip_proto::{DialogError, ServerTx};
 use tandem_sip_trace::MediaFact;
 
 use super::failover::hand_over;
-use super::room::move_room;
-use super::{CallContext, Side, recording, transfer};
-use crate::call::media::events;
+use super::room::{RoomParticipant, move_room};
+use super::{CallContext, Side, media_events, recording, transfer};
 use crate::command::orders::{MoveOrder, TransferOrder};
 use crate::sip::dialog_tags::named_call;
 use crate::sip::request::IncomingRequest;
@@ -67,7 +66,7 @@ pub(crate) fn media_event(slot: Slot, event: MediaEvent, cx: &mut CallContext<'_
     if let MediaEvent::AfterEnd { source, packets } = event {
         media_after_end(slot, source, packets, cx);
     } else {
-        cx.with_call(slot, |call, cx| events::handle(call, event, cx));
+        cx.with_call(slot, |call, cx| media_events::handle(call, event, cx));
     }
 }
 
@@ -81,6 +80,31 @@ fn media_after_end(slot: Slot, source: SocketAddr, packets: u64, cx: &CallContex
             .capture
             .note(sip_call_id.as_bytes(), fact, cx.now);
     }
+}
+
+/// Keeps the attributes of a participant that is being removed, for the header fields of the BYE.
+pub(crate) fn last_attributes(slot: Slot, attributes: Attributes, cx: &mut CallContext<'_>) {
+    cx.with_call(slot, |call, _| {
+        call.participant = RoomParticipant::Removed(attributes)
+    });
+}
+
+/// Passes on a key that another participant has sent to the peer.
+pub(crate) fn key(slot: Slot, key: char, cx: &mut CallContext<'_>) {
+    cx.with_call(slot, |call, cx| call.media.play_key(key, cx.services));
+}
+
+/// Passes on the addresses of the host name in the peer's SDP.
+pub(crate) fn media_host(slot: Slot, name: &str, found: &LookupResult, cx: &mut CallContext<'_>) {
+    cx.with_call(slot, |call, cx| {
+        call.media
+            .handle_host(name, found, &call.id, call.flow, cx.services)
+    });
+}
+
+/// Passes on the addresses of a host name in the call's dialog.
+pub(crate) fn peer_addresses(slot: Slot, addresses: &[IpAddr], cx: &mut CallContext<'_>) {
+    cx.with_call(slot, |call, _| call.peer_addresses.extend(addresses));
 }
 
 /// Passes on the addresses of a contact that a 3xx has named.
@@ -100,7 +124,7 @@ pub(crate) fn recorder(id: &CallId, found: LookupResult, cx: &mut CallContext<'_
         .calls
         .slot_of(id.as_str())
         .and_then(|slot| cx.calls.get(slot));
-    let recorded = call.map(recording::recorded_call);
+    let recorded = call.map(|call| recording::recorded_call(call.profile(), call.media.leg()));
     cx.siprec
         .invite(id, recorded.as_ref(), found, cx.endpoint, cx.now);
 }

@@ -1,23 +1,20 @@
 //! Requests inside a dialog: those of the peer, and the responses to ours.
 
 mod outcomes;
-pub(super) mod phone;
 mod reinvite;
 pub(super) mod sender;
 
 use std::time::Instant;
 
 use tandem_call::Input;
-use tandem_model::ReasonCode;
+use tandem_model::{CallId, ReasonCode};
 use tandem_sip_proto::{
-    ClientTx, DialogError, DialogRequest, Endpoint, Failure, Flow, ForkingUac, Message, Method,
-    Reply,
+    ClientTx, DialogError, DialogRequest, Endpoint, Failure, Flow, Message, Method, Reply,
 };
 use tandem_telemetry::spans;
 
 use super::failover::resume;
-use super::media::events;
-use super::{CallContext, LiveCall, Side, transfer};
+use super::{CallContext, LiveCall, media_events, phone, transfer};
 use crate::pending_byes::PendingBye;
 use crate::services::Services;
 use crate::sip::headers;
@@ -41,7 +38,7 @@ impl LiveCall {
             // The peer asks whether the call still exists (RFC 3261 §12.2.2).
             Method::Options => cx.endpoint.respond(request.tx, &capabilities(200), cx.now),
             Method::Prack => self.handle_prack(request, cx),
-            Method::Info => events::handle_info(self, request, cx),
+            Method::Info => media_events::handle_info(self, request, cx),
             Method::Notify => transfer::handle_notify(self, request, cx),
             Method::Refer => transfer::handle_refer(self, request, cx),
             // The gateway answers these without a call.
@@ -59,7 +56,8 @@ impl LiveCall {
     fn accept_or_refuse(&mut self, request: IncomingRequest<'_>, cx: &mut CallContext<'_>) -> bool {
         // The sender is checked before `accept`, so that a forged request cannot advance the CSeq or move the
         // connection.
-        if self.dialog_of(request.message).is_some() && !sender::verify_or_refuse(self, request, cx)
+        if self.side.dialog_of(request.message).is_some()
+            && !sender::verify_or_refuse(self, request, cx)
         {
             return false;
         }
@@ -101,30 +99,21 @@ impl LiveCall {
     fn handle_bye(&mut self, bye: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
         let _ending = spans::bye(self.spans.call(), "peer");
         cx.endpoint.respond(bye.tx, &Reply::new(200), cx.now);
-        self.remember_peer_reason(bye.message, cx.services);
+        remember_peer_reason(&self.id, bye.message, cx.services);
         self.feed(Input::Bye, cx);
     }
 
     pub(crate) fn handle_cancel(&mut self, cancel: &Message, cx: &mut CallContext<'_>) {
-        self.remember_peer_reason(cancel, cx.services);
+        remember_peer_reason(&self.id, cancel, cx.services);
         self.feed(Input::Cancelled, cx);
-    }
-
-    /// Records the peer's reason for ending a call.
-    fn remember_peer_reason(&self, message: &Message, services: &Services) {
-        if let Some(said) = headers::peer_reason(message) {
-            services
-                .plane
-                .calls()
-                .update(&self.id, |record| record.peer_reason = Some(said));
-        }
     }
 
     /// Handles the ACK of our 200.
     pub(super) fn handle_ack(&mut self, ack: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
         self.confirm_source(cx);
         cx.services.note_repair(&self.id, ack.message);
-        self.media_confirmed(cx.services);
+        let is_admitted = self.profile().is_admitted();
+        self.media.confirm(is_admitted, self.flow, cx.services);
         let answered = reinvite::take_answer_of_ack(self, ack, cx.services);
         // The state machine sends no BYE before it knows of the ACK (RFC 3261 §15).
         self.feed(Input::Acked, cx);
@@ -147,8 +136,12 @@ impl LiveCall {
         };
         let owner = cx.byes.next_owner();
         let span = spans::bye(self.spans.call(), "tandem");
-        let mut pending =
-            PendingBye::new(dialog, self.requests.successor(owner), self.origin(), span);
+        let mut pending = PendingBye::new(
+            dialog,
+            self.requests.successor(owner),
+            self.profile().origin(),
+            span,
+        );
         if let Some(route) = self.phone.as_deref() {
             pending.follow(route.clone(), bye.clone(), cx.now);
         }
@@ -167,7 +160,7 @@ impl LiveCall {
         tracing::debug!(call = %self.id, status = response.status(), "a response has arrived");
         cx.services.note_repair(&self.id, &response);
         outcomes::handle_response(self, tx, &response, cx);
-        if let Some(invite) = self.pending_invite() {
+        if let Some(invite) = self.side.pending_invite() {
             invite.handle_response(tx, response, flow, cx.endpoint, cx.now);
             self.drive(cx);
         }
@@ -182,24 +175,27 @@ impl LiveCall {
     ) {
         tracing::debug!(call = %self.id, ?failure, "a request has got no response");
         outcomes::handle_failure(self, tx, failure, cx);
-        if let Some(invite) = self.pending_invite() {
+        if let Some(invite) = self.side.pending_invite() {
             invite.handle_failure(tx, failure, cx.endpoint, cx.now);
             self.drive(cx);
         }
     }
 
-    fn pending_invite(&mut self) -> Option<&mut ForkingUac> {
-        match &mut self.side {
-            Side::Inbound(_) => None,
-            Side::Outbound(outbound) => outbound.invite(),
-        }
-    }
-
     /// Checks a request that has our tag, and adopts its CSeq and connection.
     fn accept(&mut self, request: &Message, flow: Flow) -> Result<(), DialogError> {
-        let dialog = self.dialog_of(request).ok_or(DialogError::Elsewhere)?;
+        let dialog = self.side.dialog_of(request).ok_or(DialogError::Elsewhere)?;
         dialog.accept(request)?;
         dialog.follow_connection(flow);
         Ok(())
+    }
+}
+
+/// Records the peer's reason for ending a call.
+fn remember_peer_reason(call: &CallId, message: &Message, services: &Services) {
+    if let Some(said) = headers::peer_reason(message) {
+        services
+            .plane
+            .calls()
+            .update(call, |record| record.peer_reason = Some(said));
     }
 }

@@ -6,7 +6,7 @@ use tandem_call::Input;
 use tandem_sip_proto::{ClientTx, Failure, Message, Method, RequestOutcome};
 
 use crate::call::failover::{arrival, in_place, resume};
-use crate::call::{CallContext, LiveCall, Side, transfer};
+use crate::call::{CallContext, LiveCall, phone, transfer};
 
 pub(super) fn handle_response(
     call: &mut LiveCall,
@@ -16,17 +16,13 @@ pub(super) fn handle_response(
 ) {
     // An inbound call looks for credentials only when a request of ours is challenged.
     if call.requests.has_no_login()
-        && let Some(origin) = call.origin()
+        && let Some(origin) = call.profile().origin()
         && let Some(login) = origin.login_for(response, cx.services, cx.shared)
     {
         call.requests.log_in(login);
     }
     call.media.liveness_mut().signalled(cx.now);
-    let dialog = match &mut call.side {
-        Side::Inbound(inbound) => Some(&mut inbound.dialog),
-        Side::Outbound(outbound) => outbound.dialog(),
-    };
-    let outcome = dialog.and_then(|dialog| {
+    let outcome = call.side.dialog().and_then(|dialog| {
         call.requests
             .handle_response(tx, response.clone(), dialog, cx.endpoint, cx.now)
     });
@@ -70,7 +66,7 @@ pub(super) fn handle_failure(
     else {
         return;
     };
-    super::phone::fall_back(call);
+    phone::fall_back(call);
     match method {
         Method::Refer => {
             let input = call

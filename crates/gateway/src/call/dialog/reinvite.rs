@@ -14,7 +14,7 @@ use crate::sip::request::{IncomingRequest, Refused};
 /// Handles a re-INVITE or UPDATE with a new offer (RFC 3264 §8): hold, resume, another address or codec. A re-INVITE
 /// without an offer gets ours.
 pub(super) fn handle(call: &mut LiveCall, request: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
-    let is_early = !call.state_machine.is_answered() && request.message.method() == Method::Update;
+    let is_early = !call.is_answered() && request.message.method() == Method::Update;
     let outcome = if is_early {
         accept_early_update(call, request.message, cx.services)
     } else {
@@ -52,8 +52,8 @@ fn accept(
     cx: &mut CallContext<'_>,
 ) -> Result<Accepted, Refused> {
     let message = request.message;
-    if !call.state_machine.is_answered() || cx.calls.awaits_first_ack(call) {
-        return Err(too_early(call));
+    if !call.is_answered() || cx.calls.awaits_first_ack(call) {
+        return Err(too_early(&call.side));
     }
     // Glare: our own re-INVITE is still pending (RFC 3261 §14.2).
     if call.requests.is_inviting() {
@@ -110,7 +110,7 @@ fn accept_early_update(
             Side::Outbound(outbound) if session.agreed().is_some() => {
                 outbound.note_early_update(tag, session)
             }
-            Side::Outbound(_) | Side::Inbound(_) => return Err(too_early(call)),
+            Side::Outbound(_) | Side::Inbound(_) => return Err(too_early(&call.side)),
         }
         let stream = accept_offer(session, &offer)?;
         description = call.media.answer();
@@ -133,8 +133,8 @@ fn accept_early_update(
 
 /// The refusal of an offer while the first one is pending (RFC 3261 §14.2, RFC 3311 §5.2): 491 if the first one is
 /// ours, 500 if it is the peer's.
-fn too_early(call: &LiveCall) -> Refused {
-    match call.side {
+fn too_early(side: &Side) -> Refused {
+    match side {
         Side::Outbound(_) => Refused::new(491, ReasonCode::RequestPending),
         Side::Inbound(_) => Refused::new(500, ReasonCode::RequestPending).with("Retry-After", "1"),
     }

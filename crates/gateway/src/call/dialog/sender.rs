@@ -18,13 +18,6 @@ use crate::sip::request::{IncomingRequest, Refused};
 /// The most host names in a dialog that are looked up.
 const MAX_HOSTS: usize = 4;
 
-impl LiveCall {
-    /// Remembers the result of [`find_peer_addresses`].
-    pub(crate) fn peer_addresses_found(&mut self, addresses: &[IpAddr]) {
-        self.peer_addresses.extend(addresses);
-    }
-}
-
 /// The addresses of the host names in a dialog.
 #[derive(Default)]
 pub(crate) struct PeerAddresses {
@@ -59,9 +52,7 @@ pub(crate) fn find_peer_addresses(call: &mut LiveCall, cx: &CallContext<'_>) {
         return;
     };
     // The host name of a WebSocket client is made up (RFC 7118 appendix B.1).
-    if call.peer_addresses.is_looked_up
-        || call.flow.transport.is_websocket()
-        || !call.state_machine.is_answered()
+    if call.peer_addresses.is_looked_up || call.flow.transport.is_websocket() || !call.is_answered()
     {
         return;
     }
@@ -106,7 +97,8 @@ pub(super) fn verify_or_refuse(
     }
     // A REFER hands the call to somebody else, so an address that the dialog merely knows is not enough for it.
     let has_authority = if request.message.method() == Method::Refer {
-        Claimant::in_dialog(cx.services, request.flow).controls(call)
+        Claimant::in_dialog(cx.services, request.flow)
+            .controls(call.profile(), call.peer_addresses.as_slice())
     } else {
         is_peer(call, request, cx.services)
     };
@@ -119,7 +111,7 @@ pub(super) fn verify_or_refuse(
             .auth
             .verify_account_or_refuse(account, request, cx.edge, cx.endpoint, cx.now);
     }
-    let Some((auth, trunk)) = authority::credentials(call, cx.services) else {
+    let Some((auth, trunk)) = authority::credentials(call.profile(), cx.services) else {
         refuse_foreign(call, request, cx);
         return false;
     };
@@ -150,10 +142,11 @@ pub(super) fn is_peer(
     is_target
         || call.flow.peer.ip().to_canonical() == source.to_canonical()
         || call
+            .side
             .dialog_of(request.message)
             .is_some_and(|dialog| dialog.knows(source))
         || call.peer_addresses.contains(source)
-        || authority::is_listed(call, source, services)
+        || authority::is_listed(call.profile(), source, services)
 }
 
 fn refuse_foreign(call: &LiveCall, request: IncomingRequest<'_>, cx: &mut CallContext<'_>) {

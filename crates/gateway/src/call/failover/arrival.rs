@@ -130,7 +130,7 @@ pub(crate) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
                 enter(call, cx);
             }
             // Not earlier: the room must have this gateway's audio before the other one stops.
-            if is_due || call.participant_id().is_some() {
+            if is_due || call.participant.id().is_some() {
                 return arrival.report(OfferOutcome::Moved);
             }
         }

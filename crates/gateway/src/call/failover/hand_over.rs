@@ -56,7 +56,7 @@ fn mobility(call: &LiveCall, cx: &CallContext<'_>) -> Mobility {
     }
     let is_transferring = call.transfer.poll_timeout().is_some();
     // A copy has none of these steps, nor the digits of a PIN, which come before the room. Each is over in seconds.
-    let is_busy = call.participant_id().is_none()
+    let is_busy = call.participant.id().is_none()
         || call.requests.is_inviting()
         || call.media.session().is_offering()
         || is_transferring
@@ -168,7 +168,7 @@ fn leave(call: &mut LiveCall, cx: &mut CallContext<'_>) -> bool {
     }
     tracing::debug!(call = %call.id, "a call is left to another process");
     call.failover.custody = Custody::Left;
-    if let Some(RoomParticipant::Remote(participant)) = call.participant.take() {
+    if let RoomParticipant::Remote(participant) = std::mem::take(&mut call.participant) {
         participant.abandon();
     }
     true

@@ -2,8 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use crate::call::LiveCall;
-use crate::call::dialog::phone;
+use crate::call::{LiveCall, phone};
 
 /// How often the first re-INVITE asks whether the account's bindings have arrived.
 const LOOKUP_INTERVAL: Duration = Duration::from_millis(5);

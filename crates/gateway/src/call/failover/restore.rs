@@ -18,13 +18,12 @@ use tracing::Span;
 use super::in_place::{self, InPlace};
 use super::resume::Reinvite;
 use super::{CallFailover, arrival, fence};
-use crate::call::dialog::phone;
 use crate::call::inbound::intake;
-use crate::call::media::CallMedia;
+use crate::call::media::{CallMedia, trace};
 use crate::call::outbound::Outbound;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::spans::CallSpans;
-use crate::call::{CallContext, Inbound, NewCall, Side, trace};
+use crate::call::{CallContext, Inbound, NewCall, Side, phone};
 use crate::login::outbound_login;
 use crate::resumer::abandon;
 use crate::saved_call::SavedCall;
@@ -106,8 +105,9 @@ pub(super) fn restore(
         if let Some(login) = login {
             call.requests.log_in(login);
         }
-        trace::begun(call, cx.services);
-        call.report_dialog(DialogState::Confirmed, cx.services);
+        trace::begun(call.profile(), &call.media, cx.services);
+        call.profile()
+            .report_dialog(DialogState::Confirmed, cx.services);
         // The responses of the peer must not queue behind a flood.
         cx.edge.verify_source(flow.peer.ip(), cx.now);
         call.open_leg(cx);

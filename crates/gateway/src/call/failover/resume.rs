@@ -108,7 +108,8 @@ pub(super) fn complete_take_over(call: &mut LiveCall, cx: &mut CallContext<'_>) 
     call.media.trust_peer(call.flow, cx.services);
     call.media.with_leg(cx.services, Media::start);
     call.failover.reinvite = None;
-    let budgets = call.toll_policy(&call.call_owner(), cx.services).budgets();
+    let owner = call.profile().call_owner();
+    let budgets = call.profile().toll_policy(&owner, cx.services).budgets();
     cx.services.coordination.usage().resume(&call.id, &budgets);
     cx.services.coordination.copies().confirm(&call.id);
     // A caller without a room was dialling its PIN. Its digits were not saved, so it is asked again.

@@ -12,7 +12,10 @@ use tandem_rtp_proto::Trust;
 use tandem_sip_proto::Flow;
 
 use super::{Custody, Failover};
+use crate::call::node::LocalNode;
+use crate::call::options::CallProfile;
 use crate::call::room::RoomParticipant;
+use crate::call::room::entry::first_entry;
 use crate::call::{CallContext, LiveCall, Side};
 use crate::phone_route::PhoneRoute;
 use crate::saved_call::{RingingCall, SavedCall, outline, to_wire};
@@ -162,11 +165,17 @@ fn answered_call(call: &mut LiveCall, cx: &CallContext<'_>) -> Option<SavedCall>
     peer_addresses.sort_unstable();
     peer_addresses.dedup();
     Some(SavedCall {
-        entry: match &call.participant {
-            Some(participant) => Some(current_entry(call, participant, &record, cx)?),
-            None => None,
+        entry: if call.participant.exists() {
+            Some(current_entry(
+                call.profile(),
+                &call.participant,
+                &record,
+                cx.node(),
+            )?)
+        } else {
+            None
         },
-        room: current_room(call, &record, cx),
+        room: current_room(&call.participant, &record, cx.services),
         record,
         facts: call.facts.clone(),
         dialog,
@@ -188,12 +197,13 @@ fn answered_call(call: &mut LiveCall, cx: &CallContext<'_>) -> Option<SavedCall>
 
 /// `None` outside a room, and in the room of an external server.
 fn current_room(
-    call: &LiveCall,
+    participant: &RoomParticipant,
     record: &CallRecord,
-    cx: &CallContext<'_>,
+    services: &Services,
 ) -> Option<Arc<SavedRoom>> {
-    let here = cx.services.rooms.saved(record.room.as_ref()?);
-    match call.participant.as_ref()? {
+    let here = services.rooms.saved(record.room.as_ref()?);
+    match participant {
+        RoomParticipant::Absent => None,
         // The search for its room may have led a remote participant to this node.
         RoomParticipant::Remote(handle) => here.or_else(|| handle.saved_room()),
         RoomParticipant::Local(_) | RoomParticipant::Removed(_) => here,
@@ -202,22 +212,21 @@ fn current_room(
 
 /// `None` if the participant was removed.
 fn current_entry(
-    call: &LiveCall,
+    call: CallProfile<'_>,
     participant: &RoomParticipant,
     record: &CallRecord,
-    cx: &CallContext<'_>,
+    node: LocalNode<'_>,
 ) -> Option<Entry> {
     let (name, metadata, attributes) = match participant {
         RoomParticipant::Local(handle) => {
-            let info = cx.services.rooms.participant_of(handle)?;
+            let info = node.services.rooms.participant_of(handle)?;
             (info.name, info.metadata, info.attributes)
         }
         RoomParticipant::Remote(handle) => {
-            let key = cx.services.plane.vault().pseudonym_key();
-            let first = call.first_entry(cx.cluster, key)?;
+            let first = first_entry(call, node)?;
             (first.name, first.metadata, handle.attributes())
         }
-        RoomParticipant::Removed(_) => return None,
+        RoomParticipant::Absent | RoomParticipant::Removed(_) => return None,
     };
     Some(Entry {
         room: record.room.clone()?,

@@ -18,10 +18,10 @@ use tandem_telemetry::{instruments, spans};
 use tracing::Span;
 
 use crate::auth::CredentialCheck;
-use crate::call::media::CallMedia;
+use crate::call::media::{CallMedia, trace};
 use crate::call::session_timer::SessionRefresh;
 use crate::call::spans::{CallSpans, note_decision};
-use crate::call::{CallContext, Inbound, NewCall, Side, trace};
+use crate::call::{CallContext, Inbound, NewCall, Side};
 use crate::config::GatewayConfig;
 use crate::edge::call_shares::{Admission, Load, ShareRequest, Standing};
 use crate::facts::Facts;
@@ -341,9 +341,10 @@ impl Intake<'_> {
                 .insert(call.slot, peer.into(), standing, is_flood, cx.now);
             // Until its ACK, a call of a flood has only the trace of a refused INVITE.
             if !is_flood {
-                trace::begun(call, cx.services);
+                trace::begun(call.profile(), &call.media, cx.services);
             }
-            call.report_dialog(DialogState::Early, cx.services);
+            call.profile()
+                .report_dialog(DialogState::Early, cx.services);
             // Already before the answer, because CANCEL finds the call by the same entry.
             cx.calls.await_ack(self.tx, call.slot);
             call.drive(cx);

@@ -1,50 +1,28 @@
-//! Inbound calls: `intake.rs` admits or refuses an INVITE, and this module sends the responses of an admitted call.
+//! Inbound calls: `intake.rs` admits or refuses an INVITE, and this module sends the final response of an admitted
+//! call. Before that, `provisional.rs` lets it ring.
 
 pub(crate) mod intake;
-
-use std::time::Instant;
+mod provisional;
 
 use tandem_call::{Input, PinCheck};
 use tandem_call_log::VerdictRecord;
 use tandem_dispatch::{PinInput, Verdict};
 use tandem_model::ReasonCode;
-use tandem_sip_proto::{ALLOW, Endpoint, Reliable, ReliableDue, Reply, Transport};
+use tandem_sip_proto::{ALLOW, Reply, Transport};
 use tandem_telemetry::spans;
 
+use super::media::trace;
 use super::spans::note_decision;
-use super::{CallContext, LiveCall, Side, trace};
+use super::{CallContext, LiveCall, Side};
 use crate::record;
 use crate::sip::request::{IncomingRequest, Refused};
 use crate::sip::{SUPPORTED, headers};
 
 impl LiveCall {
-    /// Sends 180. A reliable one is only sent when the last one was acknowledged.
-    pub(super) fn ring(&mut self, cx: &mut CallContext<'_>) {
-        match self.reliable().map(|reliable| reliable.next(cx.now)) {
-            None => self.respond_ringing(None, cx.endpoint, cx.now),
-            Some(Some(number)) => self.respond_ringing(Some(number), cx.endpoint, cx.now),
-            Some(None) => {}
-        }
-    }
-
-    /// Retransmits an unacknowledged 180, or ends the call (RFC 3262 §3).
-    pub(super) fn reliable_due(&mut self, cx: &mut CallContext<'_>) {
-        let Some(reliable) = self.reliable() else {
-            return;
-        };
-        let number = reliable.last();
-        match reliable.handle_timeout(cx.now) {
-            None => {}
-            Some(ReliableDue::Repeat) => self.respond_ringing(Some(number), cx.endpoint, cx.now),
-            Some(ReliableDue::GaveUp) => self.handle_input(Input::AckTimedOut, cx.now),
-        }
-    }
-
     /// Handles PRACK, which acknowledges a 180 (RFC 3262 §3).
     pub(super) fn handle_prack(&mut self, prack: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
-        if self
-            .reliable()
-            .is_some_and(|reliable| reliable.confirm(prack.message))
+        if let Side::Inbound(inbound) = &mut self.side
+            && inbound.confirm_ringing(prack.message)
         {
             cx.endpoint.respond(prack.tx, &Reply::new(200), cx.now)
         } else {
@@ -61,7 +39,9 @@ impl LiveCall {
     pub(super) fn answer(&mut self, cx: &mut CallContext<'_>) {
         self.open_leg(cx);
         let Some(invite) = self.invite() else { return };
-        let fields = self.fields(true, cx.services);
+        let fields = self
+            .profile()
+            .fields(true, || self.participant.attributes(cx.services));
         let timer = self.session.begin(cx.now);
         let tag = self.local_tag();
         let contact = self.contact();
@@ -79,7 +59,7 @@ impl LiveCall {
             reply = reply.header(name, value);
         }
         // The source may be forged, and its victim would get every retransmission.
-        if self.flow.transport == Transport::Udp && !self.is_admitted() {
+        if self.flow.transport == Transport::Udp && !self.profile().is_admitted() {
             reply = reply.repeated_rarely();
         }
         cx.endpoint.respond(invite, &reply, cx.now);
@@ -88,8 +68,8 @@ impl LiveCall {
         if !cx.edge.shares().is_replaceable(self.slot) {
             cx.calls.unconfirmed().insert(invite, cx.now);
         }
-        if let Some(reliable) = self.reliable() {
-            reliable.settle();
+        if let Side::Inbound(inbound) = &mut self.side {
+            inbound.stop_ringing();
         }
         // If the 200 has our offer, media starts with the answer in the ACK.
         if let Some(leg) = self.media.leg().filter(|_| self.media.stream().is_some()) {
@@ -120,7 +100,7 @@ impl LiveCall {
             return PinCheck::Failed(ReasonCode::Internal);
         };
         let matcher = cx.services.plane.matcher();
-        let attempt = self.attempt(inbound, pin);
+        let attempt = self.profile().attempt(inbound, pin);
         let matching = spans::matching(self.spans.call());
         let decision = matcher.evaluate(&attempt).cloned();
         note_decision(&self.id, &matching, &decision);
@@ -154,7 +134,7 @@ impl LiveCall {
                 inbound.rule = rule;
                 inbound.trunk = decision.trunk;
                 // The rule of this PIN may hide a number that the first rule would have shown.
-                let filter = self.header_filter(cx.services);
+                let filter = self.profile().header_filter(cx.services);
                 let from_headers = &mut self.facts.from_headers;
                 from_headers.retain(|(name, value)| !filter.hides_attribute(name, value));
                 self.facts
@@ -168,14 +148,6 @@ impl LiveCall {
         }
     }
 
-    /// The provisional responses to its INVITE, if they are reliable.
-    fn reliable(&mut self) -> Option<&mut Reliable> {
-        match &mut self.side {
-            Side::Inbound(inbound) => inbound.reliable.as_mut(),
-            Side::Outbound(_) => None,
-        }
-    }
-
     /// The tag of the responses to its INVITE.
     fn local_tag(&mut self) -> Box<str> {
         let tag = self
@@ -184,28 +156,13 @@ impl LiveCall {
         tag.unwrap_or_default()
     }
 
-    /// Sends 180, with this `RSeq` if it is reliable.
-    fn respond_ringing(&mut self, number: Option<u32>, endpoint: &mut Endpoint, now: Instant) {
-        let Some(invite) = self.invite() else { return };
-        let contact = self.contact();
-        let number = number.map(|number| number.to_string());
-        let tag = self.local_tag();
-        let mut reply = Reply::new(180).to_tag(&tag).header("Contact", &contact);
-        // UPDATE may follow a reliable response only (RFC 3311 §5.1).
-        if let Some(number) = &number {
-            let reliable = reply.header("Allow", ALLOW).header("Require", "100rel");
-            reply = reliable.header("RSeq", number);
-        }
-        endpoint.respond(invite, &reply, now);
-    }
-
     /// Counts the call as confirmed. The ACK has our random tag, which only the INVITE's source has received. The ACK's
     /// own source proves nothing.
     pub(super) fn confirm_source(&self, cx: &mut CallContext<'_>) {
         let was_flood = cx.edge.shares().confirm(self.slot);
         // The trace of a call in a flood was put off until its ACK.
         if was_flood {
-            trace::begun(self, cx.services);
+            trace::begun(self.profile(), &self.media, cx.services);
         }
         cx.edge.verify_source(self.flow.peer.ip(), cx.now);
     }
@@ -219,7 +176,8 @@ impl LiveCall {
             && let Some(invite) = self.invite()
             && cx.calls.awaits_first_ack(self)
         {
-            self.media_confirmed(cx.services);
+            let is_admitted = self.profile().is_admitted();
+            self.media.confirm(is_admitted, self.flow, cx.services);
             // Stops the retransmissions of the 200.
             cx.endpoint.abandon(invite);
             cx.calls.end_ack_wait(invite);

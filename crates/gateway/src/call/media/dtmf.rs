@@ -38,7 +38,7 @@ pub(crate) struct DtmfFilter {
 
 impl DtmfFilter {
     /// Whether this is a new key press, within the call's rate.
-    pub(super) fn register_press(&mut self, source: DtmfSource, key: char, now: Instant) -> bool {
+    pub(crate) fn register_press(&mut self, source: DtmfSource, key: char, now: Instant) -> bool {
         self.is_new(source, key, now) && self.presses.take(KEY_RATE, now)
     }
 
@@ -63,7 +63,7 @@ impl DtmfFilter {
 ///
 /// # Errors
 /// The refusal of a body that has another type, or cannot be read.
-pub(super) fn key_of_info(info: &Message) -> Result<Option<char>, Refused> {
+pub(crate) fn key_of_info(info: &Message) -> Result<Option<char>, Refused> {
     dtmf_from_info(info).map_err(|error| match error {
         DtmfInfoError::OtherBody => {
             Refused::new(415, ReasonCode::BadRequest).with("Accept", DTMF_BODIES)

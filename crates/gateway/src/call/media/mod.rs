@@ -3,7 +3,7 @@
 //! A leg is a call's RTP stream in the media engine.
 
 pub(super) mod dtmf;
-pub(super) mod events;
+pub(super) mod trace;
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::time::{Duration, Instant};
@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use tandem_audio::{Prompt, Ringback, Signal};
 use tandem_call::{Liveness, PinPrompt};
 use tandem_call_log::{CallRecord, KeyExchange};
-use tandem_model::{CallId, Dialtone, ReasonCode};
+use tandem_model::{CallId, Dialtone, MediaConfig, ReasonCode};
 use tandem_rtp_io::{LegConfig, LegId, Media, Reservation, Toward};
 use tandem_rtp_proto::sdp::{AudioStream, Direction};
 use tandem_rtp_proto::{DialString, Signalling, Trust, sdp};
@@ -20,9 +20,8 @@ use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{DialogRequest, Flow, Method, Transport};
 
 use super::node::LocalNode;
-use super::{CallContext, LiveCall, trace};
+use super::options::CallProfile;
 use crate::command::GatewayCommand;
-use crate::forwarders::media_cookie;
 use crate::services::Services;
 use crate::slot::Slot;
 
@@ -202,7 +201,7 @@ impl CallMedia {
     }
 
     /// The peer has sent no media for this long. Returns the OPTIONS that asks whether it is still there, if one is due.
-    fn handle_silence(
+    pub(super) fn handle_silence(
         &mut self,
         call: &CallId,
         silence: Duration,
@@ -342,111 +341,134 @@ impl CallMedia {
             Transport::Udp | Transport::Tcp | Transport::Ws => KeyExchange::SdesInClear,
         })
     }
-}
 
-impl LiveCall {
-    /// Opens the media leg, once.
-    pub(super) fn open_leg(&mut self, cx: &CallContext<'_>) {
-        let Some(reservation) = self.media.reservation.take() else {
+    /// Whether a port is reserved for a leg that is not open yet.
+    pub(super) fn awaits_leg(&self) -> bool {
+        self.reservation.is_some()
+    }
+
+    /// Opens the leg on the reserved port. Its events will carry `cookie`.
+    pub(super) fn open_leg(
+        &mut self,
+        options: &MediaConfig,
+        cookie: u64,
+        flow: Flow,
+        services: &Services,
+    ) {
+        let Some(reservation) = self.reservation.take() else {
             return;
         };
-        let options = self.media_options();
         // The stream of a WebRTC peer follows below, together with its ICE and DTLS settings.
         let config = LegConfig {
             stream: self
-                .media
                 .stream
-                .filter(|_| self.media.session.webrtc().is_none())
-                .map(|stream| self.media.reachable(stream, self.flow, cx.services)),
-            signalling: self.media.signalling(self.flow),
+                .filter(|_| self.session.webrtc().is_none())
+                .map(|stream| self.reachable(stream, flow, services)),
+            signalling: self.signalling(flow),
             media_timeout: options.media_timeout,
             detects_dtmf: options.inband_dtmf.unwrap_or_default(),
             drops_audio_during_dtmf: options.drop_audio_during_dtmf,
-            cookie: media_cookie(self.slot, cx.command_sender),
+            cookie,
         };
-        self.media.leg = Some(cx.services.media.open(reservation, config));
-        self.media.update_webrtc(self.media.stream, cx.services);
+        self.leg = Some(services.media.open(reservation, config));
+        self.update_webrtc(self.stream, services);
     }
 
-    /// Applies the negotiated stream to the media leg, the trace and the record.
-    pub(super) fn apply_stream(&mut self, stream: AudioStream, services: &Services) {
-        if !self.media.session.is_regular() {
-            services.notice(&self.id, ReasonCode::UnusualSdp);
+    /// Applies the negotiated stream to the leg. Returns whether it differs from the former one.
+    pub(super) fn update_stream(
+        &mut self,
+        stream: AudioStream,
+        call: &CallId,
+        flow: Flow,
+        services: &Services,
+    ) -> bool {
+        if !self.session.is_regular() {
+            services.notice(call, ReasonCode::UnusualSdp);
         }
         // An ICE restart leaves the stream as it is.
-        self.media.update_webrtc(Some(stream), services);
+        self.update_webrtc(Some(stream), services);
         // Session refreshes repeat the stream, and need no update of leg, trace or record.
-        if self.media.stream.replace(stream) == Some(stream) {
-            return;
+        if self.stream.replace(stream) == Some(stream) {
+            return false;
         }
-        if let Some(leg) = self.media.leg
-            && self.media.session.webrtc().is_none()
+        if let Some(leg) = self.leg
+            && self.session.webrtc().is_none()
         {
             services
                 .media
-                .update(leg, self.media.reachable(stream, self.flow, services));
+                .update(leg, self.reachable(stream, flow, services));
         }
-        trace::agreed(self, &stream, services);
+        true
+    }
+
+    /// Shows a new stream in the trace and in the record.
+    pub(super) fn report_stream(
+        &self,
+        stream: &AudioStream,
+        call: CallProfile<'_>,
+        services: &Services,
+    ) {
+        trace::agreed(call, self, stream, services);
         let codec = stream.codec.name();
         tracing::debug!(
-            call = %self.id,
+            call = %call.id,
             codec,
             direction = stream.direction.as_str(),
             "offer and answer have agreed on a stream"
         );
-        services.plane.calls().update(&self.id, |record| {
+        services.plane.calls().update(call.id, |record| {
             record.codec = Some(codec);
-            record.media_encryption = self.media.key_exchange(self.flow);
+            record.media_encryption = self.key_exchange(call.flow);
         });
     }
 
     /// The peer has confirmed our answer by its ACK, which only a host that has received the answer can send.
-    pub(super) fn media_confirmed(&mut self, services: &Services) {
-        if self.media.trust == Trust::Unconfirmed {
-            self.media.trust = if self.is_admitted() {
+    pub(super) fn confirm(&mut self, is_admitted: bool, flow: Flow, services: &Services) {
+        if self.trust == Trust::Unconfirmed {
+            self.trust = if is_admitted {
                 Trust::Admitted
             } else {
                 Trust::Confirmed
             };
-            self.media.trust_peer(self.flow, services);
+            self.trust_peer(flow, services);
         }
     }
 
-    /// Handles the result of the look-up. Without an address, media still goes to the host of the peer's SIP.
-    pub(crate) fn media_host_found(
+    /// Handles the result of [`Self::find_host`]. Without an address, media still goes to the host of the peer's SIP.
+    pub(super) fn handle_host(
         &mut self,
         name: &str,
         found: &LookupResult,
-        cx: &CallContext<'_>,
+        call: &CallId,
+        flow: Flow,
+        services: &Services,
     ) {
-        let flows = found.iter().flatten();
-        let ip = flows
-            .map(|flow| flow.peer.ip())
-            .find(|ip| self.media.reaches(*ip));
-        match &mut self.media.host {
+        let mut addresses = found.iter().flatten().map(|found| found.peer.ip());
+        let ip = addresses.find(|ip| self.reaches(*ip));
+        match &mut self.host {
             Some(host) if *host.name == *name => host.ip = ip,
             // The peer has sent another host name since.
             Some(_) | None => return,
         }
         let notice = match (ip, found) {
-            (Some(ip), _) if cx.services.may_send(ip, self.flow) => None,
+            (Some(ip), _) if services.may_send(ip, flow) => None,
             (Some(_), _) | (None, Err(LookupError::Refused)) => Some(ReasonCode::AddressRefused),
             (None, _) => Some(ReasonCode::MediaHostUnknown),
         };
         if let Some(notice) = notice {
-            cx.services.notice(&self.id, notice);
+            services.notice(call, notice);
         }
-        if let (Some(leg), Some(stream)) = (self.media.leg, self.media.stream) {
-            let stream = self.media.reachable(stream, self.flow, cx.services);
-            cx.services.media.update(leg, stream);
+        if let (Some(leg), Some(stream)) = (self.leg, self.stream) {
+            services
+                .media
+                .update(leg, self.reachable(stream, flow, services));
         }
     }
 
     /// Plays a key that another participant has sent.
-    pub(crate) fn play_key(&self, key: char, cx: &CallContext<'_>) {
+    pub(super) fn play_key(&self, key: char, services: &Services) {
         if let Ok(keys) = DialString::parse(key.encode_utf8(&mut [0; 4])) {
-            self.media
-                .with_leg(cx.services, |media, leg| media.dial(leg, keys));
+            self.with_leg(services, |media, leg| media.dial(leg, keys));
         }
     }
 }

@@ -17,14 +17,16 @@ use tracing::Span;
 
 use super::redirect::Redirects;
 use super::{Outbound, Stage};
-use crate::call::media::{CallMedia, ringback};
+use crate::call::media::{CallMedia, ringback, trace};
+use crate::call::options::CallProfile;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::spans::CallSpans;
-use crate::call::{CallContext, LiveCall, NewCall, Side, authority, trace};
+use crate::call::{CallContext, LiveCall, NewCall, Side, authority};
 use crate::command::orders::{CallOrder, Placed, ReferTarget};
 use crate::facts::Facts;
 use crate::login::outbound_login;
 use crate::owner::Owner;
+use crate::services::Services;
 use crate::sip::offer::{outbound_media, session};
 use crate::sip::{headers, invitation};
 use crate::{record, toll};
@@ -184,15 +186,16 @@ fn add_call(mut outbound: Outbound, media: CallMedia, flow: Flow, cx: &mut CallC
         began: cx.now,
     };
     cx.add_call(call, |call, cx| {
-        trace::begun(call, cx.services);
-        call.report_dialog(DialogState::Early, cx.services);
+        trace::begun(call.profile(), &call.media, cx.services);
+        call.profile()
+            .report_dialog(DialogState::Early, cx.services);
         call.drive(cx);
     });
 }
 
 /// Ends an unanswered call whose requester no longer waits.
 pub(crate) fn abandon(call: &mut LiveCall, cx: &mut CallContext<'_>) {
-    if !call.state_machine.is_answered() {
+    if !call.is_answered() {
         call.end(ReasonCode::AskerGone, cx);
     }
 }
@@ -200,7 +203,7 @@ pub(crate) fn abandon(call: &mut LiveCall, cx: &mut CallContext<'_>) {
 /// Sends the INVITE, and reports to the requester that the call has begun.
 pub(crate) fn send_invite(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     call.open_leg(cx);
-    let participant = call.participant_id();
+    let participant = call.participant.id().cloned();
     let Side::Outbound(outbound) = &mut call.side else {
         return;
     };
@@ -242,23 +245,22 @@ pub(crate) fn cancel(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallConte
     }
 }
 
-/// Sends the DTMF digits of the request before the callee hears the room.
-pub(crate) fn send_dtmf(call: &LiveCall, cx: &CallContext<'_>) -> Option<Input> {
-    let Side::Outbound(outbound) = &call.side else {
-        return None;
-    };
-    let Ok(keys) = DialString::parse(&outbound.request.dial.dtmf) else {
-        return Some(Input::DtmfSent);
-    };
-    call.media
-        .with_leg(cx.services, |media, leg| media.dial(leg, keys));
-    None
+impl Outbound {
+    /// Sends the DTMF digits of the request before the callee hears the room. The media leg reports their end; if there
+    /// is nothing to send, that input is returned at once.
+    pub(crate) fn send_dtmf(&self, media: &CallMedia, services: &Services) -> Option<Input> {
+        let Ok(keys) = DialString::parse(&self.request.dial.dtmf) else {
+            return Some(Input::DtmfSent);
+        };
+        media.with_leg(services, |media, leg| media.dial(leg, keys));
+        None
+    }
 }
 
 /// A call that this gateway places by itself, into the room of the call `origin`, whose regions it inherits. With
 /// `hiding_key`, the room does not see its number.
-pub(crate) fn request_into_room(
-    origin: &LiveCall,
+pub(in crate::call) fn request_into_room(
+    origin: CallProfile<'_>,
     call: CallId,
     dial: Dial,
     room: RoomName,

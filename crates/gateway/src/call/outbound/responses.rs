@@ -75,7 +75,10 @@ fn apply_progress(call: &mut LiveCall, message: &Message, services: &Services) -
         call.apply_stream(stream, services);
         inputs.push(Input::EarlyMedia);
     }
-    let known = call.header_filter(services).attributes(message, None);
+    let known = call
+        .profile()
+        .header_filter(services)
+        .attributes(message, None);
     add_attributes(call, &known, services);
     inputs
 }
@@ -94,8 +97,8 @@ fn apply_answer(
         ..
     } = answered;
     call.facts.remote_headers = RemoteHeaders::of(&message);
-    let filter = call.header_filter(services);
-    let mut made = filter.attributes(&message, call.header_rules());
+    let filter = call.profile().header_filter(services);
+    let mut made = filter.attributes(&message, call.profile().header_rules());
     made.extend(filter.dialog_attributes(call.sip_call_id(), dialog.remote_tag()));
     made.extend([headers::time_attribute("lk.sip.answerTime")]);
     call.requests = DialogClient::new(Owner::Call(call.slot).pack(), digest, rand::random());
@@ -137,7 +140,7 @@ fn apply_answer(
 }
 
 fn add_attributes(call: &mut LiveCall, made: &tandem_model::Attributes, services: &Services) {
-    if call.participant.is_none() {
+    if !call.participant.exists() {
         // A standby branch enters its room after the answer.
         call.facts.from_headers = made.clone().into_iter().collect();
     }
@@ -146,6 +149,6 @@ fn add_attributes(call: &mut LiveCall, made: &tandem_model::Attributes, services
         .map(|(name, value)| (&**name, &**value))
         .collect();
     if !made.is_empty() {
-        call.set_attributes(&made, services);
+        call.participant.set_attributes(&made, services);
     }
 }

@@ -36,13 +36,15 @@ pub(super) fn end_abandoned(referrer: Slot, bridge: ReferredBridge, cx: &CallCon
 
 /// Puts a call into this bridge, in place of its former one.
 pub(crate) fn join(call: &mut LiveCall, bridge: &str, services: &Services) {
-    call.set_attributes(&[(BRIDGE_ATTRIBUTE, bridge)], services);
+    call.participant
+        .set_attributes(&[(BRIDGE_ATTRIBUTE, bridge)], services);
     call.facts.bridge = Some(bridge.into());
 }
 
 pub(super) fn leave(call: &mut LiveCall, services: &Services) {
     // In a blind transfer, phones hang up before the target is in the room. The target takes their place.
     if call.facts.bridge.take().is_some() && !call.referral.is_pending() {
-        call.set_attributes(&[(BRIDGE_ATTRIBUTE, "")], services);
+        call.participant
+            .set_attributes(&[(BRIDGE_ATTRIBUTE, "")], services);
     }
 }

@@ -12,17 +12,19 @@ use tandem_model::{
 };
 use tandem_provisioning::Catalog;
 
+use crate::call::Side;
+use crate::call::node::LocalNode;
+use crate::call::options::CallProfile;
 use crate::call::outbound::placing::request_into_room;
-use crate::call::{CallContext, LiveCall, Side};
 use crate::sip::invitation::escaped;
 
 /// The longest display name that is passed on, in characters. The INVITE should fit into one datagram.
 const MAX_NAME: usize = 64;
 
 /// Builds calls on behalf of one call.
-pub(crate) struct Callees<'a> {
-    cx: &'a CallContext<'a>,
-    call: &'a LiveCall,
+pub(super) struct Callees<'a> {
+    node: LocalNode<'a>,
+    call: CallProfile<'a>,
     pub(super) catalog: Arc<Catalog>,
     /// The identity of the call's participant.
     identity: Box<str>,
@@ -35,12 +37,12 @@ pub(crate) struct Callees<'a> {
 
 impl<'a> Callees<'a> {
     /// `None` unless the call is in a room.
-    pub(super) fn of(call: &'a LiveCall, cx: &'a CallContext<'_>) -> Option<Self> {
-        let record = cx.services.plane.calls().get(&call.id)?;
+    pub(super) fn of(call: CallProfile<'a>, node: LocalNode<'a>) -> Option<Self> {
+        let record = node.services.plane.calls().get(call.id)?;
         Some(Self {
-            cx,
+            node,
             call,
-            catalog: cx.services.plane.catalog(),
+            catalog: node.services.plane.catalog(),
             identity: record.identity?,
             room: record.room?,
             bridge: call.facts.bridge.clone(),
@@ -156,7 +158,7 @@ impl Callees<'_> {
             dtmf: "".into(),
             phones: None,
         };
-        let id = self.cx.new_call_id();
+        let id = self.node.new_call_id();
         let mut request = request_into_room(
             self.call,
             id,
@@ -184,7 +186,7 @@ impl Callees<'_> {
         if dial.phones.is_none() || self.call.facts.account.is_none() {
             return;
         }
-        if let Side::Outbound(outbound) = &self.call.side {
+        if let Side::Outbound(outbound) = self.call.side {
             dial.from_number = outbound.request().dial.from_number.clone();
             dial.display_name
                 .clone_from(&outbound.request().dial.display_name);
@@ -215,11 +217,11 @@ impl Callees<'_> {
 }
 
 /// The number and the display name of a call's peer.
-fn caller_id(call: &LiveCall) -> (&str, Option<Box<str>>) {
+fn caller_id(call: CallProfile<'_>) -> (&str, Option<Box<str>>) {
     if call.hides_number() || call.facts.caller.is_empty() {
         return ("anonymous", Some("Anonymous".into()));
     }
-    match (&call.facts.account, &call.side) {
+    match (&call.facts.account, call.side) {
         (Some(account), _) => (account.spec.caller_id(), Some(account.spec.name.clone())),
         (None, Side::Outbound(_)) => (&call.facts.called, None),
         (None, Side::Inbound(inbound)) => {

@@ -18,14 +18,16 @@ use tandem_coordination::outbound::{
 };
 use tandem_model::{Fallback, ParticipantSid, ReasonCode, RoomName};
 use tandem_rtp_io::Music;
-use tandem_sip_io::CommandSender;
 use tokio::sync::oneshot;
 
 use self::callees::Callees;
+use super::media::CallMedia;
+use super::node::LocalNode;
+use super::options::CallProfile;
 use super::room::move_room;
 use super::table::CallTable;
 use super::{CallContext, LiveCall};
-use crate::command::{GatewayCommand, RingCommand};
+use crate::command::RingCommand;
 use crate::services::Services;
 use crate::sip::headers;
 use crate::slot::Slot;
@@ -74,14 +76,17 @@ impl Ringing {
     }
 
     /// Reports that the branch that has won is in its room. Does nothing for other calls.
-    pub(super) fn report_connected(&mut self, call: &LiveCall) {
+    pub(super) fn report_connected(
+        &mut self,
+        call: CallProfile<'_>,
+        participant: Option<ParticipantSid>,
+    ) {
         if let Some(requester) = self.connecting.remove(call.slot) {
             // The requester may have disconnected.
             let _ = requester.send(PlacedCall {
-                participant: call
-                    .participant_id()
+                participant: participant
                     .unwrap_or_else(|| ParticipantSid::from_random(rand::random())),
-                sip_call_id: headers::text(call.sip_call_id()),
+                sip_call_id: headers::text(call.side.sip_call_id()),
             });
         }
     }
@@ -89,26 +94,29 @@ impl Ringing {
     /// Rings callees for a call. An earlier ring of the call stops.
     fn start(
         &mut self,
-        call: &LiveCall,
+        call: CallProfile<'_>,
         steps: RingSteps,
         purpose: Purpose,
-        services: &Services,
-        command_sender: &CommandSender<GatewayCommand>,
+        node: LocalNode<'_>,
     ) {
         tracing::debug!(call = %call.id, steps = steps.len(), "callees begin to ring");
         self.sequence += 1;
         let sequence = self.sequence;
         let slot = call.slot.number();
-        let sender = command_sender.clone();
-        let _span = call.spans.call().enter();
-        let handle = services.coordination.ringer().ring(steps, move |result| {
-            RingCommand::Outcome {
-                slot,
-                sequence,
-                result,
-            }
-            .post(&sender);
-        });
+        let sender = node.command_sender.clone();
+        let _span = call.span.enter();
+        let handle = node
+            .services
+            .coordination
+            .ringer()
+            .ring(steps, move |result| {
+                RingCommand::Outcome {
+                    slot,
+                    sequence,
+                    result,
+                }
+                .post(&sender);
+            });
         self.callers.insert(
             call.slot,
             PendingRing {
@@ -127,7 +135,7 @@ impl Ringing {
         self.callers.remove(slot)
     }
 
-    fn is_looping(&self, call: &LiveCall, calls: &CallTable) -> bool {
+    fn is_looping(&self, call: CallProfile<'_>, calls: &CallTable) -> bool {
         let is_alike = |other: &LiveCall| {
             other.facts.caller == call.facts.caller && other.facts.called == call.facts.called
         };
@@ -165,19 +173,19 @@ struct AccountTransfer {
 
 /// Rings the callees of a call's rule. Returns the outcome if it is known at once.
 pub(super) fn ring_callees(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<Input> {
-    if cx.ringing.is_looping(call, cx.calls) {
+    if cx.ringing.is_looping(call.profile(), cx.calls) {
         return Some(Input::Rung(RingOutcome::Failed(
             482,
             ReasonCode::LoopDetected,
         )));
     }
     bridge::open(call, cx.services);
-    let Some(steps) = Callees::of(call, cx).and_then(Callees::of_rule) else {
+    let Some(steps) = Callees::of(call.profile(), cx.node()).and_then(Callees::of_rule) else {
         return Some(Input::Rung(RingOutcome::Failed(404, ReasonCode::NoRule)));
     };
     cx.ringing
-        .start(call, steps, Purpose::Rule, cx.services, cx.command_sender);
-    set_rule_ringback(call, true, cx.services);
+        .start(call.profile(), steps, Purpose::Rule, cx.node());
+    set_rule_ringback(call.profile(), true, &call.media, cx.services);
     None
 }
 
@@ -188,29 +196,29 @@ pub(super) fn ring_wait_fallback(
     cx: &mut CallContext<'_>,
 ) -> bool {
     bridge::open(call, cx.services);
-    let Some(request) = Callees::of(call, cx).and_then(|callees| callees.named(account)) else {
+    let Some(request) =
+        Callees::of(call.profile(), cx.node()).and_then(|callees| callees.named(account))
+    else {
         return false;
     };
     cx.ringing.start(
-        call,
+        call.profile(),
         vec![RingStep::All(vec![request])],
         Purpose::WaitFallback,
-        cx.services,
-        cx.command_sender,
+        cx.node(),
     );
     true
 }
 
 /// Starts or stops ringback for a caller that was answered for its PIN, and so gets no 180. A wait policy has its own
 /// sounds.
-fn set_rule_ringback(call: &LiveCall, rings: bool, services: &Services) {
-    if call.state_machine.is_answered() && call.wait_policy().is_none() {
+fn set_rule_ringback(call: CallProfile<'_>, rings: bool, media: &CallMedia, services: &Services) {
+    if call.is_answered && call.wait_policy().is_none() {
         let music = rings.then(|| Music {
             intro: None,
             repeated: Sound::ringback(),
         });
-        call.media
-            .with_leg(services, |media, leg| media.set_music(leg, music));
+        media.with_leg(services, |media, leg| media.set_music(leg, music));
     }
 }
 
@@ -263,8 +271,9 @@ fn settle_branch(
         Settlement::End(reason) => call.end(reason, cx),
         Settlement::Connect => {
             cx.ringing.connecting.insert(call.slot, requester);
-            if call.participant.is_some() {
-                cx.ringing.report_connected(call);
+            if call.participant.exists() {
+                cx.ringing
+                    .report_connected(call.profile(), call.participant.id().cloned());
             } else {
                 call.feed(Input::Connect, cx);
             }
@@ -280,7 +289,7 @@ fn handle_outcome(
 ) {
     match (purpose, result) {
         (Purpose::Rule, result) => {
-            set_rule_ringback(call, false, cx.services);
+            set_rule_ringback(call.profile(), false, &call.media, cx.services);
             let outcome = match result {
                 Ok(_) => RingOutcome::Answered,
                 Err(error) => after_no_answer(call, &error, cx),
@@ -289,7 +298,7 @@ fn handle_outcome(
         }
         // A phone has answered, so the agents that the caller has waited for are withdrawn.
         (Purpose::WaitFallback, Ok(_)) => {
-            call.replace_agents(None, cx.services);
+            call.participant.replace_agents(&call.id, None, cx.services);
         }
         (Purpose::WaitFallback, Err(error)) if error.reason() == ReasonCode::Cancelled => {}
         (Purpose::WaitFallback, Err(_)) => cx.services.notice(&call.id, ReasonCode::FallbackFailed),
@@ -303,10 +312,14 @@ fn after_no_answer(
     cx: &mut CallContext<'_>,
 ) -> RingOutcome {
     let fallback = call
+        .profile()
         .ring_policy()
         .and_then(|policy| policy.fallback.clone());
     let has_begun = match fallback {
-        Some(Fallback::Agent(name)) => call.replace_agents(Some(&name), cx.services),
+        Some(Fallback::Agent(name)) => {
+            call.participant
+                .replace_agents(&call.id, Some(&name), cx.services)
+        }
         Some(Fallback::Room(room)) => move_room::to_fallback(call, room, cx),
         // These have rung as the last step.
         Some(Fallback::Account(_) | Fallback::Number(..)) | None => false,

@@ -5,7 +5,8 @@ use std::time::{Duration, Instant};
 use tandem_model::{AccountId, ReasonCode, Revision};
 use tandem_provisioning::Catalog;
 
-use crate::call::{CallContext, LiveCall, Side};
+use crate::call::options::CallProfile;
+use crate::call::{CallContext, Side};
 
 /// How often a thread with calls looks for a new catalog. This also bounds the cost of a burst of changes.
 const CHECK_INTERVAL: Duration = Duration::from_millis(250);
@@ -45,8 +46,8 @@ impl Revocations {
 
 /// Whether the peer's account, or the account that pays, may no longer call. The latter covers a call that a phone has
 /// transferred and left.
-fn is_revoked(call: &LiveCall, catalog: &Catalog) -> bool {
-    let quota_owner = match &call.side {
+fn is_revoked(call: CallProfile<'_>, catalog: &Catalog) -> bool {
+    let quota_owner = match call.side {
         Side::Inbound(_) => None,
         Side::Outbound(outbound) => outbound.request().owner.account.as_ref(),
     };
@@ -54,13 +55,11 @@ fn is_revoked(call: &LiveCall, catalog: &Catalog) -> bool {
         let account = catalog.accounts().by_id(id.as_str());
         account.is_none_or(|account| account.spec.options().is_disabled)
     };
-    call.closing.is_none()
-        && call
-            .facts
-            .account_id()
-            .into_iter()
-            .chain(quota_owner)
-            .any(is_blocked)
+    call.facts
+        .account_id()
+        .into_iter()
+        .chain(quota_owner)
+        .any(is_blocked)
 }
 
 /// Compares the calls with the catalog, if that is due and the catalog has changed.
@@ -72,7 +71,10 @@ pub(crate) fn end_revoked(cx: &mut CallContext<'_>) {
         return;
     }
     let catalog = cx.services.plane.catalog();
-    let revoked = cx.calls.iter().filter(|call| is_revoked(call, &catalog));
+    let revoked = cx
+        .calls
+        .iter()
+        .filter(|call| call.closing.is_none() && is_revoked(call.profile(), &catalog));
     for slot in revoked.map(|call| call.slot).collect::<Vec<_>>() {
         cx.with_call(slot, |call, cx| call.end(ReasonCode::AccountDisabled, cx));
     }

@@ -11,11 +11,13 @@ use tandem_coordination::outbound::{
 use tandem_coordination::phones::Lookup;
 use tandem_model::{ACCOUNTS_TRUNK, Account, BranchRole, Dialtone, IdSuffix, ReasonCode, RoomName};
 use tandem_rtp_io::Toward;
-use tandem_sip_proto::{NameAddr, ReferRequest, Replaces, Uri, reason_phrase};
+use tandem_sip_proto::{NameAddr, ReferRequest, RefusedNetworks, Replaces, Uri, reason_phrase};
 
 use super::callees::Callees;
 use super::{AccountTransfer, Purpose, bridge, status_for_caller};
 use crate::call::media::ringback;
+use crate::call::node::LocalNode;
+use crate::call::options::CallProfile;
 use crate::call::room::{RoomParticipant, move_room};
 use crate::call::{CallContext, LiveCall, authority};
 use crate::command::RingCommand;
@@ -24,7 +26,7 @@ use crate::sip::headers;
 use crate::toll;
 
 /// The account that a URI names. A URI with a foreign host names none, whatever its user is.
-fn account_at(call: &LiveCall, uri: Uri<'_>, cx: &CallContext<'_>) -> Option<Arc<Account>> {
+fn account_at(call: CallProfile<'_>, uri: Uri<'_>, node: LocalNode<'_>) -> Option<Arc<Account>> {
     let flow = call.flow;
     let host = String::from_utf8_lossy(uri.host());
     let is_ours = match (uri.ip(), uri.port()) {
@@ -33,14 +35,14 @@ fn account_at(call: &LiveCall, uri: Uri<'_>, cx: &CallContext<'_>) -> Option<Arc
         }
         (Some(ip), None) => ip == flow.advertised.ip(),
         (None, _) => {
-            let name = cx
+            let name = node
                 .config
                 .host_name(call.options(), flow)
                 .or_ip(flow.advertised.ip());
             uri.is_tel() || host == ACCOUNTS_TRUNK || host.eq_ignore_ascii_case(&name)
         }
     };
-    let catalog = cx.services.plane.catalog();
+    let catalog = node.services.plane.catalog();
     catalog
         .accounts()
         .dialled(&uri.user_decoded())
@@ -49,12 +51,13 @@ fn account_at(call: &LiveCall, uri: Uri<'_>, cx: &CallContext<'_>) -> Option<Arc
 }
 
 /// The call that a REFER requests, if an account's phone has sent it or it names an account.
-pub(crate) fn referred_by_phone(
-    call: &LiveCall,
+pub(in crate::call) fn referred_by_phone(
+    call: CallProfile<'_>,
     refer: &ReferRequest,
-    cx: &CallContext<'_>,
+    own: &RefusedNetworks,
+    node: LocalNode<'_>,
 ) -> Option<OutboundRequest> {
-    let callees = Callees::of(call, cx)?;
+    let callees = Callees::of(call, node)?;
     if let Some(caller) = &call.facts.account {
         // Otherwise a stolen password would place calls after it was changed, from a call that began before.
         let current = &callees.catalog.accounts().by_id(caller.id.as_str())?.spec;
@@ -69,13 +72,13 @@ pub(crate) fn referred_by_phone(
     };
     let mut request = match (
         call.facts.account_id(),
-        authority::replaced_call(refer, cx.services),
+        authority::replaced_call(refer, node.services),
     ) {
         // An attended transfer by a peer without an account takes the path of `refer_in.rs`.
         (None, Some(_)) => return None,
-        (None, None) => callees.account(&*account_at(call, uri, cx)?),
+        (None, None) => callees.account(&*account_at(call, uri, node)?),
         (Some(_), Some(replaced)) if replaced.times.answered.is_some() => {
-            return call_to_self(call, replaced, cx);
+            return call_to_self(call, replaced, own, node);
         }
         // The consultation still rings, and such a call cannot be replaced (RFC 3891 §3). It is dialled again.
         (Some(_), Some(replaced)) => dial(replaced.parties.to.as_str())?,
@@ -89,7 +92,7 @@ pub(crate) fn referred_by_phone(
         .to
         .replaces
         .as_ref()
-        .filter(|_| authority::replaced_call(refer, cx.services).is_none());
+        .filter(|_| authority::replaced_call(refer, node.services).is_none());
     for (name, value) in [
         (
             "Referred-By",
@@ -108,19 +111,17 @@ pub(crate) fn referred_by_phone(
 
 /// The call with which this node takes the referrer's place in its consultation (RFC 5589 §7).
 fn call_to_self(
-    call: &LiveCall,
+    call: CallProfile<'_>,
     replaced: CallRecord,
-    cx: &CallContext<'_>,
+    own: &RefusedNetworks,
+    node: LocalNode<'_>,
 ) -> Option<OutboundRequest> {
-    let callees = Callees::of(call, cx)?;
+    let callees = Callees::of(call, node)?;
     // A room that calls itself hears its own media, so the call would outlast all phones.
     if replaced.room.as_ref() == Some(&callees.room) {
         return None;
     }
-    let (transport, address) = cx
-        .endpoint
-        .refused_networks()
-        .own_listener(call.flow.local.ip())?;
+    let (transport, address) = own.own_listener(call.flow.local.ip())?;
     let mut request = callees.request(match replaced.direction {
         Direction::Inbound => replaced.parties.to,
         Direction::Outbound => replaced.parties.from,
@@ -181,7 +182,7 @@ pub(crate) fn take_order(
     order: TransferOrder,
     cx: &mut CallContext<'_>,
 ) -> Option<TransferOrder> {
-    let Some((room, callee)) = transfer_callee(call, &order.request, cx) else {
+    let Some((room, callee)) = transfer_callee(call.profile(), &order.request, cx.node()) else {
         return Some(order);
     };
     let TransferOrder { request, requester } = order;
@@ -198,28 +199,27 @@ pub(crate) fn take_order(
     });
     let transfer = Box::new(AccountTransfer { room, requester });
     cx.ringing.start(
-        call,
+        call.profile(),
         vec![RingStep::All(vec![callee])],
         Purpose::Transfer(transfer),
-        cx.services,
-        cx.command_sender,
+        cx.node(),
     );
     None
 }
 
 fn transfer_callee(
-    call: &LiveCall,
+    call: CallProfile<'_>,
     request: &TransferRequest,
-    cx: &CallContext<'_>,
+    node: LocalNode<'_>,
 ) -> Option<(RoomName, OutboundRequest)> {
-    if !call.state_machine.is_answered() {
+    if !call.is_answered {
         return None;
     }
     let uri = NameAddr::parse(request.to.as_bytes()).ok()?.uri();
     // With Replaces, the URI names a call.
-    let account = account_at(call, uri, cx).filter(|_| uri.headers().is_empty())?;
+    let account = account_at(call, uri, node).filter(|_| uri.headers().is_empty())?;
     let name = format!("call_{}", IdSuffix::from_random(rand::random()).as_str());
-    let mut callees = Callees::of(call, cx)?;
+    let mut callees = Callees::of(call, node)?;
     callees.room = RoomName::try_new(&name).ok()?;
     callees.bridge = Some(name.into());
     callees.timeout = Some(request.timeout);
@@ -245,7 +245,7 @@ pub(super) fn finish(
     });
     let outcome = match result {
         Ok(branch) if move_to_phone(call, transfer.room.clone(), cx).is_ok() => {
-            if let Some(RoomParticipant::Remote(_)) = call.participant {
+            if let RoomParticipant::Remote(_) = call.participant {
                 cx.ringing.moving.insert(call.slot, branch);
             }
             Ok(Transferred::Completed)

@@ -1,18 +1,15 @@
 //! Enters the room of a call, with the participant that its rule or request describes.
 
-use tandem_call::{Call, CallStatus, Input};
-use tandem_dispatch::{Entry, PinInput, PseudonymKey, entry, has_unique_room};
-use tandem_model::{
-    AGENT_DIALLED_ATTRIBUTE, Attributes, ParticipantSid, ReasonCode, RoomConfig, RoomSid,
-};
+use tandem_call::{Call, Input};
+use tandem_dispatch::{Entry, has_unique_room};
+use tandem_model::{ParticipantSid, ReasonCode, RoomSid};
 use tandem_rooms::{Cluster, Entering, Join, NotEntered, ParticipantKind, RelayedAudio, Replaces};
 use tandem_telemetry::spans;
 
-use super::RoomParticipant;
 use super::announcement::Announcement;
-use super::suffix::local_room_suffix;
-use crate::call::{CallContext, Inbound, LiveCall, Side};
-use crate::config::GatewayConfig;
+use super::{RoomParticipant, entry, relayed_audio};
+use crate::call::node::LocalNode;
+use crate::call::{CallContext, LiveCall, Side};
 use crate::forwarders::sink;
 use crate::services::Services;
 
@@ -21,7 +18,7 @@ impl LiveCall {
     pub(crate) fn enter(&mut self, cx: &mut CallContext<'_>) -> Option<Input> {
         let sink = sink(self.slot, cx.command_sender);
         self.open_leg(cx);
-        if let Some(policy) = self.wait_policy() {
+        if let Some(policy) = self.profile().wait_policy() {
             self.state_machine.set_wait_policy(&policy);
         }
         // A resumed call has rung its callees before the take-over.
@@ -29,14 +26,12 @@ impl LiveCall {
         if !is_resumed {
             self.apply_ring_policy();
         }
-        if let Some(leg) = self.media.leg().filter(|_| self.suppresses_noise()) {
+        if let Some(leg) = self.media.leg()
+            && self.profile().suppresses_noise()
+        {
             cx.services.media.suppress_noise(leg);
         }
-        let Some(entry) = self.take_entry(
-            cx.cluster,
-            cx.services.plane.vault().pseudonym_key(),
-            cx.config,
-        ) else {
+        let Some(entry) = self.take_entry(cx.node()) else {
             return Some(Input::NotEntered(ReasonCode::BadRoomName));
         };
         cx.services.plane.calls().update(&self.id, |record| {
@@ -44,7 +39,12 @@ impl LiveCall {
             record.identity = Some(entry.identity.clone());
             record.hold = self.hold.reported();
         });
-        let room_config = self.room_config(&entry.attributes);
+        let room_config = if self.failover.has_moved() {
+            // The rule's settings and agents are meant for the rule's room, and not for one that the call has moved to.
+            None
+        } else {
+            entry::room_config(self.profile(), &entry.attributes)
+        };
         let join = Join {
             room: entry.room,
             identity: entry.identity,
@@ -57,7 +57,7 @@ impl LiveCall {
             room_config,
             former_room: self.failover.take_room(),
             residency: self.residency(),
-            replaces: self.replaces(),
+            replaces: entry::replaces(self.profile()),
             sink,
             at: tandem_telemetry::now(),
         };
@@ -79,40 +79,19 @@ impl LiveCall {
 
     /// The room and the participant: those that a resumed call has had, or new ones. `None` if the rule gives the room no
     /// valid name.
-    fn take_entry(
-        &mut self,
-        cluster: &Cluster,
-        key: &PseudonymKey,
-        config: &GatewayConfig,
-    ) -> Option<Entry> {
+    fn take_entry(&mut self, node: LocalNode<'_>) -> Option<Entry> {
         let is_resumed = self.failover.is_reentering();
         let mut entry = match self.failover.take_entry() {
             Some(former) => *former,
-            None => self.new_entry(cluster, key)?,
+            None => entry::new_entry(self.profile(), node)?,
         };
         entry
             .attributes
             .extend(std::mem::take(&mut self.facts.from_headers));
-        let is_announced = config.recording_announcement.is_some() && !is_resumed;
+        let is_announced = node.config.recording_announcement.is_some() && !is_resumed;
         self.announcement = Announcement::new(&mut entry.attributes, is_announced);
         self.hold.enter(&entry.attributes, is_resumed);
         Some(entry)
-    }
-
-    /// The settings of the rule's room, in case this call opens it.
-    fn room_config(&self, attributes: &Attributes) -> Option<Box<RoomConfig>> {
-        let Side::Inbound(inbound) = &self.side else {
-            return None;
-        };
-        // The rule's settings and agents are meant for the rule's room, and not for one that the call has moved to.
-        if self.failover.has_moved() {
-            return None;
-        }
-        let mut config = inbound.rule.spec.room.config.clone()?;
-        if attributes.contains_key(AGENT_DIALLED_ATTRIBUTE) {
-            config.agents.clear();
-        }
-        Some(config)
     }
 
     /// Asks the room to admit the call. `None` if the answer comes later, as a [`RoomEvent`](tandem_rooms::RoomEvent).
@@ -124,9 +103,10 @@ impl LiveCall {
         services: &Services,
     ) -> Option<Input> {
         let joining = spans::room_join(self.spans.call());
-        match joining.in_scope(|| enter(cluster, join, self.relayed_audio())) {
+        match joining.in_scope(|| enter(cluster, join, relayed_audio(self.profile(), &self.media)))
+        {
             Entering::Now(Ok(joined)) => {
-                self.participant = Some(RoomParticipant::Local(joined.handle));
+                self.participant = RoomParticipant::Local(joined.handle);
                 self.entered(Some(&joined.room_sid));
                 Some(Input::Entered {
                     heard: joined.heard,
@@ -134,7 +114,7 @@ impl LiveCall {
             }
             Entering::Now(Err(error)) => self.handle_refusal(error.into(), cluster, services),
             Entering::Later(handle) => {
-                self.participant = Some(RoomParticipant::Remote(handle));
+                self.participant = RoomParticipant::Remote(handle);
                 None
             }
         }
@@ -153,7 +133,7 @@ impl LiveCall {
             return Some(Input::NotEntered(refusal_reason(refusal)));
         };
         tracing::debug!(call = %self.id, "the identity of a caller is taken, so it gets its own");
-        if let Some(RoomParticipant::Remote(refused)) = self.participant.take() {
+        if let RoomParticipant::Remote(refused) = std::mem::take(&mut self.participant) {
             refused.leave_with_leg();
         }
         join.identity = format!("sip_{}", self.id).into();
@@ -170,50 +150,10 @@ impl LiveCall {
         }
     }
 
-    /// Which participant the call may remove from the room, if both have the same identity.
-    fn replaces(&self) -> Replaces {
-        match &self.side {
-            Side::Outbound(outbound) if outbound.request().participant.may_replace => {
-                Replaces::Anybody
-            }
-            Side::Outbound(_) => Replaces::Nobody,
-            Side::Inbound(_) if self.facts.account.is_some() => Replaces::Anybody,
-            Side::Inbound(inbound) if has_unique_room(&inbound.rule) => Replaces::Nobody,
-            Side::Inbound(inbound) => Replaces::SameOrigin(self.way_in(inbound).into()),
-        }
-    }
-
-    /// Describes how a call has come in. A room shows the number of a caller, and anybody can write it in From. So a
-    /// call replaces only one that has come the same way, as when a caller dials again after losing its network.
-    fn way_in(&self, inbound: &Inbound) -> String {
-        let trunk = inbound.trunk.as_ref().map_or("", |trunk| trunk.id.as_str());
-        let is_hidden = self.facts.is_private || inbound.rule.spec.hide_phone_number;
-        // A carrier has many addresses. At an open trunk, the address is all that tells callers apart.
-        let source = (!self.is_admitted()).then(|| self.flow.peer.ip());
-        format!("{trunk} {is_hidden} {source:?}")
-    }
-
-    fn new_entry(&self, cluster: &Cluster, key: &PseudonymKey) -> Option<Entry> {
-        let mut entry = self.first_entry(cluster, key)?;
-        if matches!(self.side, Side::Outbound(_)) {
-            return Some(entry);
-        }
-        // Only a caller that has dialled a PIN is answered before it enters.
-        let status = if self.state_machine.is_answered() {
-            CallStatus::Active
-        } else {
-            CallStatus::Ringing
-        };
-        entry
-            .attributes
-            .insert("sip.callStatus".into(), status.as_str().into());
-        Some(entry)
-    }
-
     /// Notes that the room has admitted the call. The node of a remote room does not tell the room's id.
     pub(super) fn entered(&mut self, room: Option<&RoomSid>) {
         self.take_pending_join();
-        let participant = self.participant.as_ref().and_then(RoomParticipant::id);
+        let participant = self.participant.id();
         tracing::debug!(
             call = %self.id,
             room = room.map(RoomSid::as_str),
@@ -222,34 +162,10 @@ impl LiveCall {
         );
     }
 
-    /// The room and the participant that the rule or the request gives the call, without the attributes from header
-    /// fields. `None` if the rule gives the room no valid name.
-    pub(crate) fn first_entry(&self, cluster: &Cluster, key: &PseudonymKey) -> Option<Entry> {
-        let inbound = match &self.side {
-            Side::Inbound(inbound) => inbound,
-            Side::Outbound(outbound) => return Some(outbound.entry(&self.id)),
-        };
-        let attempt = self.attempt(inbound, PinInput::NotAsked);
-        let suffix = local_room_suffix(cluster, &inbound.rule, &attempt);
-        let mut made = entry(
-            &inbound.rule,
-            inbound.trunk.as_deref(),
-            &attempt,
-            &self.facts.caller_host,
-            &self.id,
-            suffix,
-            key,
-        )
-        .ok()?;
-        if let Some(account) = &self.facts.account {
-            made.present_account(account, &inbound.rule, &attempt);
-        }
-        Some(made)
-    }
-
     /// Tells the state machine whether the rule has callees.
     fn apply_ring_policy(&mut self) {
-        let has_callees = self.built_in_rule().is_some() || self.ring_policy().is_some();
+        let has_callees =
+            self.profile().built_in_rule().is_some() || self.profile().ring_policy().is_some();
         // A call that is in a bridge has rung before.
         if let Call::Inbound(call) = &mut self.state_machine
             && has_callees

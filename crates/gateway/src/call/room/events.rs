@@ -5,14 +5,12 @@ use tandem_model::ReasonCode;
 use tandem_rooms::{Checkpoint, RemovalReason, RoomEvent, RpcRequest};
 
 use super::rpc::PhoneMethod;
-use super::{RoomParticipant, rpc};
+use super::{RoomParticipant, relayed_audio, rpc};
 use crate::call::{CallContext, LiveCall};
 use crate::forwarders::sink;
 
 pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext<'_>) {
-    if let Some(participant) = &mut call.participant {
-        participant.become_local();
-    }
+    call.participant.become_local();
     let input = match event {
         RoomEvent::Heard => Input::Heard,
         RoomEvent::Unattended => Input::Unattended,
@@ -41,26 +39,20 @@ pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext
 
 pub(crate) fn handle_rpc(call: &mut LiveCall, request: &RpcRequest, cx: &mut CallContext<'_>) {
     let result = PhoneMethod::of(request).and_then(|method| match method {
-        PhoneMethod::GetRemoteHeaders(method) => Ok(method.run(call, cx.services)),
+        PhoneMethod::GetRemoteHeaders(method) => Ok(method.run(call.profile(), cx.services)),
         PhoneMethod::EndCall(method) => {
             let input = call.end_request.accept(method)?;
             call.handle_input(input, cx.now);
             Ok(rpc::EMPTY_REPLY.to_owned())
         }
     });
-    rpc::reply(
-        request,
-        result,
-        &call.id,
-        call.participant.as_ref(),
-        cx.services,
-    );
+    rpc::reply(request, result, &call.id, &call.participant, cx.services);
     call.drive(cx);
 }
 
 /// Follows a change by an API client, which may have put the call on hold.
 pub(crate) fn participant_updated(call: &mut LiveCall, cx: &mut CallContext<'_>) {
-    let attributes = call.attributes(cx.services);
+    let attributes = call.participant.attributes(cx.services);
     call.hold.take_request(&attributes);
     call.follow_hold(cx);
     cx.failover.save_soon(call, cx.services, cx.now);
@@ -70,12 +62,12 @@ pub(crate) fn participant_updated(call: &mut LiveCall, cx: &mut CallContext<'_>)
 pub(crate) fn follow_room(call: &mut LiveCall, checkpoint: Checkpoint, cx: &CallContext<'_>) {
     let sink = sink(call.slot, cx.command_sender);
     if let Some(leg) = call.media.leg() {
-        let audio = call.relayed_audio();
+        let audio = relayed_audio(call.profile(), &call.media);
         let now = tandem_telemetry::now();
         let participant = cx
             .cluster
             .reenter(checkpoint, call.residency(), leg, audio, sink, now);
-        call.participant = participant.map(RoomParticipant::Remote);
+        call.participant = participant.map_or(RoomParticipant::Absent, RoomParticipant::Remote);
     }
 }
 

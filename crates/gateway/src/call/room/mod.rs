@@ -2,21 +2,28 @@
 
 pub(super) mod announcement;
 mod entering;
+pub(super) mod entry;
 pub(crate) mod events;
 pub(super) mod move_room;
 pub(super) mod rpc;
 mod suffix;
 
-use tandem_model::{Attributes, ParticipantSid, ReasonCode};
+use tandem_model::{Attributes, CallId, ParticipantSid, ReasonCode};
 use tandem_rooms::{Data, Departure, ParticipantHandle, RelayedAudio, RemoteParticipant};
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::reason_phrase;
 
-use super::{LiveCall, Side};
+use super::Side;
+use super::media::CallMedia;
+use super::options::CallProfile;
 use crate::services::Services;
 
-/// The participant of a call.
+/// The participant of a call. Outside a room, changes and messages are ignored.
+#[derive(Default)]
 pub(crate) enum RoomParticipant {
+    /// The call has not entered a room yet, or has left it.
+    #[default]
+    Absent,
     /// In a room of this node.
     Local(ParticipantHandle),
     /// In a room that may be on another node; it may still be joining. Dropping it leaves the room.
@@ -26,12 +33,17 @@ pub(crate) enum RoomParticipant {
 }
 
 impl RoomParticipant {
+    /// Whether the call has asked to enter a room, and has not left by itself.
+    pub(super) fn exists(&self) -> bool {
+        !matches!(self, Self::Absent)
+    }
+
     /// `None` until the room's node has admitted it.
-    fn id(&self) -> Option<&ParticipantSid> {
+    pub(super) fn id(&self) -> Option<&ParticipantSid> {
         match self {
             Self::Local(handle) => Some(&handle.participant),
             Self::Remote(handle) => handle.participant(),
-            Self::Removed(_) => None,
+            Self::Absent | Self::Removed(_) => None,
         }
     }
 
@@ -44,19 +56,21 @@ impl RoomParticipant {
         }
     }
 
-    fn attributes(&self, services: &Services) -> Attributes {
+    pub(super) fn attributes(&self, services: &Services) -> Attributes {
         match self {
             Self::Local(handle) => services.rooms.attributes(handle).unwrap_or_default(),
             Self::Remote(handle) => handle.attributes(),
             Self::Removed(attributes) => attributes.clone(),
+            Self::Absent => Attributes::new(),
         }
     }
 
-    fn set_attributes(&mut self, attributes: &[(&str, &str)], services: &Services) {
+    /// Changes attributes. An empty value removes one.
+    pub(super) fn set_attributes(&mut self, attributes: &[(&str, &str)], services: &Services) {
         match self {
             Self::Local(handle) => services.rooms.set_attributes(handle, attributes),
             Self::Remote(handle) => handle.set_attributes(attributes),
-            Self::Removed(_) => {}
+            Self::Absent | Self::Removed(_) => {}
         }
     }
 
@@ -67,7 +81,7 @@ impl RoomParticipant {
                 services.rooms.send(handle, Data::key(key));
             }
             Self::Remote(handle) => handle.send_key(key),
-            Self::Removed(_) => {}
+            Self::Absent | Self::Removed(_) => {}
         }
     }
 
@@ -77,84 +91,47 @@ impl RoomParticipant {
                 services.rooms.send(handle, data);
             }
             Self::Remote(handle) => handle.send_packet(data),
-            Self::Removed(_) => {}
+            Self::Absent | Self::Removed(_) => {}
         }
     }
 
     /// Withdraws the agents of the room, and may request another one. Returns `false` if it is in no room.
-    fn replace_agents(&self, agent_name: Option<&str>, services: &Services) -> bool {
+    pub(super) fn replace_agents(
+        &self,
+        call: &CallId,
+        agent_name: Option<&str>,
+        services: &Services,
+    ) -> bool {
+        tracing::debug!(%call, has_successor = agent_name.is_some(), "a call withdraws the agents of its room");
         let now = tandem_telemetry::now();
         match self {
             Self::Local(handle) => services.rooms.replace_agents(&handle.room, agent_name, now),
             Self::Remote(handle) => handle.replace_agents(agent_name, now),
-            Self::Removed(_) => return false,
+            Self::Absent | Self::Removed(_) => return false,
         }
         true
     }
 
-    fn depart(self, departure: Departure, services: &Services) {
-        match self {
-            Self::Local(handle) => services.rooms.depart(&handle, departure),
-            Self::Remote(handle) => handle.depart(departure),
-            Self::Removed(_) => {}
-        }
-    }
-}
-
-impl LiveCall {
-    /// The id of its participant, once that is in a room.
-    pub(super) fn participant_id(&self) -> Option<ParticipantSid> {
-        self.participant.as_ref()?.id().cloned()
-    }
-
-    /// The attributes of the participant; empty if the call has none.
-    pub(super) fn attributes(&self, services: &Services) -> Attributes {
-        self.participant
-            .as_ref()
-            .map_or_else(Attributes::new, |participant| {
-                participant.attributes(services)
-            })
-    }
-
-    /// Changes attributes of the participant. An empty value removes one.
-    pub(super) fn set_attributes(&mut self, attributes: &[(&str, &str)], services: &Services) {
-        if let Some(participant) = &mut self.participant {
-            participant.set_attributes(attributes, services);
+    /// Takes the place of the call's participant in its former room, and takes over its media leg.
+    fn succeed(&self, former: Self, services: &Services) {
+        match (former, self) {
+            (Self::Local(former), Self::Local(new)) => services.rooms.hand_over_leg(&former, new),
+            (Self::Local(former), _) => services.rooms.leave_with_leg(&former),
+            (Self::Remote(former), _) => former.leave_with_leg(),
+            (Self::Absent | Self::Removed(_), _) => {}
         }
     }
 
-    /// Keeps the attributes of a participant that is being removed, for the header fields of the BYE.
-    pub(crate) fn keep_last_attributes(&mut self, attributes: Attributes) {
-        self.participant = Some(RoomParticipant::Removed(attributes));
-    }
-
-    /// Withdraws the agents of the call's room, and may request another one. Returns `false` if the call has no room.
-    pub(super) fn replace_agents(&self, agent_name: Option<&str>, services: &Services) -> bool {
-        tracing::debug!(
-            call = %self.id,
-            has_successor = agent_name.is_some(),
-            "a call withdraws the agents of its room"
-        );
-        self.participant
-            .as_ref()
-            .is_some_and(|participant| participant.replace_agents(agent_name, services))
-    }
-
-    /// Audio settings for a room on another node. Before the answer the codec is a guess, which later packets correct.
-    fn relayed_audio(&self) -> RelayedAudio {
-        RelayedAudio {
-            codec: self
-                .media
-                .stream()
-                .map_or(Codec::Pcmu, |stream| stream.codec),
-            suppresses_noise: self.suppresses_noise(),
-        }
-    }
-
-    /// Shows the outcome of the call in its attributes, and leaves the room.
-    pub(super) fn depart(&mut self, reason: ReasonCode, services: &Services) {
+    /// Shows the outcome of the call in its attributes, and leaves the room. `final_status` is 0 if there was none.
+    pub(super) fn depart(
+        &mut self,
+        side: &Side,
+        final_status: u16,
+        reason: ReasonCode,
+        services: &Services,
+    ) {
         // Empty values set no attribute.
-        let status = Some(self.final_status).filter(|status| *status != 0);
+        let status = Some(final_status).filter(|status| *status != 0);
         let code = status.map(|status| status.to_string()).unwrap_or_default();
         let outcome = [
             ("sip.statusCode", &*code),
@@ -165,11 +142,21 @@ impl LiveCall {
         if reason != ReasonCode::TakenOver {
             self.set_attributes(&outcome, services);
         }
-        let is_reached =
-            matches!(self.side, Side::Inbound(_)) || (200..300).contains(&self.final_status);
-        if let Some(participant) = self.participant.take() {
-            participant.depart(departure(reason, is_reached), services);
+        let is_reached = matches!(side, Side::Inbound(_)) || (200..300).contains(&final_status);
+        let departure = departure(reason, is_reached);
+        match std::mem::take(self) {
+            Self::Local(handle) => services.rooms.depart(&handle, departure),
+            Self::Remote(handle) => handle.depart(departure),
+            Self::Absent | Self::Removed(_) => {}
         }
+    }
+}
+
+/// Audio settings for a room on another node. Before the answer the codec is a guess, which later packets correct.
+fn relayed_audio(call: CallProfile<'_>, media: &CallMedia) -> RelayedAudio {
+    RelayedAudio {
+        codec: media.stream().map_or(Codec::Pcmu, |stream| stream.codec),
+        suppresses_noise: call.suppresses_noise(),
     }
 }
 

@@ -6,8 +6,9 @@ use tandem_coordination::outbound::{MoveError, MoveRequest};
 use tandem_model::RoomName;
 use tandem_rooms::{Entering, Join, JoinError, ParticipantKind, Replaces, RoomEvent};
 
-use super::RoomParticipant;
 use super::announcement::Announcement;
+use super::entry::first_entry;
+use super::{RoomParticipant, relayed_audio};
 use crate::call::{CallContext, LiveCall};
 use crate::forwarders::sink;
 
@@ -17,7 +18,7 @@ pub(crate) fn on_request(
     request: MoveRequest,
     cx: &mut CallContext<'_>,
 ) -> Result<(), MoveError> {
-    if !call.state_machine.is_answered() {
+    if !call.is_answered() {
         return Err(MoveError::NotEstablished);
     }
     change_room(call, request, cx)?;
@@ -43,10 +44,7 @@ pub(crate) fn to_room(
     room: RoomName,
     cx: &mut CallContext<'_>,
 ) -> Result<(), MoveError> {
-    let key = cx.services.plane.vault().pseudonym_key();
-    let entry = call
-        .first_entry(cx.cluster, key)
-        .ok_or(MoveError::NotEstablished)?;
+    let entry = first_entry(call.profile(), cx.node()).ok_or(MoveError::NotEstablished)?;
     let identity = cx
         .services
         .plane
@@ -73,7 +71,8 @@ fn change_room(
     cx: &mut CallContext<'_>,
 ) -> Result<(), MoveError> {
     let sink = sink(call.slot, cx.command_sender);
-    let mut attributes = match call.participant.as_ref().ok_or(MoveError::NotEstablished)? {
+    let mut attributes = match &call.participant {
+        RoomParticipant::Absent => return Err(MoveError::NotEstablished),
         RoomParticipant::Local(handle) => cx
             .services
             .rooms
@@ -103,7 +102,10 @@ fn change_room(
         sink: sink.clone(),
         at: tandem_telemetry::now(),
     };
-    let participant = match cx.cluster.enter(join, call.relayed_audio()) {
+    let participant = match cx
+        .cluster
+        .enter(join, relayed_audio(call.profile(), &call.media))
+    {
         Entering::Now(Ok(joined)) => {
             tracing::debug!(
                 call = %call.id,
@@ -128,20 +130,14 @@ fn change_room(
             RoomParticipant::Remote(handle)
         }
     };
-    match call.participant.replace(participant) {
-        Some(RoomParticipant::Local(old)) => match &call.participant {
-            Some(RoomParticipant::Local(new)) => cx.services.rooms.hand_over_leg(&old, new),
-            Some(_) | None => cx.services.rooms.leave_with_leg(&old),
-        },
-        Some(RoomParticipant::Remote(old)) => old.leave_with_leg(),
-        Some(RoomParticipant::Removed(_)) | None => {}
-    }
+    let former = std::mem::replace(&mut call.participant, participant);
+    call.participant.succeed(former, cx.services);
     let calls = cx.services.plane.calls();
     calls.update(&call.id, |record| record.room = Some(request.room));
     call.failover.note_move();
     let now = Instant::now();
     call.announcement = announcement;
-    if call.state_machine.is_answered() {
+    if call.is_answered() {
         call.announcement.call_activated(now);
     }
     cx.failover.save_soon(call, cx.services, now);

@@ -10,7 +10,7 @@ use tandem_rooms::{RpcError, RpcRequest};
 use tandem_sip_proto::{HeaderName, check_header};
 
 use super::RoomParticipant;
-use crate::call::LiveCall;
+use crate::call::options::CallProfile;
 use crate::services::Services;
 
 const GET_REMOTE_HEADERS: &str = "lk.sip.GetRemoteHeaders";
@@ -99,7 +99,7 @@ pub(super) struct EndCall {
 }
 
 impl GetRemoteHeaders {
-    pub(super) fn run(&self, call: &LiveCall, services: &Services) -> String {
+    pub(super) fn run(&self, call: CallProfile<'_>, services: &Services) -> String {
         let filter = call.header_filter(services);
         let has =
             |names: &[String], name: &str| names.iter().any(|one| one.eq_ignore_ascii_case(name));
@@ -180,7 +180,7 @@ pub(super) fn reply(
     request: &RpcRequest,
     result: Result<String, RpcError>,
     call: &CallId,
-    participant: Option<&RoomParticipant>,
+    participant: &RoomParticipant,
     services: &Services,
 ) {
     let error = result.as_ref().err().map(|error| error.code);
@@ -189,9 +189,7 @@ pub(super) fn reply(
     let identity = record
         .and_then(|record| record.identity)
         .unwrap_or_default();
-    if let Some(participant) = participant {
-        for answer in request.answers(&identity, result) {
-            participant.send_packet(answer, services);
-        }
+    for answer in request.answers(&identity, result) {
+        participant.send_packet(answer, services);
     }
 }

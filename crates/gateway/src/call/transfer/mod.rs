@@ -40,10 +40,10 @@ fn send_refer(
     request: &TransferRequest,
     cx: &mut CallContext<'_>,
 ) -> Result<(), TransferError> {
-    if !call.state_machine.is_answered() {
+    if !call.is_answered() {
         return Err(TransferError::NotEstablished);
     }
-    let policy = call.toll_policy(&request.owner, cx.services);
+    let policy = call.profile().toll_policy(&request.owner, cx.services);
     toll::admit_transfer(cx.services, &policy, request).map_err(TransferError::Denied)?;
     if call.ask(refer_out::refer(request, cx.services), cx.endpoint, cx.now) {
         Ok(())
@@ -76,12 +76,19 @@ pub(super) fn handle_refer(
     refer: IncomingRequest<'_>,
     cx: &mut CallContext<'_>,
 ) {
-    let (refer_request, mut request, resolver) =
-        match refer_in::referred_request(call, refer.message, cx) {
-            Ok(all) => all,
-            Err(refused) => return call.refuse_request(refer, &refused, cx.endpoint, cx.now),
-        };
-    request.limits.transfers = refer_in::transfers(call) + 1;
+    let own = cx.endpoint.refused_networks();
+    let requested = refer_in::referred_request(
+        call.profile(),
+        refer.message,
+        &call.referral,
+        &own,
+        cx.node(),
+    );
+    let (refer_request, mut request, resolver) = match requested {
+        Ok(all) => all,
+        Err(refused) => return call.refuse_request(refer, &refused, cx.endpoint, cx.now),
+    };
+    request.limits.transfers = refer_in::transfers(call.profile()) + 1;
     if call.facts.bridge.is_some() {
         let attributes = &mut request.participant.attributes;
         attributes.insert(REFERRER_ATTRIBUTE.into(), call.id.as_str().into());
@@ -105,7 +112,7 @@ pub(super) fn handle_refer(
         referrer: call.slot,
         refer_request,
     };
-    refer_in::look_up_referred(referral, request, resolver, cx);
+    refer_in::look_up_referred(referral, request, resolver, cx.node());
 }
 
 impl LiveCall {

@@ -13,14 +13,17 @@ use tandem_model::{
 use tandem_sip_io::{LookupError, Resolver};
 use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{
-    DialogRequest, Endpoint, Flow, Message, Method, ReferRequest, Reply, Uri, reason_phrase,
+    DialogRequest, Endpoint, Flow, Message, Method, ReferRequest, RefusedNetworks, Reply, Uri,
+    reason_phrase,
 };
 use tracing::Span;
 
 use crate::call::authority::{live_record, owns_both};
+use crate::call::node::LocalNode;
+use crate::call::options::CallProfile;
 use crate::call::outbound::placing;
 use crate::call::outbound::placing::request_into_room;
-use crate::call::{CallContext, LiveCall, Side, authority, ringing};
+use crate::call::{CallContext, Side, authority, ringing};
 use crate::command::GatewayCommand;
 use crate::command::orders::{CallOrder, ReferTarget, Referred, Requester};
 use crate::config::RedirectPolicy;
@@ -127,64 +130,66 @@ impl Subscription {
     }
 }
 
-/// The call that a REFER requests.
+/// The call that a REFER requests, already counted for its quota. `own` knows the listeners of this node.
 pub(super) fn referred_request(
-    call: &LiveCall,
+    call: CallProfile<'_>,
     refer: &Message,
-    cx: &CallContext<'_>,
+    last: &IncomingTransfer,
+    own: &RefusedNetworks,
+    node: LocalNode<'_>,
 ) -> Result<(ReferRequest, OutboundRequest, Resolver), Refused> {
     let refused = || Refused::new(603, ReasonCode::ReferRefused);
-    let catalog = cx.services.plane.catalog();
+    let catalog = node.services.plane.catalog();
     let trunk = call
         .options()
         .and_then(|options| catalog.outbound_trunk(options.refer_trunk.as_ref()?));
-    if !call.state_machine.is_answered()
+    if !call.is_answered
         || transfers(call) >= MAX_TRANSFERS
         || (trunk.is_none() && call.facts.account.is_none())
     {
         return Err(refused());
     }
-    let resolver = cx.resolver.cloned().ok_or_else(refused)?;
-    if call.referral.is_pending() {
+    let resolver = node.resolver.cloned().ok_or_else(refused)?;
+    if last.is_pending() {
         return Err(Refused::new(491, ReasonCode::RequestPending));
     }
-    if cx.is_draining {
+    if node.is_draining {
         return Err(Refused::new(503, ReasonCode::Draining));
     }
     let refer_request =
         ReferRequest::of(refer).map_err(|_| Refused::new(400, ReasonCode::BadRequest))?;
-    if !may_name_replaced(call, &refer_request, cx.services) {
+    if !may_name_replaced(call, &refer_request, node.services) {
         tracing::debug!(call = %call.id, "a REFER names the call of somebody else");
         return Err(Refused::new(403, ReasonCode::ForeignRequest));
     }
-    if let Some(request) = ringing::transfer::referred_by_phone(call, &refer_request, cx) {
+    if let Some(request) = ringing::transfer::referred_by_phone(call, &refer_request, own, node) {
         return Ok((refer_request, request, resolver));
     }
     // An account's transfers stay within its own trunk and destinations.
     let trunk = trunk
         .filter(|_| call.facts.account.is_none())
         .ok_or(Refused::new(404, ReasonCode::NoRule))?;
-    if !cx.services.may_call(&catalog, trunk) {
+    if !node.services.may_call(&catalog, trunk) {
         return Err(Refused::new(603, ReasonCode::NoGateway));
     }
-    let room = cx
+    let room = node
         .services
         .plane
         .calls()
-        .get(&call.id)
+        .get(call.id)
         .and_then(|record| record.room)
         .ok_or_else(refused)?;
     let hides_number = call.hides_number();
     let owner = call.call_owner();
-    let here = own_uri_if_replacing(call.flow, &refer_request, cx);
-    let dial = dial(&refer_request, trunk, here, &cx.config.redirects)
+    let here = own_uri_if_replacing(call.flow, &refer_request, own, node.services);
+    let dial = dial(&refer_request, trunk, here, &node.config.redirects)
         .ok_or(Refused::new(400, ReasonCode::BadRequest))?;
     let mut request = request_into_room(
         call,
-        cx.new_call_id(),
+        node.new_call_id(),
         dial,
         room,
-        hides_number.then(|| cx.services.plane.vault().pseudonym_key()),
+        hides_number.then(|| node.services.plane.vault().pseudonym_key()),
         catalog.revision(),
     );
     let bridge = call
@@ -195,18 +200,18 @@ pub(super) fn referred_request(
     request.participant.attributes.extend(bridge);
     let request = OutboundRequest { owner, ..request };
     // Refused here and not when the call begins, so that the referrer learns the reason.
-    if cx.location().admit_outbound(&request).is_err() {
+    if node.location().admit_outbound(&request).is_err() {
         return Err(Refused::new(603, ReasonCode::OutsideRegions));
     }
-    let replaces_own_call = authority::replaced_call(&refer_request, cx.services).is_some();
-    toll::admit_outbound(cx.services, &request, replaces_own_call)
+    let replaces_own_call = authority::replaced_call(&refer_request, node.services).is_some();
+    toll::admit_outbound(node.services, &request, replaces_own_call)
         .map_err(|denied| Refused::new(toll::status_of(&denied), denied.reason))?;
     Ok((refer_request, request, resolver))
 }
 
 /// The transfers that have led to a call.
-pub(super) fn transfers(call: &LiveCall) -> u8 {
-    match &call.side {
+pub(super) fn transfers(call: CallProfile<'_>) -> u8 {
+    match call.side {
         Side::Inbound(_) => 0,
         Side::Outbound(outbound) => outbound.request().limits.transfers,
     }
@@ -216,14 +221,13 @@ pub(super) fn transfers(call: &LiveCall) -> u8 {
 fn own_uri_if_replacing(
     flow: Flow,
     refer_request: &ReferRequest,
-    cx: &CallContext<'_>,
+    own: &RefusedNetworks,
+    services: &Services,
 ) -> Option<Box<str>> {
-    authority::replaced_call(refer_request, cx.services)?;
+    authority::replaced_call(refer_request, services)?;
     // This node opens no WebSockets, so it calls itself at another listener.
     let (transport, address) = if flow.transport.is_websocket() {
-        cx.endpoint
-            .refused_networks()
-            .own_listener(flow.local.ip())?
+        own.own_listener(flow.local.ip())?
     } else {
         (flow.transport, flow.local)
     };
@@ -234,7 +238,7 @@ fn own_uri_if_replacing(
 /// Whether a REFER replaces no call of this node, or one of the referrer's own. The new INVITE comes from this node,
 /// so its source says nothing about the referrer.
 fn may_name_replaced(
-    referrer: &LiveCall,
+    referrer: CallProfile<'_>,
     refer_request: &ReferRequest,
     services: &Services,
 ) -> bool {
@@ -250,15 +254,15 @@ pub(super) fn look_up_referred(
     referral: ReferTarget,
     request: OutboundRequest,
     resolver: Resolver,
-    cx: &CallContext<'_>,
+    node: LocalNode<'_>,
 ) {
     // In an attended transfer, the call to replace may be on this node, too.
-    let lookups = if authority::replaced_call(&referral.refer_request, cx.services).is_some() {
+    let lookups = if authority::replaced_call(&referral.refer_request, node.services).is_some() {
         resolver.reaching_own()
     } else {
         resolver.clone()
     };
-    let command_sender = cx.command_sender.clone();
+    let command_sender = node.command_sender.clone();
     let referred = move |request, resolver, found| {
         let referred = Referred {
             referral,

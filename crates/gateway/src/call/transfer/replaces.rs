@@ -11,6 +11,7 @@ use tandem_sip_proto::{ALLOW, Dialog, DialogClient, Message, Replaces, Reply};
 use super::refer_in::IncomingTransfer;
 use crate::call::authority::Claimant;
 use crate::call::inbound::intake::Intake;
+use crate::call::options::CallProfile;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::{CallContext, LiveCall, Side, authority};
 use crate::owner::Owner;
@@ -55,12 +56,13 @@ fn replace_if_allowed(
     let invite = intake.request();
     let claimant = Claimant::of_replaces(cx.services, invite.flow, &replaces.to_tag);
     let is_transfer = claimant.is_own_transfer(invite.message, &cx.endpoint.refused_networks());
-    let has_authority = is_transfer || claimant.controls(call);
-    if !has_authority && !authenticate_or_refuse(call, intake, cx) {
+    let has_authority =
+        is_transfer || claimant.controls(call.profile(), call.peer_addresses.as_slice());
+    if !has_authority && !authenticate_or_refuse(call.profile(), intake, cx) {
         tracing::debug!(call = %call.id, "an INVITE with Replaces lacks the authority");
         return;
     }
-    match prepare_replacement(call, intake, cx) {
+    match prepare_replacement(call.profile(), call.media.local(), intake, cx) {
         Ok(replacement) => {
             tracing::debug!(call = %call.id, is_transfer, "a new peer replaces that of a call");
             // Outside an attended transfer, the new peer has proved to be the same account, which stays liable for the
@@ -117,11 +119,11 @@ fn replaces_target(replaces: &Replaces, cx: &CallContext<'_>) -> (Option<Slot>, 
     let Some(call) = cx.calls.get(slot) else {
         return (None, ReplacesTarget::Unknown);
     };
-    if call.sip_call_id() != replaces.call_id || !call.has_remote_tag(&replaces.from_tag) {
+    if call.sip_call_id() != replaces.call_id || !call.side.has_remote_tag(&replaces.from_tag) {
         return (None, ReplacesTarget::Unknown);
     }
 
-    let target = match (&call.side, call.state_machine.is_answered()) {
+    let target = match (&call.side, call.is_answered()) {
         (Side::Inbound(_), false) => ReplacesTarget::RingingInbound,
         (Side::Outbound(_), false) => ReplacesTarget::RingingOutbound,
         (_, true) if cx.calls.awaits_first_ack(call) => ReplacesTarget::Unconfirmed,
@@ -131,7 +133,11 @@ fn replaces_target(replaces: &Replaces, cx: &CallContext<'_>) -> (Option<Slot>, 
 }
 
 /// Whether the INVITE has the password of the call's account or trunk. On `false`, it has been challenged or refused.
-fn authenticate_or_refuse(call: &LiveCall, intake: &Intake<'_>, cx: &mut CallContext<'_>) -> bool {
+fn authenticate_or_refuse(
+    call: CallProfile<'_>,
+    intake: &Intake<'_>,
+    cx: &mut CallContext<'_>,
+) -> bool {
     if let Some(account) = &call.facts.account {
         return cx.auth.verify_account_or_refuse(
             account,
@@ -149,9 +155,10 @@ fn authenticate_or_refuse(call: &LiveCall, intake: &Intake<'_>, cx: &mut CallCon
     false
 }
 
-/// Reads the INVITE without changing the call.
+/// Reads the INVITE without changing the call. `former_local` is our media address as the old peer knows it.
 fn prepare_replacement(
-    call: &LiveCall,
+    call: CallProfile<'_>,
+    former_local: SocketAddr,
     intake: &Intake<'_>,
     cx: &CallContext<'_>,
 ) -> Result<Replacement, Refused> {
@@ -160,7 +167,7 @@ fn prepare_replacement(
     let mut description = session(&call.media_options(), invite.flow.transport);
     let local = cx
         .config
-        .advertised_media_address(call.media.local(), invite.flow);
+        .advertised_media_address(former_local, invite.flow);
     let (stream, body) = match invite.message.session_description() {
         None => (None, description.offer(local).ok()),
         Some(offer) => {
@@ -202,7 +209,7 @@ fn replace(
     call.send_bye(ReasonCode::Replaced, cx);
     cx.services.capture.end(call.sip_call_id());
     call.transfer.end(cx.services);
-    let was_answered = call.state_machine.is_answered();
+    let was_answered = call.is_answered();
     call.requests = DialogClient::new(Owner::Call(call.slot).pack(), None, rand::random());
     call.referral = IncomingTransfer::default();
     call.flow = invite.flow;
@@ -259,12 +266,12 @@ fn peer_changed(call: &mut LiveCall, stream: Option<AudioStream>, services: &Ser
         record.parties.transport = flow.transport.as_str();
     });
     let remote_tag = call.dialog().map(|dialog| dialog.remote_tag().to_vec());
-    let filter = call.header_filter(services);
+    let filter = call.profile().header_filter(services);
     let shown = filter.dialog_attributes(call.sip_call_id(), &remote_tag.unwrap_or_default());
     // An empty value removes that of the former peer.
     let known = ["sip.callIDFull", "sip.callTag"]
         .map(|name| (name, shown.get(name).map_or("", |value| &**value)));
-    call.set_attributes(&known, services);
+    call.participant.set_attributes(&known, services);
     match stream {
         Some(stream) => call.apply_stream(stream, services),
         None => call.media.await_answer(),

@@ -5,6 +5,8 @@ use slotmap::SparseSecondaryMap;
 use tandem_coordination::outbound::{Dial, OutboundRequest, OwnAddresses};
 use tandem_model::{PhoneNumber, ReasonCode, TrunkId, international_prefix};
 
+use crate::call::node::LocalNode;
+use crate::call::options::CallProfile;
 use crate::call::outbound::placing;
 use crate::call::outbound::placing::request_into_room;
 use crate::call::ringing::bridge;
@@ -61,20 +63,21 @@ impl FallbackCalls {
 
 /// Looks up the trunk; [`begin`] follows. Returns `false` if this gateway cannot call over the trunk.
 pub(super) fn order(
-    call: &LiveCall,
+    call: CallProfile<'_>,
     number: &PhoneNumber,
     trunk: &TrunkId,
-    cx: &mut CallContext<'_>,
+    node: LocalNode<'_>,
+    pairs: &mut FallbackCalls,
 ) -> bool {
-    let Some(request) = request(call, number, trunk, cx) else {
+    let Some(request) = request(call, number, trunk, node) else {
         return false;
     };
-    let (Some(resolver), Ok(hop)) = (cx.resolver.cloned(), next_hop(&request)) else {
+    let (Some(resolver), Ok(hop)) = (node.resolver.cloned(), next_hop(&request)) else {
         return false;
     };
     let caller = call.slot;
-    let requester = Requester::none(call.spans.call().clone());
-    let command_sender = cx.command_sender.clone();
+    let requester = Requester::none(call.span.clone());
+    let command_sender = node.command_sender.clone();
     tracing::debug!(
         call = %call.id,
         callee = %request.call,
@@ -97,23 +100,21 @@ pub(super) fn order(
             tracing::error!("the call to a fallback number was lost");
         }
     });
-    cx.fallback_calls
-        .roles
-        .insert(caller, FallbackRole::LookingUp);
+    pairs.roles.insert(caller, FallbackRole::LookingUp);
     true
 }
 
 /// The call to the fallback number. `None` if this gateway cannot call over the trunk.
 fn request(
-    call: &LiveCall,
+    call: CallProfile<'_>,
     number: &PhoneNumber,
     trunk: &TrunkId,
-    cx: &CallContext<'_>,
+    node: LocalNode<'_>,
 ) -> Option<OutboundRequest> {
-    let catalog = cx.services.plane.catalog();
+    let catalog = node.services.plane.catalog();
     let trunk = catalog
         .outbound_trunk(trunk)
-        .filter(|trunk| cx.services.may_call(&catalog, trunk))?;
+        .filter(|trunk| node.services.may_call(&catalog, trunk))?;
     let dial = Dial {
         trunk_id: Some(trunk.id.clone()),
         trunk: trunk.spec.clone(),
@@ -124,14 +125,14 @@ fn request(
         dtmf: "".into(),
         phones: None,
     };
-    let room = cx.services.plane.calls().get(&call.id)?.room?;
+    let room = node.services.plane.calls().get(call.id)?.room?;
     let mut request = request_into_room(
         call,
-        cx.new_call_id(),
+        node.new_call_id(),
         dial,
         room,
         call.hides_number()
-            .then(|| cx.services.plane.vault().pseudonym_key()),
+            .then(|| node.services.plane.vault().pseudonym_key()),
         catalog.revision(),
     );
     request.owner.account = call.facts.account_id().cloned();
@@ -163,7 +164,9 @@ pub(super) fn settle(caller: &LiveCall, cx: &mut CallContext<'_>) {
     if let Some(&FallbackRole::Caller { callee }) = cx.fallback_calls.roles.get(caller.slot)
         && cx.calls.get(callee).is_some_and(has_answered)
     {
-        caller.replace_agents(None, cx.services);
+        caller
+            .participant
+            .replace_agents(&caller.id, None, cx.services);
     } else {
         end(caller, ReasonCode::Cancelled, cx);
     }

@@ -24,14 +24,26 @@ pub(super) fn end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
 
 /// Turns to the rule's fallback. If that fails, the caller goes on waiting.
 pub(super) fn fall_back(call: &mut LiveCall, cx: &mut CallContext<'_>) {
-    let Some(fallback) = call.wait_policy().and_then(|policy| policy.fallback) else {
+    let policy = call.profile().wait_policy();
+    let Some(fallback) = policy.and_then(|policy| policy.fallback) else {
         return;
     };
     cx.services.notice(&call.id, ReasonCode::WaitTimeout);
     let (kind, has_begun) = match fallback {
-        Fallback::Agent(name) => ("agent", call.replace_agents(Some(&name), cx.services)),
+        Fallback::Agent(name) => (
+            "agent",
+            call.participant
+                .replace_agents(&call.id, Some(&name), cx.services),
+        ),
         Fallback::Number(number, trunk) => {
-            ("number", fallback_call::order(call, &number, &trunk, cx))
+            let is_ordered = fallback_call::order(
+                call.profile(),
+                &number,
+                &trunk,
+                cx.node(),
+                cx.fallback_calls,
+            );
+            ("number", is_ordered)
         }
         Fallback::Account(name) => ("account", ringing::ring_wait_fallback(call, &name, cx)),
         Fallback::Room(room) => ("room", move_room::to_fallback(call, room, cx)),

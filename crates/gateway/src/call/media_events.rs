@@ -7,15 +7,15 @@ use tandem_model::ReasonCode;
 use tandem_rtp_io::MediaEvent;
 use tandem_sip_proto::Reply;
 
-use super::dtmf;
-use super::dtmf::DtmfSource;
-use crate::call::failover::in_place;
-use crate::call::{CallContext, LiveCall, trace};
+use super::failover::in_place;
+use super::media::dtmf::{self, DtmfSource};
+use super::media::trace;
+use super::{CallContext, LiveCall};
 use crate::record;
 use crate::sip::request::IncomingRequest;
 
-pub(crate) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContext<'_>) {
-    trace::media_event(call, event, cx.now, cx.services);
+pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContext<'_>) {
+    trace::media_event(call.sip_call_id(), event, cx.now, cx.services);
     match event {
         MediaEvent::Closed(report) => call.finish(Some(report), cx),
         MediaEvent::Report(report) => {
@@ -37,10 +37,10 @@ pub(crate) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
                 call.drive(cx);
             }
         }
-        MediaEvent::Returned => call.media.liveness.media_returned(),
+        MediaEvent::Returned => call.media.liveness_mut().media_returned(),
         MediaEvent::OtherPayloadType(payload_type) => {
             // The peer has switched to another codec of its answer.
-            if let Some(stream) = call.media.session.change_codec(payload_type) {
+            if let Some(stream) = call.media.session_mut().change_codec(payload_type) {
                 call.apply_stream(stream, cx.services);
             }
         }
@@ -68,7 +68,7 @@ pub(crate) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
 }
 
 /// Handles INFO, whose body may have a DTMF key.
-pub(crate) fn handle_info(
+pub(super) fn handle_info(
     call: &mut LiveCall,
     info: IncomingRequest<'_>,
     cx: &mut CallContext<'_>,
@@ -89,8 +89,8 @@ fn handle_key(call: &mut LiveCall, source: DtmfSource, key: char, cx: &mut CallC
         return;
     }
     // Before the call is in a room, keys belong to its PIN.
-    if let Some(participant) = &call.participant {
-        participant.send_key(key, cx.services);
+    if call.participant.exists() {
+        call.participant.send_key(key, cx.services);
         cx.services
             .plane
             .calls()

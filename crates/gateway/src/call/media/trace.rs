@@ -7,27 +7,33 @@ use tandem_rtp_io::{LegReport, MediaEvent};
 use tandem_rtp_proto::sdp::AudioStream;
 use tandem_sip_trace::{MediaFact, Quality};
 
-use super::LiveCall;
+use super::CallMedia;
+use crate::call::options::CallProfile;
 use crate::services::Services;
 
 /// Starts the trace of a call with its negotiated media.
-pub(super) fn begun(call: &LiveCall, services: &Services) {
-    services.capture.begin(call.sip_call_id());
-    if let Some(stream) = call.media.stream() {
-        agreed(call, stream, services);
+pub(in crate::call) fn begun(call: CallProfile<'_>, media: &CallMedia, services: &Services) {
+    services.capture.begin(call.side.sip_call_id());
+    if let Some(stream) = media.stream() {
+        agreed(call, media, stream, services);
     }
 }
 
 /// Adds the result of offer and answer.
-pub(super) fn agreed(call: &LiveCall, stream: &AudioStream, services: &Services) {
+pub(super) fn agreed(
+    call: CallProfile<'_>,
+    media: &CallMedia,
+    stream: &AudioStream,
+    services: &Services,
+) {
     let fact = MediaFact::Agreed {
         codec: stream.codec.name(),
-        local: call.media.local(),
+        local: media.local(),
         remote: stream.remote,
         direction: stream.direction.as_str(),
-        is_encrypted: stream.srtp.is_some() || call.media.session().webrtc().is_some(),
+        is_encrypted: stream.srtp.is_some() || media.session().webrtc().is_some(),
     };
-    let sip_call_id = call.sip_call_id();
+    let sip_call_id = call.side.sip_call_id();
     let now = Instant::now();
     services.capture.note(sip_call_id, fact, now);
     if !services.may_send(stream.remote.ip(), call.flow) {
@@ -35,12 +41,17 @@ pub(super) fn agreed(call: &LiveCall, stream: &AudioStream, services: &Services)
         services
             .capture
             .note(sip_call_id, MediaFact::Withheld { remote }, now);
-        services.notice(&call.id, ReasonCode::AddressRefused);
+        services.notice(call.id, ReasonCode::AddressRefused);
     }
 }
 
 /// Adds an event of the media leg. For privacy, the trace does not contain which key was pressed.
-pub(super) fn media_event(call: &LiveCall, event: MediaEvent, now: Instant, services: &Services) {
+pub(in crate::call) fn media_event(
+    sip_call_id: &[u8],
+    event: MediaEvent,
+    now: Instant,
+    services: &Services,
+) {
     let fact = match event {
         MediaEvent::Latched(peer) => MediaFact::Latched { peer },
         MediaEvent::Foreign(source) => MediaFact::Foreign { source },
@@ -56,12 +67,11 @@ pub(super) fn media_event(call: &LiveCall, event: MediaEvent, now: Instant, serv
         | MediaEvent::Report(_)
         | MediaEvent::AfterEnd { .. } => return,
     };
-    services.capture.note(call.sip_call_id(), fact, now);
+    services.capture.note(sip_call_id, fact, now);
 }
 
 /// Ends the trace with the statistics of the media leg.
-pub(super) fn ended(call: &LiveCall, report: Option<&LegReport>, services: &Services) {
-    let sip_call_id = call.sip_call_id();
+pub(in crate::call) fn ended(sip_call_id: &[u8], report: Option<&LegReport>, services: &Services) {
     if let Some(report) = report {
         let closed = MediaFact::Closed(quality(report));
         services.capture.note(sip_call_id, closed, Instant::now());
