@@ -37,7 +37,7 @@ pub struct Part {
     pub name: &'static str,
     /// One region, or several if the choice falls only when the call begins. Empty if the part would be missing.
     pub regions: Vec<Region>,
-    /// The reason in words.
+    /// The reason in words, short enough for a column of a table.
     pub why: &'static str,
 }
 
@@ -109,10 +109,7 @@ impl Survey {
                 "the call never leaves {residency}, and no node there has the role rooms"
             )));
         }
-        part(
-            regions,
-            "the gateway's region has no rooms, so the nearest has it",
-        )
+        part(regions, "the gateway's region has no node with rooms")
     }
 
     fn agent(&self, room: &[Region], residency: &Residency) -> Part {
@@ -130,7 +127,7 @@ impl Survey {
         if self.workers.is_empty() {
             return part(workers, "no worker is free");
         }
-        part(workers, "all free workers are outside the call's regions")
+        part(workers, "no free worker is in an allowed region")
     }
 
     /// The standby and the second copy.
@@ -150,7 +147,7 @@ impl Survey {
         let (near, far): (Vec<_>, Vec<_>) = allowed(&others, residency)
             .into_iter()
             .partition(|region| Some(region) == gateway.region.as_ref());
-        let none = "no further gateway runs in a region that the call may be in";
+        let none = "no further gateway runs in an allowed region";
         if near.is_empty() && far.is_empty() {
             return [standby(near, none), second(far, none)];
         }

@@ -69,7 +69,7 @@ function Inbound() {
     };
     const explanation = await admin("Explain", call);
     const {trunk_id, rule_id} = explanation;
-    // Regions are known only for the latest revision, and only for stored rules.
+    // Placement knows only the latest revision, and no built-in rules.
     const hasParts = !revision && explanation.status === 200 && explanation.considered.some(({id}) => id === rule_id);
     const found = hasParts && (await admin("ExplainPlacement", {trunk_id, rule_id}));
     return (
