@@ -84,6 +84,12 @@ def bound_calls_stay():
             })
             assert answer, answer
 
+        world[21].insist("RoomService/CreateRoom", lambda: {"name": "far"})
+        move = {"room": answer["room_name"], "identity": answer["participant_identity"], "destination_room": "far"}
+        grants = {"roomAdmin": True, "room": move["room"], "destinationRoom": "far"}
+        refusal = world[11].ask("RoomService/MoveParticipant", move, grants=grants)
+        assert refusal.status == 412 and "regions" in refusal.text, refusal
+
         carrier.talk()
         assert crossed() == 0, f"{crossed()} UDP packets have left their region"
         until("every call is recorded in eu", lambda: len(recordings(world[11]) + recordings(world[12])) == 3 * ROOMS)

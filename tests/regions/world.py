@@ -56,11 +56,11 @@ def until(expectation, attempt, seconds=DEADLINE_SECONDS):
     return found
 
 
-def token():
+def token(**grants):
     def encoded(octets):
         return base64.urlsafe_b64encode(octets).rstrip(b"=")
 
-    video = {"agent": True, "roomCreate": True, "roomList": True}
+    video = {"agent": True, "roomCreate": True, "roomList": True, **grants}
     claims = {"iss": "devkey", "exp": int(time.time()) + 600, "sip": {"admin": True, "call": True}, "video": video}
     signed = b".".join(encoded(json.dumps(part).encode()) for part in ({"alg": "HS256"}, claims))
     return (signed + b"." + encoded(hmac.digest(b"secret", signed, "sha256"))).decode()
@@ -195,9 +195,9 @@ class Node(Host):
     def log_lines(self):
         return self.log_file.read_text(errors="replace").splitlines()
 
-    def request(self, method, path, body=None, timeout=20):
+    def request(self, method, path, body=None, timeout=20, grants=None):
         """Sends a request from the node's own host, so that it also works while the host is cut off."""
-        headers = {"Authorization": f"Bearer {token()}", "Content-Type": "application/json"}
+        headers = {"Authorization": f"Bearer {token(**(grants or {}))}", "Content-Type": "application/json"}
         connection = http.client.HTTPConnection(self.ip, HTTP_PORT, timeout=timeout)
         try:
             with self.inside():

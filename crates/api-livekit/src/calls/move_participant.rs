@@ -50,8 +50,16 @@ impl CallService {
             self.move_client(room, participant, &destination).await?;
             return Ok(Response {}.into());
         }
+        let call = call_of(&participant, &room, &self.plane)?;
+        // Any other node forwards the request, and need not spend a round trip on the room.
+        let host = if self.plane.calls().has_live(&call) {
+            self.rooms.host_of(&destination).await
+        } else {
+            None
+        };
         let moved = self.gateway.move_call(MoveRequest {
-            call: call_of(&participant, &room, &self.plane)?,
+            call,
+            room_region: host.and_then(|host| host.region),
             room: destination,
             identity: participant.identity,
             name: participant.name,

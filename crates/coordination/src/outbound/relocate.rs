@@ -1,6 +1,6 @@
 //! Types for moving a live call to another room.
 
-use tandem_model::{Attributes, CallId, RoomName};
+use tandem_model::{Attributes, CallId, Region, RoomName};
 
 /// A request to move the participant of a call on this node to another room.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -9,6 +9,8 @@ pub struct MoveRequest {
     pub call: CallId,
     /// The new room, which is created if it does not exist.
     pub room: RoomName,
+    /// The region of the new room, if that is known to be open on another node.
+    pub room_region: Option<Region>,
     /// The participant's identity, the same in both rooms.
     pub identity: Box<str>,
     /// The participant's name.

@@ -21,6 +21,13 @@ pub(crate) fn on_request(
     if !call.is_answered() {
         return Err(MoveError::NotEstablished);
     }
+    // The room's node would refuse the call too, but only after it has left its old room, and so end it.
+    if let Some(region) = &request.room_region
+        && !call.residency().allows(Some(region))
+    {
+        tracing::debug!(call = %call.id, "a move is refused: the room is outside the call's regions");
+        return Err(MoveError::OutsideRegions);
+    }
     change_room(call, request, cx)?;
     call.drive(cx);
     Ok(())
@@ -54,6 +61,7 @@ pub(crate) fn to_room(
     let request = MoveRequest {
         call: call.id.clone(),
         room,
+        room_region: None,
         identity: identity.ok_or(MoveError::NotEstablished)?,
         name: entry.name,
         metadata: entry.metadata,
