@@ -27,7 +27,7 @@ impl Cluster {
             tokio::select! {
                 names = rooms.opened_or_ended().take() => {
                     for name in &names {
-                        local.locator().room_changed(name, rooms);
+                        local.locator().room_changed(name, rooms, Instant::now());
                     }
                 }
                 Some(_) = reports.join_next() => {}

@@ -161,7 +161,7 @@ impl Locator {
     }
 
     /// Notes that a room of this node has opened or ended.
-    pub(crate) fn room_changed(&mut self, room: &RoomName, rooms: &impl OwnRooms) {
+    pub(crate) fn room_changed(&mut self, room: &RoomName, rooms: &impl OwnRooms, now: Instant) {
         // The permission is used up. Otherwise a room that has merged or moved could open here again.
         self.remove_intent(room, true);
         if rooms.instance(room).is_some() {
@@ -169,6 +169,10 @@ impl Locator {
             self.remove_intent(room, false);
             self.directory.remove(room, self.view.own_id());
             self.reporter.opened(&self.view, room);
+            // This node may be an owner of the name, and sends itself no report whose receipt would name the rivals.
+            for rival in self.directory.hosts(room, now) {
+                self.reporter.add_rival(&self.view, room, rival, now);
+            }
         } else {
             self.reporter.ended(&self.view, room);
         }

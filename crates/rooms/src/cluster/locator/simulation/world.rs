@@ -271,8 +271,9 @@ impl World {
     }
 
     fn room_changed(&mut self, id: u64, room: &RoomName) {
+        let now = self.now;
         let node = self.node(id);
-        node.locator.room_changed(room, &node.rooms);
+        node.locator.room_changed(room, &node.rooms, now);
         self.report(id);
     }
 
