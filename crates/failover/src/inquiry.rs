@@ -99,7 +99,10 @@ impl Inquiry {
         if owner == own {
             // The disk of an earlier release does not name the standbys.
             awaited.extend(&witnesses);
-        } else if !members.may_run(owner) {
+        } else if is_late {
+            // There is no hurry any more, and a witness may be a standby that this node does not know of.
+            awaited.extend(witnesses.iter().filter(|node| members.is_alive(**node)));
+        } else if members.has_ended(replica.owner()) {
             // No witness is needed. But this node may be a former standby, and the present one is likely to be near.
             let near = witnesses.iter().filter(|node| members.is_near(**node));
             awaited.extend(near.filter(|node| members.is_alive(**node)));

@@ -8,7 +8,7 @@ use tandem_model::Region;
 use crate::{NodeId, Process};
 
 /// The least time that a probe waits, so that a busy node is not taken for a silent one.
-const MIN_PROBE_TIMEOUT: Duration = Duration::from_millis(300);
+pub(crate) const MIN_PROBE_TIMEOUT: Duration = Duration::from_millis(300);
 /// The most time that a probe waits, so that the requester knows how long a witness needs.
 pub(crate) const MAX_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 /// The least time after which TCP sends a lost packet again.
@@ -53,8 +53,7 @@ pub enum Health {
 
 impl Member {
     /// How long a probe waits for this member: 0.3 to 1 s. Enough for a new TLS connection or for one lost packet.
-    #[must_use]
-    pub fn probe_timeout(&self) -> Duration {
+    pub(crate) fn probe_timeout(&self) -> Duration {
         (RETRANSMISSION + 3 * self.round_trip).clamp(MIN_PROBE_TIMEOUT, MAX_PROBE_TIMEOUT)
     }
 }

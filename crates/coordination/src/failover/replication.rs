@@ -115,7 +115,11 @@ impl Replication {
         }
         let others = members(&self.nodes).others;
         let probes = survey.probes.iter().take(MAX_PROBES).filter_map(|&node| {
-            let time_limit = others.get(&node)?.probe_timeout();
+            let member = others.get(&node)?;
+            let time_limit =
+                self.copies
+                    .protocol()
+                    .probe_timeout(survey.owner, node, member, Instant::now());
             Some(self.ask(node, survey.probe(node), time_limit))
         });
         join_all(probes).await.into_iter().flatten().collect()

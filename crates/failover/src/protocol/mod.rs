@@ -11,6 +11,7 @@ use crate::fates::Fates;
 use crate::fence::Fence;
 use crate::held::HeldCopies;
 use crate::leftovers::Leftovers;
+use crate::members::{MAX_PROBE_TIMEOUT, MIN_PROBE_TIMEOUT};
 use crate::notices::Notices;
 use crate::output::Outputs;
 use crate::own::{OwnCall, OwnCalls, Place};
@@ -18,8 +19,8 @@ use crate::report::Knowledge;
 use crate::standbys::Standbys;
 use crate::watchdog::Watchdog;
 use crate::{
-    Batch, Config, Members, NodeId, Output, Process, Protection, Recovered, Report, Request, Saved,
-    StaleTerm, Standing, Survey, Topic,
+    Batch, Config, Member, Members, NodeId, Output, Process, Protection, Recovered, Report,
+    Request, Saved, StaleTerm, Standing, Survey, Topic,
 };
 
 pub use take_over::End;
@@ -139,6 +140,32 @@ impl Protocol {
             }
         }
         Ok(Report::default())
+    }
+
+    /// How long this node, as a witness, waits for a member that it probes for a survey about `owner`: 0.3 to 1 s.
+    ///
+    /// A witness that is a standby too has already waited since the owner's last batch was due.
+    #[must_use]
+    pub fn probe_timeout(
+        &self,
+        owner: Process,
+        node: NodeId,
+        member: &Member,
+        now: Instant,
+    ) -> Duration {
+        let whole = member.probe_timeout();
+        let replica = self.held.get(owner);
+        let replica = replica.filter(|replica| node == owner.node && !replica.copies().is_empty());
+        let waited = replica.map(|replica| {
+            replica
+                .outage(now)
+                .saturating_sub(replica.refresh_interval())
+        });
+        // Batches that have been missing for longer prove nothing: the owner may have chosen another standby.
+        let waited = waited.filter(|waited| *waited <= MAX_PROBE_TIMEOUT);
+        whole
+            .saturating_sub(waited.unwrap_or_default())
+            .max(MIN_PROBE_TIMEOUT)
     }
 
     /// Handles the outcome of a request; `None` if it has failed or timed out.

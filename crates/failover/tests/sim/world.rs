@@ -34,6 +34,8 @@ pub(crate) struct World {
     began_at: Instant,
     now: Instant,
     hosts: BTreeMap<NodeId, Host>,
+    /// Those that have started and not stopped.
+    processes: BTreeSet<Process>,
     /// By their time, and then in the order in which they were scheduled.
     events: BTreeMap<(Instant, u64), (Process, Event)>,
     /// Numbers events, requests and incarnations.
@@ -103,6 +105,7 @@ impl World {
             began_at: now,
             now,
             hosts: layout.iter().map(|node| (*node, Host::default())).collect(),
+            processes: BTreeSet::new(),
             events: BTreeMap::new(),
             serial: 0,
             removed_calls: BTreeSet::new(),
@@ -151,12 +154,14 @@ impl World {
         recovered.age = host.stopped_at.map_or(Duration::ZERO, |at| self.now - at);
         node.protocol.recover(recovered, self.now);
         host.node = Some(node);
+        self.processes.insert(process);
         self.schedule(Duration::ZERO, process, Event::Tick);
     }
 
     pub(crate) fn stop(&mut self, id: NodeId, refuses_connections: bool) {
         let host = self.hosts.get_mut(&id).expect("a member");
-        if host.node.take().is_some() {
+        if let Some(node) = host.node.take() {
+            self.processes.remove(&node.process);
             host.refuses_connections = refuses_connections;
             host.stopped_at = Some(self.now);
         }
@@ -196,6 +201,7 @@ impl World {
             sequence: 1,
             is_over: false,
             reporters: Vec::new(),
+            is_ended_unheard: false,
             carriers: BTreeSet::new(),
         });
         self.trace(format_args!(
@@ -287,7 +293,7 @@ impl World {
                 "no end: {context}"
             );
             assert!(
-                call.reporters.len() <= 1 || self.has_lost_witness(call),
+                call.reporters.len() <= 1 || call.is_ended_unheard || self.has_lost_witness(call),
                 "several ends: {context}"
             );
         }
@@ -525,8 +531,11 @@ impl World {
         };
         let mut open_probes = 0;
         for &probed in &survey.probes {
-            if let Some(detector) = self.node(id).detectors.get(&probed) {
-                let timeout = detector.member.probe_timeout();
+            let node = self.node(id);
+            if let Some(detector) = node.detectors.get(&probed) {
+                let timeout =
+                    node.protocol
+                        .probe_timeout(survey.owner, probed, &detector.member, now);
                 let probe = Request::Survey(survey.probe(probed));
                 self.send(
                     id,
@@ -607,6 +616,7 @@ impl World {
             protocol: &mut node.protocol,
             calls: &mut self.calls,
             network: &self.network,
+            running: &self.processes,
             now: self.now,
         };
         work(&mut node.gateway, &mut cx);
