@@ -103,7 +103,7 @@ reasons! {
     RoomMoved = "room-moved", "The caller lost contact with the node of its room, and entered the room again.", "Find the node that failed or paused: `tandem cluster status`.";
     RoomLost = "room-lost", "The node that runs the room cannot be reached.", "Call again: the room starts again on another node.";
     /// The call's node was killed or crashed. No other process could continue the call.
-    NodeLost = "node-lost", "The node that carried the call stopped without ending it.", "Find out why the node's process ended; SIGTERM lets calls finish.";
+    NodeLost = "node-lost", "The node that carried the call stopped without ending it.", "Find out why the node's process ended; at SIGTERM it hands its calls over.";
     /// The external LiveKit server cannot be reached.
     LiveKitUnreachable = "livekit-unreachable", "The LiveKit server, or its media port, cannot be reached.", "Check rooms.livekit.url, and that the gateway reaches the server's UDP ports; the gateway's log has the cause.";
     /// The external LiveKit server refused the participant.
@@ -217,7 +217,7 @@ reasons! {
     /// The SIPREC recorder missed all or part of the call.
     SiprecFailed = "siprec-failed", "The SIPREC recorder missed all or part of the call.", "Search the gateway's log for the call's id, and check the recorder at siprec.uri.";
     /// Another process has continued the call.
-    TakenOver = "taken-over", "The call's node failed, and another process continued the call by re-INVITE.", "Find out why the node's process ended or paused.";
+    TakenOver = "taken-over", "The call's node stopped or failed, and another process continued the call.", "Nothing, after a planned stop. Otherwise find out why the node's process ended or paused.";
     /// The number is a premium-rate or satellite number.
     PremiumDestination = "premium-destination", "The number is a premium-rate or satellite number.", "If the call is wanted, add its prefix to limits.allowed_destinations of the trunk. Write other numbers with + and their country code.";
     /// The trunk, API key, token or account does not allow the destination.
