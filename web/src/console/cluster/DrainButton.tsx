@@ -18,7 +18,8 @@ const HAND_OVER = {
   method: "Drain",
   handsOver: true,
   icon: ArrowRightLeft,
-  effect: "The node refuses new calls and rooms, and moves its current ones to other nodes. Calls that cannot move stay.",
+  effect:
+    "The node refuses new calls and rooms, and moves its current ones to other nodes. Calls that cannot move stay.",
 } as const;
 const UNDRAIN = {
   verb: "Undrain",
