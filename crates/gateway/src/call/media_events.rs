@@ -61,7 +61,11 @@ pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
             }
         }
         MediaEvent::Dialled => call.feed(Input::DtmfSent, cx),
-        MediaEvent::RelayLost => call.feed(Input::NotEntered(ReasonCode::RoomLost), cx),
+        // The task of the participant watches the same audio, and looks for the room again. Only it can give the room up:
+        // on a busy node, or during a slow move of the room, this event comes before it has taken the leg off the old path.
+        MediaEvent::RelayLost => {
+            tracing::debug!(call = %call.id, "no audio arrives from the node of the room");
+        }
         MediaEvent::WebRtcFailed => call.end(ReasonCode::WebRtcFailed, cx),
         MediaEvent::Foreign(_) | MediaEvent::AfterEnd { .. } => {}
     }

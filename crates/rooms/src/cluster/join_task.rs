@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use arc_swap::ArcSwapOption;
 use tandem_model::{ParticipantSid, ReasonCode, Residency};
+use tandem_rtp_io::RELAY_TIMEOUT;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::room_notice::Notice;
 use tokio::sync::oneshot;
@@ -41,7 +42,6 @@ const REENTER_TIMEOUT: Duration = Duration::from_secs(15);
 const AUDIO_SILENCE: Duration = Duration::from_millis(750);
 
 /// Silence after which a host is given up without the failure detector's verdict, which takes longer for a far node.
-/// Shortly afterwards, [`RELAY_TIMEOUT`](tandem_rtp_io::RELAY_TIMEOUT) would end the call.
 const MAX_AUDIO_SILENCE: Duration = Duration::from_millis(2400);
 
 const OUTSIDE: RoomEvent = RoomEvent::NotEntered(NotEntered::OutsideResidency);
@@ -72,6 +72,7 @@ pub(super) struct JoinTask {
     /// The room of `checkpoint`, for the copy of the call.
     saved_room: Arc<ArcSwapOption<SavedRoom>>,
     has_entered: bool,
+    /// Whether a node has admitted the caller, and the audio then did not get through.
     has_lost_audio: bool,
     /// Set once the room is on this node.
     here: Arc<Mutex<Option<LocalParticipant>>>,
@@ -222,10 +223,12 @@ impl JoinTask {
             // The stream alone would notice a dead node only after the timeout of its keep-alives.
             let silent = host_falls_silent(Arc::clone(&self.local), stream.node.id, stream.session);
             let no_audio = audio_stops(Arc::clone(&self.local), stream.session);
+            let no_path = audio_never_begins(Arc::clone(&self.local), stream.session);
             let is_silent = tokio::select! {
                 broken = self.stay_there(stream) => broken.map(|()| false)?,
                 () = silent => true,
                 () = no_audio => true,
+                () = no_path => self.note_lost_audio().map(|()| false)?,
             };
             self.silent_host = is_silent.then_some(stream.node.id);
             // The old path carries the audio until the next node has answered.
@@ -381,11 +384,8 @@ impl JoinTask {
                             return Ok(());
                         }
                     }
-                    // No audio has reached the room's node. A pause of this node may explain that once.
-                    Err(status) if status.code() == Code::DataLoss => {
-                        let is_repeated = std::mem::replace(&mut self.has_lost_audio, true);
-                        return if is_repeated { Err(RoomEvent::Lost) } else { Ok(()) };
-                    }
+                    // No audio has reached the room's node.
+                    Err(status) if status.code() == Code::DataLoss => return self.note_lost_audio(),
                     Ok(None) | Err(_) => return Ok(()),
                 },
                 Some(change) = self.link.changes.recv() => match change {
@@ -402,6 +402,22 @@ impl JoinTask {
                 },
             }
         }
+    }
+
+    /// Notes that the room's node has admitted the caller, but the audio does not get through. A pause of a node, or a link
+    /// that has just failed, may explain that once. The second time, the relay port is blocked, and every new attempt would
+    /// fail in the same way. The error is the caller's last event.
+    fn note_lost_audio(&mut self) -> Result<(), RoomEvent> {
+        let is_repeated = std::mem::replace(&mut self.has_lost_audio, true);
+        tracing::debug!(
+            call = self.call(),
+            is_repeated,
+            "no audio passes between a caller and the node of its room"
+        );
+        if is_repeated {
+            return Err(RoomEvent::Lost);
+        }
+        Ok(())
     }
 
     fn handle_notice(&mut self, message: wire::RoomNotice) -> Result<(), RoomEvent> {
@@ -716,8 +732,18 @@ async fn host_falls_silent(local: Arc<LocalNode>, host: u64, session: u64) {
     }
 }
 
-/// Resolves when the audio of a session has stopped for [`MAX_AUDIO_SILENCE`]. Audio that has never begun does not count:
-/// then the relay port is blocked, and every new attempt would fail in the same way.
+/// Resolves if the first packet of a session has not arrived within [`RELAY_TIMEOUT`].
+async fn audio_never_begins(local: Arc<LocalNode>, session: u64) {
+    sleep(RELAY_TIMEOUT).await;
+    // A sleep of its own: after a pause of this node, the packets of that time are still waiting to be read.
+    sleep(RETRY_PAUSE).await;
+    if local.relay.silence(session).is_some() {
+        std::future::pending::<()>().await;
+    }
+}
+
+/// Resolves when the audio of a session has stopped for [`MAX_AUDIO_SILENCE`]. Audio that has never begun is left to
+/// [`audio_never_begins`].
 async fn audio_stops(local: Arc<LocalNode>, session: u64) {
     let silence = || local.relay.silence(session).unwrap_or_default();
     loop {
