@@ -5,8 +5,8 @@ use std::cmp::Reverse;
 use tandem_model::CallId;
 
 use crate::fates::Fates;
-use crate::held::HeldCopies;
-use crate::own::{OwnCalls, State};
+use crate::held::{HeldCopies, Replica};
+use crate::own::{OwnCall, OwnCalls, State};
 use crate::standbys::Standbys;
 use crate::{Asker, NoticeKind, Process, Report, Survey};
 
@@ -33,7 +33,7 @@ impl Knowledge<'_> {
         let as_first = replica.filter(|replica| replica.rank() == 0);
         let mut report = Report {
             is_alive: survey.owner == self.process,
-            term: as_first.map_or(0, |replica| replica.term()),
+            term: as_first.map_or(0, Replica::term),
             ..Report::default()
         };
         for (id, epoch) in &survey.epochs {
@@ -68,7 +68,7 @@ impl Knowledge<'_> {
         let call = self.own.get(id);
         let call = call.filter(|call| call.copy.epoch >= epoch && call.state != State::Superseded);
         if owner == self.process {
-            let is_needed = call.is_some_and(|call| call.is_copied())
+            let is_needed = call.is_some_and(OwnCall::is_copied)
                 && !self.standbys.is_dismissed(asker.node, self.own);
             return if is_needed {
                 Answer::Claimed

@@ -99,7 +99,10 @@ impl Watchdog {
             let has_returned = after.is_alive(node);
             let has_left = after.get(node).is_none();
             self.suspects.retain(|_, suspect| match suspect {
-                Suspect::Asked(inquiry) => !has_left && !(has_returned && inquiry.has_missed(node)),
+                Suspect::Asked(inquiry) => {
+                    let is_outdated = has_left || (has_returned && inquiry.has_missed(node));
+                    !is_outdated
+                }
                 Suspect::RestsUntil(_) => false,
             });
         }

@@ -6,7 +6,6 @@ use tandem_model::{
 
 use crate::{
     Departure, JobProgress, JobRecord, ParticipantInfo, ParticipantKind, Profile, RoomInfo,
-    SavedRoom,
 };
 
 /// The most dispatches of a room.
@@ -102,37 +101,37 @@ impl Dispatches {
     }
 
     /// Takes all dispatches and jobs of a room that was handed over.
-    pub(crate) fn adopt(&mut self, saved: &SavedRoom) {
-        for dispatch in &saved.dispatches {
-            self.add_with_jobs(dispatch, saved);
+    pub(crate) fn adopt(&mut self, dispatches: &[Arc<Dispatch>], jobs: &[JobRecord]) {
+        for dispatch in dispatches {
+            self.add_with_jobs(dispatch, jobs);
         }
     }
 
     /// Takes the dispatches and jobs of a lost room.
-    pub(crate) fn inherit(&mut self, former: &SavedRoom) {
-        let mut missing = former.dispatches.clone();
+    pub(crate) fn inherit(&mut self, dispatches: &[Arc<Dispatch>], jobs: &[JobRecord]) {
+        let mut missing = dispatches.to_vec();
         missing.retain(|one| self.all.iter().all(|own| own.id != one.id));
         // A newcomer may have opened this room first, and requested the same agents. Those know no conversation.
         self.all
             .retain(|own| missing.iter().all(|one| one.agent != own.agent));
         self.forget_orphans();
         for dispatch in &missing {
-            let mut jobs = former.jobs.iter();
-            let is_assigned =
-                jobs.any(|job| job.dispatch == dispatch.id && job.assignment.is_some());
+            let is_assigned = jobs
+                .iter()
+                .any(|job| job.dispatch == dispatch.id && job.assignment.is_some());
             // The only assignment of such a job may have been made after the last checkpoint.
             if is_assigned || dispatch.agent.restart_policy != Dispatch::RESTART_NEVER {
-                self.add_with_jobs(dispatch, former);
+                self.add_with_jobs(dispatch, jobs);
             }
         }
     }
 
-    fn add_with_jobs(&mut self, dispatch: &Arc<Dispatch>, saved: &SavedRoom) {
+    fn add_with_jobs(&mut self, dispatch: &Arc<Dispatch>, jobs: &[JobRecord]) {
         if self.all.len() >= MAX_DISPATCHES {
             return;
         }
         self.all.push(Arc::clone(dispatch));
-        for job in saved.jobs.iter().filter(|job| job.dispatch == dispatch.id) {
+        for job in jobs.iter().filter(|job| job.dispatch == dispatch.id) {
             if job.has_dialled {
                 self.mark_dialled(&dispatch.id);
             }

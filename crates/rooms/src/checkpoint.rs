@@ -3,8 +3,6 @@ use std::sync::Arc;
 use tandem_model::{Residency, RoomConfig, RoomName};
 use tandem_room::{ParticipantInfo, Room, SavedRoom};
 
-use crate::join::ParticipantHandle;
-
 /// A participant and the settings of its room, with all changes by API clients.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Checkpoint {
@@ -26,13 +24,6 @@ impl Checkpoint {
             saved: Some(Arc::new(room.save(residency.clone()))),
             participant,
             destination: None,
-        }
-    }
-
-    pub(crate) fn handle(&self) -> ParticipantHandle {
-        ParticipantHandle {
-            room: self.room.clone(),
-            participant: self.participant.sid.clone(),
         }
     }
 

@@ -9,7 +9,7 @@ use tandem_room::{ClientFeatures, ParticipantKind, Permissions, SavedRoom};
 use tandem_rtc_io::PeerId;
 use tandem_rtp_io::LegId;
 
-use crate::ParticipantSink;
+use crate::{Checkpoint, ParticipantSink};
 
 /// The attribute that identifies a call at all its gateways.
 pub(crate) const CALL_ID: &str = "sip.callID";
@@ -71,6 +71,15 @@ pub struct ParticipantHandle {
     pub room: RoomName,
     /// Unique to this participation.
     pub participant: ParticipantSid,
+}
+
+impl From<&Checkpoint> for ParticipantHandle {
+    fn from(checkpoint: &Checkpoint) -> Self {
+        Self {
+            room: checkpoint.room.clone(),
+            participant: checkpoint.participant.sid.clone(),
+        }
+    }
 }
 
 /// A successful join.

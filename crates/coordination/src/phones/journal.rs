@@ -20,9 +20,7 @@ const COMPACTION_SLACK: usize = 4 << 20;
 /// All methods block. Appended frames are not synced: the kernel keeps the writes of a killed process.
 pub(super) struct Journal {
     path: PathBuf,
-    /// `None` at first, and after an error.
-    file: Option<File>,
-    /// Octets that may be appended before the next compaction.
+    /// Octets that may be appended before the next compaction. 0 at first, and after an error.
     room: usize,
     /// The changes that the file has.
     cursor: Cursor,
@@ -32,7 +30,6 @@ impl Journal {
     pub(super) fn new(path: PathBuf) -> Self {
         Self {
             path,
-            file: None,
             room: 0,
             cursor: Cursor::default(),
         }
@@ -72,25 +69,27 @@ impl Journal {
     /// # Errors
     /// The next call then writes a new file.
     pub(super) fn write(&mut self, registry: &PhoneRegistry) -> io::Result<u64> {
-        let file = match self.file.take().filter(|_| self.room > 0) {
-            Some(mut file) => {
-                let octets = append(&mut file, &mut self.cursor, registry)?;
-                self.room = self.room.saturating_sub(octets);
-                file
-            }
-            None => self.compact(registry)?,
+        // Taken, so that an error leaves no room, and the next write replaces the file.
+        let room = std::mem::take(&mut self.room);
+        self.room = if room > 0 {
+            let mut file = File::options().append(true).open(&self.path)?;
+            room.saturating_sub(append(&mut file, &mut self.cursor, registry)?)
+        } else {
+            self.compact(registry)? + COMPACTION_SLACK
         };
-        self.file = Some(file);
         Ok(self.cursor.since)
     }
 
-    fn compact(&mut self, registry: &PhoneRegistry) -> io::Result<File> {
+    /// Returns the length of the new file.
+    fn compact(&mut self, registry: &PhoneRegistry) -> io::Result<usize> {
         self.cursor = Cursor::default();
         let temporary = self.path.with_extension("new");
+        let mut octets = 0;
         tandem_atomic_file::replace_via(&self.path, &temporary, |file| {
-            self.room = append(file, &mut self.cursor, registry)? + COMPACTION_SLACK;
+            octets = append(file, &mut self.cursor, registry)?;
             Ok(())
-        })
+        })?;
+        Ok(octets)
     }
 }
 

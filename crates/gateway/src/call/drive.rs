@@ -78,7 +78,8 @@ impl LiveCall {
             None => {}
             Some(SessionStep::End(input)) => self.handle_input(input, cx.now),
             Some(SessionStep::Refresh(request)) => {
-                if !self.ask(request, cx.endpoint, cx.now) {
+                let is_sent = self.ask(request, cx.endpoint, cx.now);
+                if !is_sent {
                     self.session
                         .handle_unsent(&self.id, &mut self.media, cx.now);
                 }

@@ -74,7 +74,7 @@ impl Room {
             return;
         }
         self.predecessor = Some(former.sid.clone());
-        self.dispatches.inherit(former);
+        self.dispatches.inherit(&former.dispatches, &former.jobs);
         self.revision += 1;
     }
 
@@ -82,7 +82,7 @@ impl Room {
     /// state of the lost room, as when all its participants were WebRTC clients.
     pub fn inherit_from_agent(&mut self, former: &SavedRoom) {
         if self.predecessor.is_none() {
-            self.dispatches.inherit(former);
+            self.dispatches.inherit(&former.dispatches, &former.jobs);
             self.revision += 1;
         }
     }
@@ -95,7 +95,7 @@ impl Room {
         has_been_entered: bool,
         now: Instant,
     ) {
-        self.dispatches.adopt(saved);
+        self.dispatches.adopt(&saved.dispatches, &saved.jobs);
         self.has_been_entered = has_been_entered;
         self.is_adopted = true;
         for participant in participants {

@@ -278,7 +278,8 @@ impl JoinTask {
         };
         if let Some(checkpoint) = &mut self.checkpoint {
             // If the old room is on this node, its end must not take the leg off its new path.
-            self.rooms.release_moved_leg(&checkpoint.handle());
+            self.rooms
+                .release_moved_leg(&ParticipantHandle::from(&*checkpoint));
             if joined.is_none() {
                 checkpoint.destination = None;
             }

@@ -301,7 +301,10 @@ impl Cluster {
         at: Timestamp,
     ) -> Option<RemoteParticipant> {
         // The call may have changed its participant while the news of the move was on its way.
-        if let Some(current) = self.rooms.participant_of(&checkpoint.handle()) {
+        if let Some(current) = self
+            .rooms
+            .participant_of(&ParticipantHandle::from(&checkpoint))
+        {
             checkpoint.participant = current;
         }
         let former = checkpoint.participant.clone();

@@ -7,7 +7,7 @@ use tandem_model::{Region, Residency, RoomName};
 use super::view::{RoomNode, RoomNodeState, View};
 
 fn region(number: u64) -> Region {
-    Region::try_new(&format!("region-{number}")).unwrap()
+    Region::try_new(&format!("region-{number}")).expect("a region")
 }
 
 pub(super) fn within(regions: &[u64]) -> Residency {
@@ -15,7 +15,7 @@ pub(super) fn within(regions: &[u64]) -> Residency {
 }
 
 pub(super) fn name(text: &str) -> RoomName {
-    RoomName::try_new(text).unwrap()
+    RoomName::try_new(text).expect("a name")
 }
 
 pub(super) fn node(id: u64) -> RoomNode {

@@ -27,7 +27,11 @@ const HEALING: Duration = Duration::from_secs(15);
 const ONE_FAR_TRIP: Duration = Duration::from_millis(240 + 40);
 
 fn seeds() -> std::ops::Range<u64> {
-    let number = |key| std::env::var(key).ok().map(|text| text.parse().unwrap());
+    let number = |key| {
+        std::env::var(key)
+            .ok()
+            .map(|text| text.parse().expect("a number"))
+    };
     match number("SIM_SEED") {
         Some(seed) => seed..seed + 1,
         None => 0..number("SIM_SEEDS").unwrap_or(SEEDS),
@@ -44,8 +48,8 @@ fn secs(seconds: u64) -> Duration {
 }
 
 fn inject_fault(world: &mut World, random: &mut StdRng) {
-    let node = *NODES.choose(random).unwrap();
-    let other = *NODES.choose(random).unwrap();
+    let node = *NODES.choose(random).expect("a node");
+    let other = *NODES.choose(random).expect("a node");
     match random.random_range(0..8) {
         0 => world.network.cut_regions(node / 10, other / 10),
         1 => world.network.cut_one_way(node, other),
@@ -68,8 +72,8 @@ fn one_room_for_a_name_after_healing() {
         let mut random = StdRng::seed_from_u64(seed);
         let mut world = World::new(seed);
         for _ in 0..150 {
-            let node = *NODES.choose(&mut random).unwrap();
-            let room = names.choose(&mut random).unwrap();
+            let node = *NODES.choose(&mut random).expect("a node");
+            let room = names.choose(&mut random).expect("a name");
             match random.random_range(0..10) {
                 0 => inject_fault(&mut world, &mut random),
                 1 => world.move_room(node, room),
@@ -107,7 +111,7 @@ fn simultaneous_callers_open_one_room() {
         let names = names(5);
         for room in &names {
             for _ in 0..6 {
-                let node = *NODES.choose(&mut random).unwrap();
+                let node = *NODES.choose(&mut random).expect("a node");
                 world.call(node, room, Residency::ANYWHERE, Purpose::Open);
                 world.run_for(Duration::from_millis(
                     random.random_range(0..3_u64).pow(2) * 30,

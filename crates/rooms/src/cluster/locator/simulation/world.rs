@@ -1,6 +1,6 @@
 //! Nodes with rooms and callers, which do what their locators say.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use rand::rngs::StdRng;
@@ -47,6 +47,8 @@ pub(super) struct World {
 struct Node {
     locator: Locator,
     rooms: BTreeMap<RoomName, Room>,
+    /// Rooms on their way to another node. Their callers still hear each other here, and so do not look for them.
+    leaving: BTreeSet<RoomName>,
     incarnation: u64,
 }
 
@@ -138,7 +140,7 @@ impl World {
     }
 
     fn node(&mut self, id: u64) -> &mut Node {
-        self.nodes.get_mut(&id).unwrap()
+        self.nodes.get_mut(&id).expect("the node runs")
     }
 
     /// Lets the node `to` serve a request. `done` gets its answer, or `None` after `timeout`.
@@ -189,6 +191,7 @@ impl World {
         let started = Node {
             locator,
             rooms: BTreeMap::new(),
+            leaving: BTreeSet::new(),
             incarnation: self.new_id(),
         };
         self.nodes.insert(id, started);
@@ -328,6 +331,7 @@ impl World {
         let Some(room) = node.rooms.remove(&name) else {
             return;
         };
+        node.leaving.insert(name.clone());
         node.locator.room_moved(&name, to, now);
         let sent = name.clone();
         self.request(
@@ -337,7 +341,10 @@ impl World {
                 world.adopt(id, to, &sent, room);
                 reply(world, ());
             },
-            move |world, _| world.room_changed(id, &name),
+            move |world, _| {
+                world.node(id).leaving.remove(&name);
+                world.room_changed(id, &name);
+            },
         );
     }
 
@@ -357,7 +364,7 @@ impl World {
             return;
         }
         for caller in room.gateway_by_caller.keys() {
-            self.callers.get_mut(caller).unwrap().host = Some(id);
+            self.callers.get_mut(caller).expect("a caller").host = Some(id);
         }
         self.node(id).rooms.insert(name.clone(), room);
         self.room_changed(id, name);
@@ -517,7 +524,7 @@ impl World {
         };
         room.residency = common;
         room.gateway_by_caller.insert(id, gateway);
-        let caller = self.callers.get_mut(&id).unwrap();
+        let caller = self.callers.get_mut(&id).expect("a caller");
         caller.host = Some(host);
         caller.has_entered = true;
         caller.goal.purpose = Purpose::Open;
@@ -545,11 +552,11 @@ impl World {
                 continue;
             };
             let round_trip = self.network.round_trip(gateway, host);
-            let room = self
-                .nodes
-                .get(&host)
-                .and_then(|node| node.rooms.get(&caller.goal.room));
-            let is_inside = room.is_some_and(|room| room.gateway_by_caller.contains_key(id));
+            let is_inside = self.nodes.get(&host).is_some_and(|node| {
+                let room = node.rooms.get(&caller.goal.room);
+                node.leaving.contains(&caller.goal.room)
+                    || room.is_some_and(|room| room.gateway_by_caller.contains_key(id))
+            });
             if !is_inside || round_trip.is_none_or(|time| time > MAX_ROUND_TRIP) {
                 lost.push(*id);
             }
