@@ -4,6 +4,7 @@ The metadata of a job is a JSON object with these optional keys:
 - `dial`: the trunk through which the agent calls out, and `extension`: the keys that are dialled after the answer
 - `supervisor`: the trunk for a warm transfer
 - `hang_up`: `delete_room`, `remove_participant` or `end_call`
+- `echo`: if true, the agent only plays back what it hears
 
 The agent appends its events to the file that EVENTS names, one JSON object a line.
 """
@@ -77,6 +78,21 @@ class Receptionist(agents.Agent):
             self.job.shutdown()
 
 
+class Echo(agents.Agent):
+    """Speaks the caller's audio, so that a gap in either direction reaches the caller's ear."""
+
+    def __init__(self):
+        super().__init__(instructions="")
+        self.heard = agents.utils.aio.Chan()
+
+    async def on_enter(self):
+        self.session.say("echo", audio=self.heard)
+
+    async def stt_node(self, audio, _settings):
+        async for frame in audio:
+            self.heard.send_nowait(frame)
+
+
 @server.rtc_session(agent_name="receptionist")
 async def serve(job: agents.JobContext):
     report(job, "started", os.getpid())
@@ -85,6 +101,12 @@ async def serve(job: agents.JobContext):
     job.room.on("reconnected", lambda: report(job, "rejoined", time.time()))
     await job.connect()
     report(job, "joined")
+    if plan.get("echo"):
+        # The session feeds `stt_node` only if it has a model for it. Without a VAD, the caller never interrupts.
+        session = agents.AgentSession(vad=None, stt=models.ToneSTT(), turn_handling={"turn_detection": "manual"}, aec_warmup_duration=None)
+        # Timing a transcript against endless audio would only cost CPU.
+        await session.start(Echo(), room=job.room, room_options=agents.room_io.RoomOptions(text_output=False), record=False)
+        return
     session = agents.AgentSession(
         vad=models.EnergyVAD(), stt=models.ToneSTT(), llm=models.ParrotLLM(), tts=models.ToneTTS(),
         # The defaults use models of their own.

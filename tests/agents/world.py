@@ -19,12 +19,12 @@ from aiohttp import web
 from livekit import api
 
 from phone import DEADLINE_SECONDS, Phone, until
+from workers import AGENT_NAME, Proxy, read_events, worker_environment
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 TANDEM = os.path.abspath(os.environ.get("TANDEM", ROOT / "target/debug/tandem"))
 NODE_MODULES = ROOT / "target/tools/agents-node/node_modules"
-AGENT_NAME = "receptionist"
 # A worker imports hundreds of modules and starts several processes.
 START_SECONDS = 90
 
@@ -48,46 +48,6 @@ def run_main(main):
     if not os.path.exists(TANDEM):
         sys.exit(f"{TANDEM} does not exist: build it, or set TANDEM")
     sys.exit(0 if asyncio.run(cancellable()) else 1)
-
-
-class Proxy:
-    """A TCP proxy in front of the nodes. It can cut the sockets of workers, and leaves those of their agents alone."""
-
-    def __init__(self, *nodes):
-        """`nodes` are addresses. A connection goes to the first one that accepts it."""
-        self.nodes = list(nodes)
-        self.worker_sockets = set()
-        self.refuses_until = 0
-
-    async def serve(self, client_reader, client):
-        with contextlib.closing(client), contextlib.suppress(OSError, asyncio.IncompleteReadError, asyncio.CancelledError):
-            request_line = await client_reader.readuntil(b"\n")
-            is_worker = request_line.startswith(b"GET /agent")
-            if is_worker and time.monotonic() < self.refuses_until:
-                return
-            node_reader, node = await self.connect()
-            if is_worker:
-                self.worker_sockets |= {client, node}
-            node.write(request_line)
-            await asyncio.gather(self.copy(client_reader, node), self.copy(node_reader, client))
-
-    async def connect(self):
-        for address in self.nodes:
-            with contextlib.suppress(OSError):
-                return await asyncio.open_connection(*address)
-        raise ConnectionRefusedError
-
-    @staticmethod
-    async def copy(reader, writer):
-        with contextlib.closing(writer), contextlib.suppress(OSError):
-            while octets := await reader.read(65536):
-                writer.write(octets)
-
-    def cut(self, seconds):
-        """Closes the sockets of the workers, and refuses new ones for some time."""
-        self.refuses_until = time.monotonic() + seconds
-        while self.worker_sockets:
-            self.worker_sockets.pop().transport.abort()
 
 
 class World:
@@ -162,16 +122,7 @@ class World:
             (self.folder / "node_modules").symlink_to(NODE_MODULES)
             command = ["node", "agent.mjs", "start"]
         for _ in range(self.worker_count):
-            # The environment is not inherited, because it may name an HTTP proxy or an account of LiveKit.
-            self.spawn("workers", command, {
-                "PATH": os.environ["PATH"],
-                "LIVEKIT_URL": self.proxy_url,
-                "LIVEKIT_API_KEY": "devkey",
-                "LIVEKIT_API_SECRET": "secret",
-                "LIVEKIT_AGENTS_PRELOAD_LOCAL_INFERENCE": "0",
-                "EVENTS": self.events_file,
-                "HEALTH_PORT": str(free_port()),
-            })
+            self.spawn("workers", command, worker_environment(self.proxy_url, self.events_file) | {"HEALTH_PORT": str(free_port())})
 
     def spawn(self, log_name, command, environment):
         """Starts a program in a process group of its own, which is killed with the world."""
@@ -310,9 +261,7 @@ class Call:
 
     def events(self, name):
         """Returns the values of the events of this name that the room's agents have reported."""
-        # The text after the last newline is a line that is still being written.
-        events = map(json.loads, self.world.events_file.read_text().split("\n")[:-1])
-        return [event["value"] for event in events if event["room"] == self.room and event["event"] == name]
+        return [event["value"] for event in read_events(self.world.events_file, name) if event["room"] == self.room]
 
     def webhooks(self, prefix):
         """Returns the events of this room whose names begin with `prefix`."""

@@ -4,8 +4,9 @@ import json
 import selectors
 import threading
 import time
+from dataclasses import dataclass
 
-from carrier import PACKET_SECONDS, Carrier
+from carrier import PACKET_SECONDS, Carrier, Dialog
 from phone import header
 from world import until
 
@@ -14,6 +15,17 @@ RECEIVER_PORT = 8080
 WEBHOOKS = f'[webhooks]\nurls = ["http://10.77.0.29:{RECEIVER_PORT}/"]\ninclude_events = ["call_ended"]'
 # The carrier sends random octets. Silence, and the fade-out after a lost packet, have far fewer different ones.
 MIN_DIFFERENT_OCTETS = 60
+# Shorter times between two packets are jitter, and are not noted.
+MIN_GAP_SECONDS = 3 * PACKET_SECONDS
+
+
+@dataclass
+class Gap:
+    """A time in which a caller has not heard its partner."""
+
+    dialog: Dialog
+    begun_at: float
+    ended_at: float
 
 
 class Callers(Carrier):
@@ -26,6 +38,8 @@ class Callers(Carrier):
         self.ears = selectors.DefaultSelector()
         # The first time at which each dialog has heard its partner, by the gateway that has sent the audio.
         self.first_heard = {}
+        self.last_heard = {}
+        self.past_gaps = []
         self.threads.append(threading.Thread(target=self.listen))
 
     def dial_pairs(self, gateway, pairs):
@@ -37,11 +51,25 @@ class Callers(Carrier):
         self.world.await_same_revision()
         for number in numbers:
             for caller in "+4930111", "+4930222":
-                dialog = self.dial(gateway, number, caller)
-                assert dialog.status() == 200, dialog.response
-                self.first_heard[dialog] = {}
-                self.ears.register(dialog.rtp, selectors.EVENT_READ, dialog)
+                self.dial_and_listen(gateway, number, caller)
         until("all callers hear their partners", lambda: all(self.first_heard.values()))
+
+    def dial_and_listen(self, gateway, number, caller):
+        """Makes a call that must be answered, and returns its dialog."""
+        dialog = self.dial(gateway, number, caller)
+        assert dialog.status() == 200, dialog.response
+        self.first_heard[dialog] = {}
+        self.ears.register(dialog.rtp, selectors.EVENT_READ, dialog)
+        return dialog
+
+    def longest_gaps(self, since):
+        """Returns the seconds of each dialog's longest gap that has ended after `since`, or still lasts."""
+        now = time.monotonic()
+        longest = {dialog: max(0, now - at) for dialog, at in dict(self.last_heard).items()}
+        for gap in list(self.past_gaps):
+            if gap.ended_at > since and gap.dialog in longest:
+                longest[gap.dialog] = max(longest[gap.dialog], gap.ended_at - gap.begun_at)
+        return longest
 
     def gateways(self):
         return {dialog.gateway for dialog in self.dialogs.values()}
@@ -75,7 +103,15 @@ class Callers(Carrier):
             for key, _ in self.ears.select(PACKET_SECONDS):
                 packet, (gateway, _) = key.fileobj.recvfrom(2048)
                 if len(set(packet)) >= MIN_DIFFERENT_OCTETS:
-                    self.first_heard[key.data].setdefault(gateway, time.monotonic())
+                    self.note_audio(key.data, gateway)
+
+    def note_audio(self, dialog, gateway):
+        now = time.monotonic()
+        former = self.last_heard.get(dialog, now)
+        if now - former >= MIN_GAP_SECONDS:
+            self.past_gaps.append(Gap(dialog, former, now))
+        self.last_heard[dialog] = now
+        self.first_heard[dialog].setdefault(gateway, now)
 
 
 class CallEnds:
