@@ -132,6 +132,11 @@ const GROUPS: &[Group] = &[
                 "The gaps in 100 calls when a host or a region falls silent; needs root or sudo",
             ),
             Task::script(
+                "long restarts",
+                "tests/long/rolling-restart",
+                "Nine nodes restart in turn under 100 calls and 10 agents; needs root or sudo",
+            ),
+            Task::script(
                 "long accounts",
                 "tests/long/accounts",
                 "The time and memory that 100,000 accounts take",

@@ -8,7 +8,7 @@ use crate::{Binding, Lookup, Presence};
 use cluster::Cluster;
 
 const ACCOUNTS: u64 = 4;
-/// Seeds of the usual run. `simulation_of_many_seeds` has more.
+/// Seeds of the usual run. `SIM_SEEDS` sets another number.
 const SEEDS: u64 = 12;
 
 /// Waits for a look-up, as a call does.
@@ -135,13 +135,8 @@ fn simulate(seed: u64) {
 
 #[test]
 fn every_node_finds_the_latest_state_after_healing() {
-    (0..SEEDS).for_each(simulate);
-}
-
-#[test]
-#[ignore = "takes minutes; tests/long/simulation runs it"]
-fn simulation_of_many_seeds() {
-    (SEEDS..2000).for_each(simulate);
+    let seeds = std::env::var("SIM_SEEDS").map_or(SEEDS, |text| text.parse().expect("a number"));
+    (0..seeds).for_each(simulate);
 }
 
 #[test]
