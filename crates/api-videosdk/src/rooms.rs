@@ -7,7 +7,7 @@ use tandem_api_base::context::Context;
 use tandem_api_base::messages::from_wire::room_name;
 use tandem_api_base::rooms::{check_own_rooms, list_rooms, room_unreachable};
 use tandem_api_base::{ApiError, Code, Handles};
-use tandem_model::RoomConfig;
+use tandem_model::{RoomConfig, RoomName};
 use tandem_rooms::{Cluster, RoomInfo};
 use utoipa::{IntoParams, ToSchema};
 
@@ -54,7 +54,12 @@ impl Rooms {
         let new: NewRoom = object.read()?;
         let name = match new.custom_room_id.flatten() {
             Some(id) => room_name("customRoomId", &id)?,
-            None => room_name("roomId", &random_id())?,
+            None => {
+                let id = self
+                    .rooms
+                    .draw_local(random_id, |id| RoomName::try_new(id).ok());
+                room_name("roomId", &id)?
+            }
         };
         let departure_timeout_s = new.auto_close_config.and_then(|config| config.duration);
         let config = RoomConfig {

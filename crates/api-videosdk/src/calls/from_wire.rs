@@ -5,12 +5,13 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 use serde_json::Value;
 use tandem_api_base::{ApiError, Code};
-use tandem_dispatch::{Attempt, PinInput, room_name};
+use tandem_dispatch::{Attempt, PinInput, has_unique_room, room_name};
 use tandem_model::{
     DispatchRule, DispatchRuleId, IdSuffix, OutboundTrunk, PhoneNumber, RECORDING_ATTRIBUTE,
-    RuleDirection,
+    RoomName, RuleDirection,
 };
 use tandem_provisioning::Catalog;
+use tandem_rooms::Cluster;
 use tandem_wire::livekit as wire;
 use tandem_wire::well_known::Duration;
 use utoipa::openapi::RefOr;
@@ -168,7 +169,11 @@ pub(super) struct RoutedCall {
 }
 
 /// Reads a new call, and finds its routing rule or gateway.
-pub(super) fn routed_call(object: &JsonObject, catalog: &Catalog) -> Result<RoutedCall, ApiError> {
+pub(super) fn routed_call(
+    object: &JsonObject,
+    catalog: &Catalog,
+    rooms: &Cluster,
+) -> Result<RoutedCall, ApiError> {
     let new: NewCall = object.read()?;
     let to = new.sip_call_to.as_str();
     PhoneNumber::new(to)
@@ -186,7 +191,7 @@ pub(super) fn routed_call(object: &JsonObject, catalog: &Catalog) -> Result<Rout
     let mut settings: CallSettings = object.read()?;
     let room_name = match settings.destination_room_id.take() {
         Some(room) if !room.is_empty() => room,
-        _ => default_room(rule, from, to)?,
+        _ => default_room(rule, from, to, rooms)?,
     };
     let participant = settings.participant.take().unwrap_or_default();
     let metadata = settings.metadata.take().map(JsonObject::into_json);
@@ -272,10 +277,16 @@ fn trunk_of<'a>(
 }
 
 /// The rule's room, or a new one for a call without a rule.
-fn default_room(rule: Option<&DispatchRule>, from: &str, to: &str) -> Result<String, ApiError> {
-    let suffix = IdSuffix::from_random(rand::random());
+fn default_room(
+    rule: Option<&DispatchRule>,
+    from: &str,
+    to: &str,
+    rooms: &Cluster,
+) -> Result<String, ApiError> {
+    let draw_suffix = || IdSuffix::from_random(rand::random());
     let Some(rule) = rule else {
-        return Ok([ROOM_PREFIX, suffix.as_str()].concat());
+        let draw = || [ROOM_PREFIX, draw_suffix().as_str()].concat();
+        return Ok(rooms.draw_local(draw, |name| RoomName::try_new(name).ok()));
     };
     // The callee enters the room, and so takes the place of the caller.
     let attempt = Attempt {
@@ -286,6 +297,13 @@ fn default_room(rule: Option<&DispatchRule>, from: &str, to: &str) -> Result<Str
         authenticated: None,
         is_private: false,
         account: None,
+    };
+    let suffix = if has_unique_room(rule) {
+        rooms.draw_local(draw_suffix, |suffix| {
+            room_name(rule, &attempt, *suffix).ok()
+        })
+    } else {
+        draw_suffix()
     };
     let room = room_name(rule, &attempt, suffix).map_err(|error| wrong("sipCallTo", error))?;
     Ok(room.as_str().to_owned())

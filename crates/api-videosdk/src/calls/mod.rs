@@ -59,7 +59,7 @@ impl Calls {
         let RoutedCall {
             request: create,
             rule,
-        } = routed_call(&body.object()?, &catalog)?;
+        } = routed_call(&body.object()?, &catalog, &self.rooms)?;
         let status = if create.wait_until_answered {
             Status::Answered
         } else {

@@ -252,6 +252,19 @@ impl Cluster {
         view.first(room).is_some_and(|first| first.id == local.id)
     }
 
+    /// Draws the random part of a new room's name, so that no other region is asked or told about the room. `name_of` gives
+    /// the name for a value; `None` if it is invalid.
+    pub fn draw_local<T>(
+        &self,
+        mut draw: impl FnMut() -> T,
+        name_of: impl Fn(&T) -> Option<RoomName>,
+    ) -> T {
+        match &self.local {
+            Some(local) => local.view().draw_local(draw, name_of),
+            None => draw(),
+        }
+    }
+
     /// Whether this node has the room, or may create it. WebRTC clients can only join such rooms.
     #[must_use]
     pub fn hosts(&self, room: &RoomName) -> bool {

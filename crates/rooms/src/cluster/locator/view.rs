@@ -9,6 +9,9 @@ use tandem_model::{Region, Residency, RoomName};
 /// The nodes of each region that know the host of a room. With two, a room is still found while one of them has failed
 /// or has just restarted.
 const OWNERS_PER_REGION: usize = 2;
+/// The most names that [`View::draw_local`] tries, for each member. One is needed on average, and all fail for fewer than
+/// one room in 400 million.
+const DRAWS_PER_NODE: usize = 20;
 /// A node with a longer round trip counts as unreachable: no conversation is possible through it.
 const MAX_ROUND_TRIP: Duration = Duration::from_millis(1500);
 /// Round trips are compared in steps of this length, so that their jitter does not reorder the nodes of a region.
@@ -140,6 +143,50 @@ impl View {
         self.room_nodes().max_by_key(|node| rank(room, node))
     }
 
+    /// Draws values until this node, or the near one that opens rooms in its place, is the first for the name of one.
+    /// That node reports the room to nobody, and no search for it has to leave the region.
+    ///
+    /// Returns any value if no node of this region opens rooms, or if `name_of` gives `None`.
+    pub(crate) fn draw_local<T>(
+        &self,
+        mut draw: impl FnMut() -> T,
+        name_of: impl Fn(&T) -> Option<RoomName>,
+    ) -> T {
+        let openers = self.near_openers();
+        let mut value = draw();
+        if openers.is_empty() {
+            return value;
+        }
+        for _ in 0..DRAWS_PER_NODE * self.nodes.len() {
+            let is_local = |room| openers.iter().any(|node| self.is_first(node, &room));
+            if name_of(&value).is_none_or(is_local) {
+                break;
+            }
+            value = draw();
+        }
+        value
+    }
+
+    /// The nodes of this region on which a new room of this node may open.
+    fn near_openers(&self) -> Vec<&RoomNode> {
+        if self.opens_rooms() {
+            return Vec::from_iter(self.node(self.own_id));
+        }
+        let others = self.room_nodes().filter(|node| self.takes_rooms(node));
+        others.filter(|node| self.is_near(node.id)).collect()
+    }
+
+    /// Whether another node can open a room in the place of this one.
+    fn takes_rooms(&self, node: &RoomNode) -> bool {
+        node.id != self.own_id && node.state == RoomNodeState::Ready && node.is_reachable()
+    }
+
+    /// Cheaper than [`Self::first`], because it stops at the first node with a higher rank.
+    fn is_first(&self, node: &RoomNode, room: &RoomName) -> bool {
+        let own = rank(room, node);
+        self.room_nodes().all(|other| rank(room, other) <= own)
+    }
+
     /// The other nodes that must know that this node hosts a room: the first reachable ones of each region.
     ///
     /// None if this node is the first of all, because every search that finds nothing nearer asks that node.
@@ -163,12 +210,7 @@ impl View {
     /// The other nodes that could open a room now, the best first: those of this region, then the nearest.
     pub(crate) fn candidates(&self, room: &RoomName, residency: &Residency) -> Vec<&RoomNode> {
         let mut nodes = self.order(room);
-        nodes.retain(|node| {
-            node.id != self.own_id
-                && node.state == RoomNodeState::Ready
-                && node.is_reachable()
-                && residency.allows(node.region.as_ref())
-        });
+        nodes.retain(|node| self.takes_rooms(node) && residency.allows(node.region.as_ref()));
         // The sort is stable, so the order of the name spreads rooms over nodes at the same distance.
         nodes.sort_by_cached_key(|node| {
             let steps = node.round_trip.as_millis() / DISTANCE_STEP.as_millis();
@@ -240,6 +282,36 @@ mod tests {
             let told = view(host, &ids).owners_to_tell(&room).len();
             let expected = if host == first { 0..=0 } else { 5..=6 };
             assert!(expected.contains(&told), "node {host} tells {told}");
+        }
+    }
+
+    fn drawn_names(view: &View) -> Vec<RoomName> {
+        let mut number = 0;
+        let mut draw = || {
+            number += 1;
+            name(&format!("call-{number}"))
+        };
+        (0..50)
+            .map(|_| view.draw_local(&mut draw, |room| Some(room.clone())))
+            .collect()
+    }
+
+    #[test]
+    fn drawn_names_are_told_to_nobody_in_a_large_cluster() {
+        let ids: Vec<u64> = (10..110).collect();
+        let view = view(10, &ids);
+        for room in drawn_names(&view) {
+            assert!(view.owners_to_tell(&room).is_empty(), "{room}");
+        }
+    }
+
+    #[test]
+    fn draining_node_draws_names_for_its_neighbours() {
+        let ids = [11, 12, 13, 21, 22, 31];
+        let draining = View::new(11, ids.map(node).to_vec(), true);
+        for room in drawn_names(&draining) {
+            let host = draining.candidates(&room, &Residency::ANYWHERE)[0].id;
+            assert!(view(host, &ids).owners_to_tell(&room).is_empty(), "{room}");
         }
     }
 
