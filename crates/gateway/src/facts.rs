@@ -29,7 +29,7 @@ pub(crate) struct Facts {
     pub(crate) bridge: Option<Box<str>>,
     /// Max-Forwards for calls that continue this inbound one.
     pub(crate) hops_left: Option<u8>,
-    /// The regions that the call never leaves. Later changes of its route, trunk or rule do not apply to it.
+    /// The regions that the call never leaves. Its room may narrow them, but later changes of its route, trunk or rule do not.
     pub(crate) residency: Residency,
 }
 

@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, OnceLock};
 
-use tandem_model::Attributes;
+use tandem_model::{Attributes, Residency};
 use tandem_rooms::{Checkpoint, ParticipantSink, RoomEvent, RoomUpdate, RpcRequest};
 use tandem_rtp_io::{MediaEvent, MediaEvents};
 use tandem_sip_io::CommandSender;
@@ -82,6 +82,13 @@ impl ParticipantSink for RoomEventForwarder {
         if let Some(command) = key.or_else(rpc) {
             // If the mailbox is full, the message is lost as on a bad connection.
             let _ = self.command_sender.post(command);
+        }
+    }
+
+    fn room_bound(&self, residency: &Residency) {
+        let command = GatewayCommand::RoomBound(self.slot.number(), residency.clone());
+        if self.command_sender.post(command).is_err() {
+            tracing::error!("a call could not take over the regions of its room");
         }
     }
 

@@ -424,6 +424,10 @@ impl TransactionUser for Gateway {
                     }
                 })
             }
+            GatewayCommand::RoomBound(slot, residency) => cx
+                .with_call(Slot::of(slot), |call, cx| {
+                    events::room_bound(call, &residency, cx)
+                }),
             GatewayCommand::Key(slot, key) => route::key(Slot::of(slot), key, cx),
             GatewayCommand::Rpc(slot, request) => cx.with_call(Slot::of(slot), |call, cx| {
                 events::handle_rpc(call, &request, cx)

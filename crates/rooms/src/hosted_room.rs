@@ -136,11 +136,26 @@ impl HostedRoom {
 
     /// The residency of the room with a new participant. Everybody hears everybody, so it must allow the nodes of all.
     /// The cluster has checked this node before it sent the participant here.
-    fn residency_with(&self, join: &Join, entry_node: Option<&EntryNode>) -> Option<Residency> {
-        let common = self.residency.intersection(&join.residency)?;
+    fn residency_with(
+        &self,
+        other: &Residency,
+        entry_node: Option<&EntryNode>,
+    ) -> Option<Residency> {
+        let common = self.residency.intersection(other)?;
         let mut nodes = self.entry_node_by_participant.values().chain(entry_node);
         let is_kept = !common.is_restricted() || nodes.all(|node| common.allows(node.region()));
         is_kept.then_some(common)
+    }
+
+    /// Takes a result of [`Self::residency_with`], and tells the participants if it is narrower.
+    fn bind(&mut self, residency: Residency) {
+        if residency == self.residency {
+            return;
+        }
+        self.residency = residency;
+        for sink in self.sink_by_participant.values() {
+            sink.room_bound(&self.residency);
+        }
     }
 
     pub(crate) fn watch(&mut self) -> watch::Receiver<()> {
@@ -175,7 +190,7 @@ impl HostedRoom {
             debug!(room = %self.state.sid(), call, "a participant is refused: its identity is taken");
             return Err(JoinError::IdentityTaken);
         }
-        let Some(residency) = self.residency_with(&join, entry_node.as_ref()) else {
+        let Some(residency) = self.residency_with(&join.residency, entry_node.as_ref()) else {
             let call = join.leg.and(call_of(&join.attributes));
             debug!(room = %self.state.sid(), call, "a participant is refused: audio would leave its regions");
             return Err(JoinError::OutsideResidency);
@@ -239,7 +254,12 @@ impl HostedRoom {
             debug!(room = %self.state.sid(), participant = %sid, ?error, "a participant is refused");
             self.forget(&sid);
         } else {
-            self.residency = residency;
+            self.bind(residency);
+            if self.residency != join.residency
+                && let Some(sink) = self.sink_by_participant.get(&sid)
+            {
+                sink.room_bound(&self.residency);
+            }
         }
         Ok(Joined {
             heard: joined?,

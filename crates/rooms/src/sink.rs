@@ -1,7 +1,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use tandem_model::{Attributes, ParticipantSid, ReasonCode, TrackId};
+use tandem_model::{Attributes, ParticipantSid, ReasonCode, Residency, TrackId};
 use tandem_room::{Departure, JoinError, ParticipantInfo, RemovalReason, RoomInfo};
 use tandem_rtc_io::PeerId;
 
@@ -21,6 +21,9 @@ pub trait ParticipantSink: Send + Sync {
 
     /// Called for changes that only participants with signalling see, and for messages. Ignored by default.
     fn room_update(&self, _update: &RoomUpdate) {}
+
+    /// The room must stay in these regions, which the participant may not have asked for. May be repeated. Ignored by default.
+    fn room_bound(&self, _residency: &Residency) {}
 
     /// The room continues on another node, where the participant must join again: a caller with
     /// [`Cluster::reenter`](crate::Cluster::reenter). No event follows. Ignored by default.

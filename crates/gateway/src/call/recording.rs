@@ -16,11 +16,18 @@ pub(super) fn begin(call: CallProfile<'_>, node: LocalNode<'_>, sessions: &mut R
     if !config.records_all && !is_requested(call, node) {
         return;
     }
-    // A recorder without a region of its own is in that of this gateway, which the call allows.
-    if config.region.is_some() && !call.facts.residency.allows(config.region.as_ref()) {
+    if is_outside(call, node) {
         return node.services.notice(call.id, ReasonCode::OutsideRegions);
     }
     sessions.begin(call.id, config, node.resolver);
+}
+
+/// Whether the recorder is outside the regions of a call. One without a region is in that of this gateway, which the call
+/// allows.
+pub(super) fn is_outside(call: CallProfile<'_>, node: LocalNode<'_>) -> bool {
+    let recorder = node.config.siprec.as_ref();
+    let region = recorder.and_then(|recorder| recorder.region.as_ref());
+    region.is_some() && !call.facts.residency.allows(region)
 }
 
 pub(super) fn recorded_call(call: CallProfile<'_>, leg: Option<LegId>) -> RecordedCall<'_> {

@@ -8,7 +8,7 @@ use std::time::Instant;
 
 use tandem_coordination::failover::{Advice, LocalCall, OfferOutcome};
 use tandem_coordination::outbound::{Branch, PlaceError, PlacedCall, Settlement};
-use tandem_model::{Attributes, CallId, OutboundTrunk, ReasonCode};
+use tandem_model::{Attributes, CallId, OutboundTrunk, ReasonCode, Residency};
 use tandem_rooms::{RoomEvent, RpcRequest};
 use tandem_rtp_io::MediaEvent;
 use tandem_sip_io::{CommandSender, LookupResult, Resolver};
@@ -27,6 +27,8 @@ pub enum GatewayCommand {
     Room(u64, RoomEvent),
     /// The room of a participant has moved from this node to another.
     RoomMoved(u64, Box<tandem_rooms::Checkpoint>),
+    /// The room of a participant must stay in these regions.
+    RoomBound(u64, Residency),
     /// Play a DTMF key that another participant has sent.
     Key(u64, char),
     /// Another participant calls a method of this one.

@@ -107,6 +107,10 @@ impl RecordingSessions {
     ) {
         let targets: Vec<_> = found.into_iter().flatten().take(MAX_TARGETS).collect();
         let owner = self.owner_by_call.get(id).copied();
+        // The call was withheld during the look-up.
+        if call.is_some() && owner.is_none() {
+            return;
+        }
         let (Some(call), Some(owner), Some(flow)) = (call, owner, targets.first()) else {
             return self.report(id, Outcome::Unreachable);
         };
@@ -128,6 +132,18 @@ impl RecordingSessions {
             });
             self.owner_by_call.remove(call);
         }
+    }
+
+    /// Ends the session of a call whose audio the recorder must no longer get, and notes that in the call's record.
+    pub(crate) fn withhold(&mut self, call: &CallId, endpoint: &mut Endpoint, now: Instant) {
+        let Some(&owner) = self.owner_by_call.get(call) else {
+            return;
+        };
+        self.services.notice(call, ReasonCode::OutsideRegions);
+        if let Some(session) = self.by_owner.get_mut(&owner) {
+            session.withhold();
+        }
+        self.end(call, endpoint, now);
     }
 
     /// Answers a request of a recorder. Returns `false` for any other request.

@@ -35,6 +35,8 @@ pub(crate) struct RecordingSession {
     stage: Stage,
     /// Whether the recorder has declined one of the streams.
     is_partial: bool,
+    /// Whether the recorder must get no more audio, whatever it asks for.
+    is_withheld: bool,
     services: Services,
 }
 
@@ -115,6 +117,7 @@ impl RecordingSession {
             sdp,
             stage: Stage::Inviting(Box::new(uac.with_features(FEATURES))),
             is_partial: false,
+            is_withheld: false,
             services: sessions.services.clone(),
         })
     }
@@ -239,6 +242,12 @@ impl RecordingSession {
         }
     }
 
+    /// Stops the audio at once. After [`Self::close`] alone, it flows until the recorder has answered the BYE.
+    pub(super) fn withhold(&mut self) {
+        self.is_withheld = true;
+        self.services.media.fork(self.leg, [None, None]);
+    }
+
     /// Follows the events of the INVITE. Call it after each input; once it returns the outcome, drop the session.
     pub(super) fn poll_outcome(
         &mut self,
@@ -275,6 +284,9 @@ impl RecordingSession {
 
     /// Sends the streams that the recorder at `flow` wants now.
     fn send(&mut self, streams: RecordingStreams, flow: Flow) {
+        if self.is_withheld {
+            return;
+        }
         let streams = streams.map(|stream| self.reachable(stream?, flow));
         self.is_partial |= streams.contains(&None);
         let targets = std::array::from_fn(|index| {

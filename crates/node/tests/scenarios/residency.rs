@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
-use tandem_test_kit::{Phone, refusing_socket};
+use tandem_test_kit::{Phone, refusing_socket, until};
 use tempfile::tempdir;
 
 use crate::support::{Node, write_node_config};
@@ -67,4 +67,44 @@ fn siprec_recorder_outside_gets_no_bound_call() {
     expect_notice(node.http, "outside-regions");
     phone.bye();
     assert!(recorder.recv(&mut [0; 1]).is_err());
+}
+
+#[test]
+fn bound_call_ends_the_siprec_session_of_another_in_its_room() {
+    let dir = tempdir().expect("a folder");
+    let recorder = std::net::UdpSocket::bind("127.0.0.1:0").expect("a port");
+    recorder.set_nonblocking(true).expect("set");
+    let section = format!(
+        "[siprec]\nuri = \"sip:srs@{}\"\nregion = \"us\"\n",
+        recorder.local_addr().expect("an address")
+    );
+    let node = Node::serve(&write_node_config(dir.path(), "", &section));
+    let mut recorded = direct("meeting", "");
+    recorded["dispatch_rule"]["attributes"] = json!({"sip.recording": "true"});
+    node.sip_api("CreateSIPDispatchRule", &recorded);
+    let mut bound = direct("meeting", "");
+    bound["dispatch_rule"]["numbers"] = json!(["101"]);
+    bound["dispatch_rule"]["regions"] = json!(["local"]);
+    node.sip_api("CreateSIPDispatchRule", &bound);
+    let receive = |method: &str| {
+        until(method, || {
+            let mut octets = [0; 8192];
+            let (length, source) = recorder.recv_from(&mut octets).ok()?;
+            let text = String::from_utf8_lossy(&octets[..length]).into_owned();
+            text.starts_with(method).then_some((text, source))
+        })
+    };
+
+    let mut anna = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 400.0);
+    anna.call();
+    // Only an INVITE with a provisional response can be cancelled (RFC 3261 §9.1).
+    let (invite, gateway) = receive("INVITE");
+    let (_, fields) = invite.split_once("\r\n").expect("a request line");
+    let trying = format!("SIP/2.0 100 Trying\r\n{fields}");
+    recorder.send_to(trying.as_bytes(), gateway).expect("sent");
+
+    let mut bert = Phone::new(node.sip, "bert", "101", Codec::Pcmu, 1000.0);
+    bert.call();
+    receive("CANCEL");
+    expect_notice(node.http, "outside-regions");
 }

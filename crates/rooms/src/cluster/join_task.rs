@@ -470,9 +470,22 @@ impl JoinTask {
             }
         }
         drop(own);
+        if let Some(room) = &checkpoint.saved {
+            self.bind(&room.residency);
+        }
         self.saved_room.store(checkpoint.saved.clone());
         self.checkpoint = Some(checkpoint);
         self.join.sink.participant_updated();
+    }
+
+    /// Takes over the regions of the room, also for the next search.
+    fn bind(&mut self, of_room: &Residency) {
+        if let Some(common) = self.join.residency.intersection(of_room)
+            && common != self.join.residency
+        {
+            self.join.sink.room_bound(&common);
+            self.join.residency = common;
+        }
     }
 
     async fn send_change(&self, stream: &RoomStream, change: Change) {

@@ -91,10 +91,12 @@ impl HostedRoom {
         if !self.is_heir_of(former, at) {
             return;
         }
+        // The agents of the lost room remember its calls, and must not meet a participant outside their regions.
+        let Some(residency) = self.residency_with(&former.residency, None) else {
+            return;
+        };
         tracing::debug!(room = %self.state.sid(), former = %former.sid, "a room continues a lost one");
-        if let Some(common) = self.residency.intersection(&former.residency) {
-            self.residency = common;
-        }
+        self.bind(residency);
         self.update(|room| room.inherit(former));
     }
 

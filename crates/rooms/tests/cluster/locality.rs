@@ -78,6 +78,20 @@ fn audio_of_a_bound_call_stays_in_its_regions() {
 }
 
 #[test]
+fn callers_learn_the_regions_of_their_room() {
+    let nodes = nodes(&[11, 12]);
+    let name = room("bound");
+    let unbound = || nodes.iter().map(|node| caller(node, &name, &[]).joined());
+    let mut callers: Vec<_> = unbound().collect();
+    let _bound = caller(&nodes[0], &name, &[1]).joined();
+    callers.extend(unbound());
+    let expected = Residency::within([region(1)]);
+    wait_until("earlier and later callers of both nodes are told", || {
+        callers.iter().all(|one| one.sink.residency() == expected)
+    });
+}
+
+#[test]
 fn draining_region_opens_only_unbound_rooms_abroad() {
     let nodes = nodes(&[11, 21]);
     nodes[0].cluster.set_draining(true);

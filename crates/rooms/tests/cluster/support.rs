@@ -163,30 +163,46 @@ pub(crate) fn room_owned_by(node: &Node, series: &str) -> RoomName {
 }
 
 #[derive(Default)]
-pub(crate) struct Sink(Mutex<Vec<RoomEvent>>, Mutex<Vec<RoomUpdate>>);
+pub(crate) struct Sink {
+    events: Mutex<Vec<RoomEvent>>,
+    updates: Mutex<Vec<RoomUpdate>>,
+    residency: Mutex<Residency>,
+}
 
 impl ParticipantSink for Sink {
     fn room_event(&self, event: RoomEvent) {
-        self.0.lock().expect("no panics").push(event);
+        self.events.lock().expect("no panics").push(event);
     }
 
     fn room_update(&self, update: &RoomUpdate) {
-        self.1.lock().expect("no panics").push(update.clone());
+        self.updates.lock().expect("no panics").push(update.clone());
+    }
+
+    fn room_bound(&self, residency: &Residency) {
+        self.residency
+            .lock()
+            .expect("no panics")
+            .clone_from(residency);
     }
 }
 
 impl Sink {
+    /// The regions of the room, as far as the participant has been told.
+    pub(crate) fn residency(&self) -> Residency {
+        self.residency.lock().expect("no panics").clone()
+    }
+
     pub(crate) fn updates(&self) -> Vec<RoomUpdate> {
-        self.1.lock().expect("no panics").clone()
+        self.updates.lock().expect("no panics").clone()
     }
 
     pub(crate) fn has(&self, is_it: impl Fn(RoomEvent) -> bool) -> bool {
-        let seen = self.0.lock().expect("no panics");
+        let seen = self.events.lock().expect("no panics");
         seen.iter().any(|event| is_it(*event))
     }
 
     pub(crate) fn seen(&self) -> Vec<RoomEvent> {
-        self.0.lock().expect("no panics").clone()
+        self.events.lock().expect("no panics").clone()
     }
 }
 

@@ -1,12 +1,12 @@
 //! Passes the events of a room to the call of a participant.
 
 use tandem_call::Input;
-use tandem_model::ReasonCode;
+use tandem_model::{ReasonCode, Residency};
 use tandem_rooms::{Checkpoint, RemovalReason, RoomEvent, RpcRequest};
 
 use super::rpc::PhoneMethod;
 use super::{RoomParticipant, relayed_audio, rpc};
-use crate::call::{CallContext, LiveCall};
+use crate::call::{CallContext, LiveCall, recording};
 use crate::forwarders::sink;
 
 pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext<'_>) {
@@ -55,6 +55,20 @@ pub(crate) fn participant_updated(call: &mut LiveCall, cx: &mut CallContext<'_>)
     let attributes = call.participant.attributes(cx.services);
     call.hold.take_request(&attributes);
     call.follow_hold(cx);
+    cx.failover.save_soon(call, cx.services, cx.now);
+}
+
+/// Binds a call to the regions of its room. Its SIPREC session has the audio of the others, and its copies have the room.
+pub(crate) fn room_bound(call: &mut LiveCall, of_room: &Residency, cx: &mut CallContext<'_>) {
+    let common = call.facts.residency.intersection(of_room);
+    let Some(common) = common.filter(|common| *common != call.facts.residency) else {
+        return;
+    };
+    tracing::debug!(call = %call.id, regions = %common, "a call is bound to the regions of its room");
+    call.facts.residency = common;
+    if recording::is_outside(call.profile(), cx.node()) {
+        cx.siprec.withhold(&call.id, cx.endpoint, cx.now);
+    }
     cx.failover.save_soon(call, cx.services, cx.now);
 }
 
