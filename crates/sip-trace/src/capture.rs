@@ -75,6 +75,9 @@ impl Capture {
     /// Marks the beginning of a call in the gateway. Calls are kept longer than other messages, and live calls longest.
     pub fn begin(&self, sip_call_id: &[u8]) {
         self.store().begin_call(sip_call_id);
+        if let Some(hep) = &self.0.hep {
+            hep.withheld().remove(sip_call_id);
+        }
     }
 
     /// Records a media event of a call.
@@ -90,9 +93,17 @@ impl Capture {
     }
 
     /// Drops the records of a `Call-ID` that this node must not keep, and records no later message of it, such as the ACK
-    /// of a refusal. Does nothing for a live call.
+    /// of a refusal. Homer gets none of them either. Does nothing for a live call: any peer can send an INVITE with its `Call-ID`.
     pub fn withhold(&self, sip_call_id: &[u8]) {
-        self.store().withhold(sip_call_id);
+        let mut store = self.store();
+        if store.is_live(sip_call_id) {
+            return;
+        }
+        store.withhold(sip_call_id);
+        drop(store);
+        if let Some(hep) = &self.0.hep {
+            hep.withheld().insert(sip_call_id);
+        }
     }
 
     /// The records of a `Call-ID`, with masked secrets.

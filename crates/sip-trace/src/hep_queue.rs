@@ -9,17 +9,28 @@ use crossbeam_channel::Sender;
 use tandem_sip_proto::Flow;
 
 use crate::Direction;
+use crate::withheld::Withheld;
 
 /// The sending side of the queue.
 pub(crate) struct HepQueue {
     sender: Sender<QueuedMessage>,
     dropped: Arc<AtomicU64>,
+    withheld: Withheld,
 }
 
 impl HepQueue {
     /// `dropped` counts the messages that do not fit.
     pub(crate) fn new(sender: Sender<QueuedMessage>, dropped: Arc<AtomicU64>) -> Self {
-        Self { sender, dropped }
+        Self {
+            sender,
+            dropped,
+            withheld: Withheld::default(),
+        }
+    }
+
+    /// The `Call-ID`s whose messages are not sent, even if they are in the queue already.
+    pub(crate) fn withheld(&self) -> &Withheld {
+        &self.withheld
     }
 
     pub(crate) fn push(&self, queued: QueuedMessage) {

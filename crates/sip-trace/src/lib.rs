@@ -15,6 +15,7 @@ mod hep_queue;
 pub mod pcap;
 mod store;
 mod view;
+mod withheld;
 
 pub use capture::{Capture, Counters};
 pub use captured::{Captured, Direction, Entry, MediaFact, Quality, SipMessage, TraceEvent};

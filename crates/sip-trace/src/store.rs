@@ -233,13 +233,13 @@ impl Store {
         }
     }
 
-    /// Empties a trace for good, unless it is that of a live call: any peer can send an INVITE with that `Call-ID`.
+    pub(crate) fn is_live(&self, call_id: &[u8]) -> bool {
+        self.get(call_id).is_some_and(|(trace, _)| trace.is_live)
+    }
+
+    /// Empties a trace for good.
     pub(crate) fn withhold(&mut self, call_id: &[u8]) {
-        self.write(call_id, 0, |trace, arena| {
-            if !trace.is_live {
-                trace.withhold(arena);
-            }
-        });
+        self.write(call_id, 0, CallTrace::withhold);
     }
 
     /// Marks a call as ended, so that its trace may be dropped.

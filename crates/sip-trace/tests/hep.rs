@@ -106,6 +106,39 @@ fn messages_at_the_collector() {
 }
 
 #[test]
+fn withheld_messages_are_not_sent() {
+    let collector = UdpSocket::bind("127.0.0.1:0").expect("a socket");
+    collector
+        .set_read_timeout(Some(Duration::from_secs(60)))
+        .expect("a socket");
+    let (capture, owner) = start(collector.local_addr().expect("bound").to_string());
+    let flow = Flow::new(
+        Transport::Udp,
+        ([127, 0, 0, 1], 5060).into(),
+        ([127, 0, 0, 1], 5061).into(),
+    );
+    // No message is due before the shutdown, however slow this test runs.
+    let at = Instant::now() + Duration::from_secs(600);
+    capture.begin(b"live");
+    for call_id in ["refused", "live"] {
+        capture.sent(&message(call_id), flow, at);
+        capture.withhold(call_id.as_bytes());
+        capture.sent(&message(call_id), flow, at);
+    }
+    capture.withhold(b"admitted");
+    capture.begin(b"admitted");
+    capture.sent(&message("admitted"), flow, at);
+    owner.shutdown();
+
+    let mut buffer = vec![0; 65_536];
+    for expected in ["live", "live", "admitted"] {
+        let length = collector.recv(&mut buffer).expect("a packet");
+        assert_eq!(chunks(&buffer[..length])[&17], expected.as_bytes());
+    }
+    assert_eq!(capture.counters().hep_dropped, 0);
+}
+
+#[test]
 fn unsent_messages_are_counted() {
     let (capture, owner) = start("no-such-host.invalid:9060".to_owned());
     let flow = Flow::new(

@@ -16,12 +16,15 @@ use tandem_sip_proto::masked;
 use crate::call_id::call_id;
 use crate::clock::Clock;
 use crate::hep_queue::{HepQueue, QueuedMessage};
+use crate::withheld::Withheld;
 use crate::{Bounds, Capture, Direction};
 
-/// The most messages that wait to be sent to Homer. More are dropped and counted. With a round every 20 ms, this allows
-/// 400,000 messages a second.
-pub const HEP_QUEUE: usize = 8192;
-/// The time between two rounds, each of which empties the queue. The SIP thread does not wake the sender, because that
+/// The most messages that wait to be sent to Homer. More are dropped and counted. Each waits for half a second, so this allows
+/// 120,000 messages a second.
+pub const HEP_QUEUE: usize = 65_536;
+/// How long a message waits. An INVITE is queued before the gateway knows whether it must be withheld.
+const DELAY: Duration = Duration::from_millis(500);
+/// The time between two rounds, each of which sends the messages that are due. The SIP thread does not wake the sender, because that
 /// would cost more than recording the message.
 const ROUND: Duration = Duration::from_millis(20);
 /// The time until a host name that was not found is looked up again.
@@ -57,6 +60,8 @@ impl HepOwner {
         let exporter = Exporter {
             config,
             queue,
+            next: None,
+            withheld: hep.withheld().clone(),
             dropped,
             stop: Arc::clone(&stop),
             target: None,
@@ -81,6 +86,9 @@ impl HepOwner {
 struct Exporter {
     config: HepConfig,
     queue: Receiver<QueuedMessage>,
+    /// The oldest message, which has left the queue and is not due yet.
+    next: Option<QueuedMessage>,
+    withheld: Withheld,
     dropped: Arc<AtomicU64>,
     stop: Arc<AtomicBool>,
     target: Option<(UdpSocket, SocketAddr)>,
@@ -93,7 +101,11 @@ impl Exporter {
             // Read before the round, so that all messages from before the shutdown are still sent.
             let is_last = self.stop.load(Ordering::Acquire);
             let clock = Clock::read();
-            while let Ok(queued) = self.queue.try_recv() {
+            let delay = if is_last { Duration::ZERO } else { DELAY };
+            while let Some(queued) = self.take_older_than(delay) {
+                if self.withheld.contains(call_id(&queued.octets)) {
+                    continue;
+                }
                 if !self.send(&queued, clock) {
                     self.dropped.fetch_add(1, Ordering::Relaxed);
                 }
@@ -103,6 +115,13 @@ impl Exporter {
             }
             std::thread::park_timeout(ROUND);
         }
+    }
+
+    fn take_older_than(&mut self, age: Duration) -> Option<QueuedMessage> {
+        if self.next.is_none() {
+            self.next = self.queue.try_iter().next();
+        }
+        self.next.take_if(|queued| queued.at.elapsed() >= age)
     }
 
     fn send(&mut self, queued: &QueuedMessage, clock: Clock) -> bool {
