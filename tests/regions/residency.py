@@ -4,7 +4,7 @@ import json
 from carrier import Carrier
 from job_counter import JobCounter
 from phone import header
-from world import ALL_ROLES, GATEWAY, World, until
+from world import ALL_ROLES, GATEWAY, HTTP_PORT, World, until
 
 LAYOUT = {11: ALL_ROLES, 12: GATEWAY, 21: GATEWAY, 31: GATEWAY}
 CALLER = "+4930123456"
@@ -53,6 +53,9 @@ def nearest_worker():
                 until("the worker in ap gets the new jobs", lambda: len(in_ap.jobs) >= 6)
                 jobs = [len(worker.jobs) for worker in (in_eu, in_us, in_ap)]
                 assert jobs == [0, 3, 6], f"the workers in eu, us and ap have {jobs} jobs"
+                # Only the agents of bound calls are kept from the address of their worker.
+                assert in_ap.urls == 3 * [f"ws://{gateway.ip}:{HTTP_PORT}".encode()], in_ap.urls
+                assert not in_us.urls, in_us.urls
 
 
 def bound_calls_stay():

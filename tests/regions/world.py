@@ -116,6 +116,7 @@ class Node(Host):
         self.config_file.write_text(f"""
             node = {{id = {self.number}, region = "{self.region}", roles = {json.dumps(self.roles)}}}
             http.listen = "{self.ip}:{HTTP_PORT}"
+            http.region_url = "ws://{self.ip}:{HTTP_PORT}"
             grpc.listen = "{self.ip}:7882"
             webrtc.listen = "{self.ip}:7885"
             sip = {{answer = "at-once", listeners = [{{transport = "udp", address = "{self.ip}:5060"}}]}}

@@ -141,6 +141,7 @@ async fn start(
         rooms.here().clone(),
         config.keys.clone(),
         notifier.livekit_events(),
+        config.region_url.as_deref(),
     );
     let handles = handles(
         &config,

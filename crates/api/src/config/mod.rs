@@ -60,6 +60,8 @@ pub struct ApiConfig {
     pub relayed: RelayedParticipants,
     /// The TURN server of this node, if it has one.
     pub ice_servers: Option<IceServers>,
+    /// A WebSocket URL that leads only to nodes of this region, for the agents of rooms that are bound to regions.
+    pub region_url: Option<String>,
     /// The SIP address of the test phone. If set, the page for calls is served, which contains the key of `tandem dev`.
     pub test_phone: Option<SocketAddr>,
     /// Addresses that outbound trunks must not have, besides those of the servers themselves.

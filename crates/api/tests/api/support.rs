@@ -162,6 +162,7 @@ impl Servers {
                 agents: false,
             },
             ice_servers: None,
+            region_url: None,
         };
         let metrics = METRICS.clone();
         let (coordination, coordination_owner) =

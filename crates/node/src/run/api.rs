@@ -56,6 +56,7 @@ pub(super) fn api_config(
             agents: config.webrtc.relay_agents,
         },
         ice_servers: webrtc.and_then(|webrtc| webrtc.ice_servers(config)),
+        region_url: config.http.region_url.clone(),
         // `start_test_phone` sets the address once the phone has bound its port.
         test_phone: None,
         sounds: config.sounds.keys().cloned().collect(),

@@ -49,6 +49,8 @@ pub struct Agents {
     keys: Keys,
     /// `None` without receivers of webhooks.
     events: Option<EventQueue>,
+    /// A URL that leads only to nodes of this region, if the operator has named one.
+    region_url: Option<Arc<str>>,
     state: Arc<Mutex<State>>,
 }
 
@@ -76,19 +78,22 @@ pub(crate) struct RegisteredWorker {
 }
 
 impl Agents {
-    /// `events` is `None` if webhooks in LiveKit's form have no receiver.
+    /// `events` is `None` if webhooks in LiveKit's form have no receiver. The agents of rooms that are bound to
+    /// regions connect to `region_url`; without it, to the URL of their worker.
     #[must_use]
     pub fn new(
         coordination: Coordination,
         rooms: Rooms,
         keys: Keys,
         events: Option<EventQueue>,
+        region_url: Option<&str>,
     ) -> Self {
         Self {
             coordination,
             rooms,
             keys,
             events,
+            region_url: region_url.map(Arc::from),
             state: Arc::default(),
         }
     }
@@ -185,6 +190,14 @@ impl Agents {
             agents: self.clone(),
             registration,
         })
+    }
+
+    /// The URL that replaces the worker's own, which may lead to a node that a bound room refuses. Other agents keep theirs,
+    /// so that they can follow their room to another region.
+    fn url_for(&self, room: &RoomName) -> Option<String> {
+        let url = self.region_url.as_deref()?;
+        let residency = self.rooms.residency(room)?;
+        residency.is_restricted().then(|| url.to_owned())
     }
 
     /// Builds the report only if webhooks have a receiver.
@@ -344,6 +357,7 @@ impl RegisteredWorker {
             tracing::debug!(job = %job.id, worker = %id, room = %job.room.sid, "a job is assigned");
             Some(wire::JobAssignment {
                 job: Some(to_wire::job(job)),
+                url: self.agents.url_for(&job.room.name),
                 token,
             })
         });

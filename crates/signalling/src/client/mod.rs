@@ -246,8 +246,9 @@ impl Signal {
             return Ok(());
         }
         let code = ReasonCode::OutsideRegions.code();
-        let text =
-            format!("{code}: this room must never leave {residency}: connect to a node there");
+        let text = format!(
+            "{code}: this room must never leave {residency}: connect to a node there; for agents, set http.region_url"
+        );
         Err((StatusCode::FORBIDDEN, text))
     }
 

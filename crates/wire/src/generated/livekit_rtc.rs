@@ -913,6 +913,8 @@ pub struct AvailabilityResponse {
 pub struct JobAssignment {
     #[prost(message, optional, tag = "1")]
     pub job: ::core::option::Option<crate::livekit::Job>,
+    #[prost(string, optional, tag = "2")]
+    pub url: ::core::option::Option<::prost::alloc::string::String>,
     #[prost(string, tag = "3")]
     pub token: ::prost::alloc::string::String,
 }

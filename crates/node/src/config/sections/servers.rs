@@ -9,7 +9,7 @@ use tandem_limits::LocalSites;
 
 use super::loopback;
 use crate::config::duration::Timeout;
-use crate::config::syntax::{address_like, socket_address};
+use crate::config::syntax::{address_like, parse_text, socket_address};
 use crate::config::values::Secret;
 
 /// HTTP server for Twirp, REST, health and metrics.
@@ -27,6 +27,10 @@ pub struct Http {
     /// Timeout of a request.
     #[serde(with = "Timeout")]
     pub request_timeout: Duration,
+    /// A URL that leads only to nodes of this region, such as `wss://eu.example.com`. The agents of calls that are bound to
+    /// regions connect to it; by default to the URL of their worker.
+    #[serde(deserialize_with = "websocket_url")]
+    pub region_url: Option<String>,
     /// The only host names and pages that are served, also by gRPC and SIP over WebSocket. Set by `tandem dev`; not a key.
     #[serde(skip)]
     pub local_sites: Option<LocalSites>,
@@ -41,6 +45,7 @@ impl Default for Http {
             max_body_bytes: 10 << 20,
             // LiveKit's SDKs also give up after 30 s.
             request_timeout: Duration::from_secs(30),
+            region_url: None,
             local_sites: None,
         }
     }
@@ -81,4 +86,13 @@ fn metrics_address<'de, D: Deserializer<'de>>(
     deserializer: D,
 ) -> Result<Option<SocketAddr>, D::Error> {
     address_like("127.0.0.1:6789", deserializer).map(Some)
+}
+
+fn websocket_url<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D::Error> {
+    parse_text(deserializer, |text| match text.split_once("://") {
+        Some(("ws" | "wss", host)) if !host.is_empty() => Ok(Some(text.to_owned())),
+        Some(_) | None => Err(format!(
+            "{text:?} is not a WebSocket URL: write one such as \"wss://eu.example.com\""
+        )),
+    })
 }
