@@ -249,7 +249,7 @@ export interface AdminResponses {
   ListHistory: {entries: HistoryEntry[]; next_page_token: string};
   ListSIPPresence: {items: Presence[]; next_page?: {after_id: string}};
   ListSIPServer: {items: SipServer[]};
-  ListTrunkHealth: {items: TrunkHealth[]};
+  ListTrunkHealth: {items: TrunkHealth[]; unreachable_nodes: number};
   Rollback: Plan;
   TraceCall: CallTrace;
   Undrain: ClusterStatus;

@@ -1,5 +1,5 @@
 import {Pencil, Phone, Trash2} from "lucide-preact";
-import {Badge, Card, Empty, type Tone} from "../../shared/components";
+import {Alert, Badge, Card, Empty, type Tone} from "../../shared/components";
 import {PhoneSettings, Phones} from "../accounts/Phones";
 import {admin, noteWrite, request} from "../api/client";
 import type {CatalogObject, TrunkHealth} from "../api/messages";
@@ -9,7 +9,7 @@ import {Timeline} from "../history/Timeline";
 import {link} from "../shell/location";
 import {CommentField, Confirm, DialogButton} from "../ui/dialogs";
 import {Loaded, toast} from "../ui/feedback";
-import {capitalized} from "../ui/format";
+import {capitalized, count} from "../ui/format";
 import {Facts, Page, Table, type Column} from "../ui/layout";
 import {isWithin, objectLink, type Kind} from "./kinds";
 import {flatten, loadObject, titleOf, useTrunkNames} from "./objects";
@@ -42,8 +42,10 @@ const HEALTH_COLUMNS: Column<TrunkHealth>[] = [
 
 function Health({id}: {id: string}) {
   const query = useQuery("live", () => admin("ListTrunkHealth", {trunk_ids: [id]}));
+  const missing = query.data?.unreachable_nodes ?? 0;
   return (
     <Card title="Health" flush>
+      {missing > 0 && <Alert tone="warning">The probes of {count(missing, "unreachable node")} are missing.</Alert>}
       <Loaded query={query}>
         {({items}) => (
           <Table
