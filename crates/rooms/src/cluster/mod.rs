@@ -229,13 +229,6 @@ impl Cluster {
         Some(self.local.as_ref()?.shared_nodes.watch())
     }
 
-    /// Whether this node opens new rooms.
-    #[must_use]
-    pub fn accepts_new_rooms(&self) -> bool {
-        let local = self.local.as_ref();
-        local.is_none_or(|local| local.view().opens_rooms())
-    }
-
     /// Whether rooms may be on other nodes.
     #[must_use]
     pub fn has_other_nodes(&self) -> bool {
