@@ -23,13 +23,13 @@ def field(number, octets):
 
 
 class JobCounter:
-    """A worker at a node, for a `with` block. `jobs` has the ids of the jobs that it was assigned, and `urls` the URLs
-    that these have named.
+    """A worker at a node, for a `with` block. `jobs` has the ids of the jobs that it was assigned, and `urls` the URL
+    of each job that has named one.
     """
 
     def __init__(self, node, agent_name):
         self.jobs = set()
-        self.urls = []
+        self.urls = {}
         self.socket = node.world.phone_hosts[node.region].socket(socket.SOCK_STREAM)
         self.socket.connect((node.ip, HTTP_PORT))
         lines = [
@@ -76,5 +76,6 @@ class JobCounter:
                     self.send(BINARY, field(AVAILABILITY, field(1, job) + b"\x10\x01"))
                 elif payload[0] >> 3 == ASSIGNMENT:
                     # The URL is followed by the token, which is the third field.
-                    self.urls += re.findall(rb"ws://[\w.:]+(?=\x1a)", payload)
+                    if url := re.search(rb"ws://[\w.:]+(?=\x1a)", payload):
+                        self.urls[job] = url[0].decode()
                     self.jobs.add(job)

@@ -54,7 +54,7 @@ def nearest_worker():
                 jobs = [len(worker.jobs) for worker in (in_eu, in_us, in_ap)]
                 assert jobs == [0, 3, 6], f"the workers in eu, us and ap have {jobs} jobs"
                 # Only the agents of bound calls are kept from the address of their worker.
-                assert in_ap.urls == 3 * [f"ws://{gateway.ip}:{HTTP_PORT}".encode()], in_ap.urls
+                assert list(in_ap.urls.values()) == 3 * [f"ws://{gateway.ip}:{HTTP_PORT}"], in_ap.urls
                 assert not in_us.urls, in_us.urls
 
 

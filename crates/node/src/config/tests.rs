@@ -222,6 +222,12 @@ fn cluster_mistakes() {
 }
 
 #[test]
+fn region_url_needs_a_scheme() {
+    let found = mistakes("[http]\nregion_url = \"eu.example.com\"\n");
+    assert!(found[0].contains("is not a WebSocket URL"), "{found:?}");
+}
+
+#[test]
 fn unknown_key_suggests_nearest() {
     let text = "[http]\nlisen = \"127.0.0.1:1\"\n[sips]\n[sip.limits]\n  transaction = 1\n";
     assert_eq!(
