@@ -4,6 +4,8 @@
 //!
 //! `session` decides what each message does, with `auth`, `frame` and `stun`. These modules have neither sockets nor a
 //! clock. `udp` and `tls` own the sockets of clients, and `relay` those towards the WebRTC port.
+//!
+//! [`public_ip()`] is a STUN client. It is here because it shares `stun`.
 
 mod auth;
 mod client;
@@ -11,6 +13,7 @@ mod config;
 mod frame;
 mod lease;
 mod limits;
+mod public_ip;
 mod quota;
 mod refusal;
 mod relay;
@@ -24,6 +27,7 @@ mod udp;
 pub use auth::Credentials;
 pub use config::TurnConfig;
 pub use lease::Lease;
+pub use public_ip::public_ip;
 pub use refusal::Refusal;
 pub use server::{Turn, TurnOwner, start};
 

@@ -10,6 +10,7 @@ mod config;
 mod dev;
 mod help;
 mod invocation;
+mod public_ip;
 mod recording;
 
 use std::io::{self, Write};
@@ -21,6 +22,7 @@ pub use self::args::ServeArgs;
 use self::args::{BackupArgs, ConfigCommand, RestoreArgs, VerifyArgs};
 pub use self::dev::DevArgs;
 pub use self::invocation::invoke;
+use self::public_ip::PublicIpArgs;
 use self::recording::RecordingCommand;
 pub use tandem_cli::Fault;
 
@@ -66,6 +68,8 @@ pub enum ClientCommand {
     BackupVerify(VerifyArgs),
     /// Create the first node of a new cluster from a backup; the node must not run
     Restore(RestoreArgs),
+    /// Print the public address of this host, as a STUN server sees it
+    PublicIp(PublicIpArgs),
     /// Show the versions of this command and of all nodes
     Version(VersionArgs),
     /// Print the completion script for a shell
@@ -90,6 +94,7 @@ pub fn run(command: ClientCommand) -> Result<(), Fault> {
         ClientCommand::Backup(args) => backup::run_backup(&args, out),
         ClientCommand::BackupVerify(args) => backup::run_verify(&args, out),
         ClientCommand::Restore(args) => backup::run_restore(&args, out),
+        ClientCommand::PublicIp(args) => public_ip::run(&args, out),
         ClientCommand::Version(args) => args.run(out),
         ClientCommand::Completion { shell } => completion::run(shell, out),
     }?;
