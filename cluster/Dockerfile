@@ -1,17 +1,22 @@
-# Builds Tandem and runs it as its own user: `docker build -f cluster/Dockerfile -t tandem .`
-FROM rust:1-bookworm AS build
+# Builds the image from the sources: `docker build -f cluster/Dockerfile -t tandem .`
+# It has the same files and settings as the image of cluster/packages/build.
+FROM rust:1.95-bookworm AS build
+RUN apt-get update && apt-get install -y --no-install-recommends busybox-static
 WORKDIR /src
 COPY . .
-RUN cargo build --release --bin tandem
+RUN cluster/packages/static-binary /tandem --release
+RUN cluster/packages/image-root /tandem /image && mkdir /empty
 
-FROM debian:bookworm-slim
-RUN apt-get update && apt-get install -y --no-install-recommends curl && rm -rf /var/lib/apt/lists/* \
-    && useradd --system --create-home --home-dir /var/lib/tandem tandem
-COPY --from=build /src/target/release/tandem /usr/local/bin/tandem
-USER tandem
+FROM scratch
+COPY --from=build /image /
+# A new volume gets the owner of this directory.
+COPY --from=build --chown=1000:1000 /empty /var/lib/tandem
+# A number, because Kubernetes cannot check `runAsNonRoot` against a name.
+USER 1000:1000
+ENV PATH=/usr/bin:/bin
 WORKDIR /var/lib/tandem
 VOLUME /var/lib/tandem
-# HTTP, gRPC, other nodes, WebRTC, SIP. RTP needs the host's network, because it uses thousands of ports.
-EXPOSE 7880 7882 7883 7881 7885/udp 5060/udp 5060/tcp
+# RTP needs the host's network, because it uses thousands of ports.
+EXPOSE 5060/tcp 7880/tcp 7881/tcp 7882/tcp 7883/tcp 5060/udp 7883/udp 7885/udp
 ENTRYPOINT ["tandem"]
 CMD ["serve", "--config", "/etc/tandem/node.toml"]

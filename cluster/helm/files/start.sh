@@ -1,9 +1,17 @@
-# Completes the configuration for this pod, and runs the node.
+# Completes the configuration for this pod, and runs the node. Arguments go to public-ip.sh.
 set -eu
 umask 077
-export NODE_ID=$((${POD_NAME##*-} + 1))
+ordinal=${POD_NAME##*-}
+export NODE_ID=$((FIRST_NODE_ID + ordinal))
 export ROLES='["gateway", "rooms"]'
-[ "$NODE_ID" -gt "$VOTERS" ] || ROLES='["voter", "gateway", "rooms"]'
+[ "$ordinal" -ge "$VOTERS" ] || ROLES='["voter", "gateway", "rooms"]'
+
+# Without its address the pod fails, and Kubernetes starts it again. With a private one, its calls would have no audio.
+if [ $# -gt 0 ]; then
+    PUBLIC_IP=$(sh /etc/tandem/config/public-ip.sh "$@")
+    export PUBLIC_IP
+    echo "the public address is $PUBLIC_IP"
+fi
 
 # "@NAME@" becomes the variable as a TOML value, and $NAME the variable as part of a string.
 awk '{

@@ -6,6 +6,19 @@
 {{ .Release.Name }}-nodes.{{ .Release.Namespace }}.svc
 {{- end }}
 
+{{- define "tandem.clusterName" -}}
+{{ .Values.clusterName | default .Release.Name }}
+{{- end }}
+
+{{/* The node's configuration as YAML. */}}
+{{- define "tandem.config" -}}
+{{ mergeOverwrite (tpl (.Files.Get "files/node.yaml") . | fromYaml) .Values.config | toYaml }}
+{{- end }}
+
+{{- define "tandem.metricsPort" -}}
+{{ include "tandem.config" . | fromYaml | dig "metrics" "listen" ":7880" | splitList ":" | last }}
+{{- end }}
+
 {{- define "tandem.secret" -}}
 {{ .Values.existingSecret | default .Release.Name }}
 {{- end }}

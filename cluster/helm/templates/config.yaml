@@ -1,4 +1,4 @@
-{{- $config := mergeOverwrite (tpl (.Files.Get "files/node.yaml") . | fromYaml) .Values.config }}
+{{- $config := include "tandem.config" . | fromYaml }}
 apiVersion: v1
 kind: ConfigMap
 metadata:

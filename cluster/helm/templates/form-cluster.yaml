@@ -20,6 +20,7 @@ spec:
             - http://{{ $.Release.Name }}-{{ . }}.{{ include "tandem.domain" $ }}:7880
             {{- end }}
           {{- include "tandem.container" . | nindent 10 }}
+            - {name: JOIN_URL, value: {{ quote .Values.join }}}
           volumeMounts:
             - {name: config, mountPath: /etc/tandem/config, readOnly: true}
       volumes:

@@ -1,6 +1,3 @@
-{{- if not (has (int .Values.voters) (list 1 3 5)) }}
-{{- fail (printf "voters is %v: set it to 1, 3 or 5" .Values.voters) }}
-{{- end }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -27,7 +24,7 @@ spec:
       annotations:
         checksum/config: {{ include (print .Template.BasePath "/config.yaml") . | sha256sum | quote }}
         prometheus.io/scrape: "true"
-        prometheus.io/port: "7880"
+        prometheus.io/port: {{ include "tandem.metricsPort" . | quote }}
     spec:
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
@@ -40,11 +37,15 @@ spec:
       containers:
         - name: tandem
           command: [sh, /etc/tandem/config/start.sh]
+          {{- with .Values.publicIp.source }}
+          args: {{ list . (get $.Values.publicIp .) | compact | toJson }}
+          {{- end }}
           {{- include "tandem.container" . | nindent 10 }}
             - {name: TANDEM_VAULT_KEY, valueFrom: {secretKeyRef: {name: {{ include "tandem.secret" . }}, key: vault.key}}}
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
             - {name: LIVEKIT_URL, value: "http://$(POD_IP):7880"}
+            - {name: FIRST_NODE_ID, value: {{ int .Values.firstNodeId | quote }}}
             - {name: VOTERS, value: {{ quote .Values.voters }}}
             {{- range .Values.env }}
             - {{ toJson . }}

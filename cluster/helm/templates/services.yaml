@@ -12,6 +12,8 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ .Release.Name }}-nodes
+  labels: {{ include "tandem.selector" . }}
+  annotations: {{ toJson .Values.nodeServiceAnnotations }}
 spec:
   clusterIP: None
   # Nodes must find each other before they are ready.
@@ -19,3 +21,4 @@ spec:
   selector: {{ include "tandem.selector" . }}
   ports:
     - {name: nodes, port: 7883}
+    - {name: metrics, port: {{ include "tandem.metricsPort" . }}}

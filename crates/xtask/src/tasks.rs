@@ -76,6 +76,11 @@ const GROUPS: &[Group] = &[
                 "tests/packages",
                 "Installs the packages, and runs nodes from them; needs root or sudo",
             ),
+            Task::script(
+                "test deployment",
+                "tests/deployment/run",
+                "The part of `test packages` that runs compose.yaml and the chart; needs root or sudo",
+            ),
         ],
     },
     Group {

@@ -1,0 +1,36 @@
+{{- /* Refuses values that would install, but not work. This file renders nothing. */}}
+{{- if .Values.join }}
+  {{- if not (regexMatch "^https?://" .Values.join) }}
+    {{- fail (printf "join is %q: set it to the URL of the cluster's API, such as https://sip.example.com" .Values.join) }}
+  {{- end }}
+  {{- if not .Values.clusterName }}
+    {{- fail "clusterName is empty: with join, set it to the name that `tandem cluster status` shows" }}
+  {{- end }}
+  {{- if not .Values.existingSecret }}
+    {{- fail "existingSecret is empty: with join, copy the Secret of the first region, and name it here" }}
+  {{- end }}
+  {{- if not .Values.nodeDomain }}
+    {{- fail "nodeDomain is empty: with join, set it to a domain in which the other regions find these pods" }}
+  {{- end }}
+  {{- if not (has (int .Values.voters) (until 5)) }}
+    {{- fail (printf "voters is %v: with join, set it to 0 to 4" .Values.voters) }}
+  {{- end }}
+{{- else if not (has (int .Values.voters) (list 1 3 5)) }}
+  {{- fail (printf "voters is %v: set it to 1, 3 or 5" .Values.voters) }}
+{{- end }}
+
+{{- if lt (int .Values.firstNodeId) 1 }}
+  {{- fail (printf "firstNodeId is %v: set it to 1 or more" .Values.firstNodeId) }}
+{{- end }}
+
+{{- with .Values.publicIp }}
+  {{- if not (has .source (list "" "stun" "aws" "gcp" "url")) }}
+    {{- fail (printf "publicIp.source is %q: set it to stun, aws, gcp or url" .source) }}
+  {{- end }}
+  {{- if and (eq .source "stun") (not (regexMatch ":[0-9]+$" .stun)) }}
+    {{- fail (printf "publicIp.stun is %q: set it to HOST:PORT of a STUN server" .stun) }}
+  {{- end }}
+  {{- if and (eq .source "url") (not (hasPrefix "http://" .url)) }}
+    {{- fail (printf "publicIp.url is %q: set it to an http:// URL that returns the address as text" .url) }}
+  {{- end }}
+{{- end }}
