@@ -47,7 +47,8 @@ fn check_dependencies_and_workflow(report: &mut Report) {
     } else {
         println!("== advisories are skipped: their database cannot be downloaded");
     }
-    report.step("workflow", command("actionlint .github/workflows/ci.yml"));
+    let workflows = "actionlint .github/workflows/ci.yml .github/workflows/release.yml";
+    report.step("workflow", command(workflows));
 }
 
 pub(crate) fn generate(_: &[&str]) -> bool {
