@@ -54,6 +54,8 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: cargo xtask book
+        env:
+          SOURCE_URL: ${{ github.server_url }}/${{ github.repository }}/blob/${{ github.sha }}
       - run: tar -czf target/tandem-book.tar.gz -C target book
       - uses: actions/upload-artifact@v4
         with:
