@@ -93,6 +93,7 @@ pub(crate) fn ci(_: &[&str]) -> bool {
         let _ = started.try_send(());
     });
     report.step("phones", command("tests/long/run --hold 10"));
+    report.step("sipp", command("tests/long/sipp --short"));
     report.step("regions", command("tests/regions/run"));
     report.step("agents", command("tests/agents/run"));
     report.step("guests", command("tests/guests/run"));

@@ -52,6 +52,11 @@ const GROUPS: &[Group] = &[
                 "Short calls with baresip, Linphone, PJSIP, diago and JAIN-SIP",
             ),
             Task::script(
+                "test sipp",
+                "tests/long/sipp --short",
+                "Every scenario of the SIPp kit, with short calls",
+            ),
+            Task::script(
                 "test regions",
                 "tests/regions/run",
                 "Clusters in three simulated regions; needs root or sudo",
@@ -90,6 +95,11 @@ const GROUPS: &[Group] = &[
                 "long phones",
                 "tests/long/run",
                 "Calls with five phones of other projects, which hold for two minutes",
+            ),
+            Task::script(
+                "long sipp",
+                "tests/long/sipp",
+                "The SIPp kit with calls of 60 s, at `tandem dev` and `cluster/local`",
             ),
             Task::script(
                 "long soak",
@@ -210,6 +220,11 @@ const GROUPS: &[Group] = &[
                 "bench calls",
                 "loadtest/run",
                 "Calls and packets beside SIPp; with --peers beside Kamailio and rtpengine",
+            ),
+            Task::script(
+                "bench sipp",
+                "loadtest/sipp/run",
+                "SIPp at any cluster, at rising rates; --help lists the options",
             ),
             Task::script(
                 "bench cluster",

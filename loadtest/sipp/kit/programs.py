@@ -1,0 +1,134 @@
+"""SIPp, and the tunnel that gives it TLS."""
+import re
+import shlex
+import shutil
+import socket
+import subprocess
+import textwrap
+import time
+from collections import Counter
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from . import KitError
+
+SCENARIOS = Path(__file__).resolve().parents[1] / "scenarios"
+INCLUDE = re.compile(r"^( *)<!-- include (\S+) -->\n", re.MULTILINE)
+# One second of 1 kHz in PCMU: the digital milliwatt of G.711, table 6.
+TONE = bytes.fromhex("1e0b0b1e9e8b8b9e") * 1000
+# Timer B of RFC 3261.
+RESPONSE_SECONDS = 32
+START_SECONDS = 20
+
+
+def assemble(path):
+    """The text of a scenario with its parts. SIPp itself cannot include files."""
+    return INCLUDE.sub(lambda found: textwrap.indent(assemble(SCENARIOS / "parts" / found[2]), found[1]), path.read_text("utf-8"))
+
+
+def free_port(ip):
+    """A port that is free for both UDP and TCP."""
+    for _ in range(100):
+        with socket.socket() as tcp, socket.socket(type=socket.SOCK_DGRAM) as udp:
+            tcp.bind((ip, 0))
+            try:
+                udp.bind(tcp.getsockname())
+            except OSError:
+                continue
+            return tcp.getsockname()[1]
+    raise KitError(f"{ip} has no free port: end other load tests")
+
+
+class Program:
+    """A child process whose command line and output are in `folder`. Leaving the `with` ends it."""
+
+    def __init__(self, command, package, folder, name):
+        if not shutil.which(command[0]):
+            raise KitError(f"{command[0]} is missing: install it, on Debian with `apt install {package}`")
+        command = [str(word) for word in command]
+        (folder / f"{name}.sh").write_text(shlex.join(command) + "\n")
+        self._output = folder / f"{name}.out"
+        with self._output.open("w") as output:
+            self._process = subprocess.Popen(command, cwd=folder, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        self._process.kill()
+        self._process.wait()
+
+    def wait_until_bound(self, ip, port, kind):
+        """Waits until the program has opened its port."""
+        # Trying to bind the port could take it away from the program.
+        table = Path("/proc/net") / kind
+        address = f"{socket.inet_aton(ip)[::-1].hex()}:{port:04x}".upper()
+        deadline = time.monotonic() + START_SECONDS
+        while address not in table.read_text():
+            if self._process.poll() is not None or time.monotonic() > deadline:
+                raise self._failure()
+            time.sleep(0.01)
+
+    def _failure(self):
+        return KitError(f"{self._process.args[0]} has failed: see {self._output}\n{self._output.read_text(errors='replace')[-500:]}")
+
+
+class TlsTunnel(Program):
+    """Carries a TCP connection over TLS, and checks the server's certificate. Debian 12's SIPp is built without TLS."""
+
+    def __init__(self, ip, server, ca, folder):
+        port = free_port(ip)
+        self.address = f"{ip}:{port}"
+        trust = f",cafile={ca}" if ca else ""
+        listener = f"TCP4-LISTEN:{port},bind={ip},nodelay"
+        super().__init__(["socat", listener, f"OPENSSL:{server},bind={ip},nodelay{trust}"], "socat", folder, "tunnel")
+        self._ip = ip
+        self._port = port
+
+    def wait_until_ready(self):
+        self.wait_until_bound(self._ip, self._port, "tcp")
+
+
+@dataclass
+class Log:
+    """The lines that a scenario has logged."""
+
+    completed: int = 0
+    set_up_ms: list = field(default_factory=list)
+    # Tandem's requests in dialogs, by method.
+    requests: Counter = field(default_factory=Counter)
+
+
+class Sipp(Program):
+    """One run of a scenario. `folder` gets all files that are needed to repeat it."""
+
+    def __init__(self, scenario, options, folder):
+        (folder / f"{scenario}.xml").write_text(assemble(SCENARIOS / f"{scenario}.xml"), "utf-8")
+        (folder / "tone.ulaw").write_bytes(TONE)
+        self._log = folder / f"{scenario}.log"
+        self._log.write_text("")
+        # SIPp replaces the file of an earlier run only if it has an error itself.
+        (folder / f"{scenario}.errors").unlink(missing_ok=True)
+        command = ["sipp", "-sf", f"{scenario}.xml", *options, "-nostdin", "-ci", "127.0.0.1", "-buff_size", 4 << 20,
+                   "-recv_timeout", RESPONSE_SECONDS * 1000, "-trace_logs", "-log_file", self._log.name,
+                   "-trace_err", "-error_file", f"{scenario}.errors"]
+        super().__init__(command, "sip-tester", folder, scenario)
+
+    def has_ended(self):
+        """Raises KitError if SIPp could not run the scenario. Its status 1 only means that calls have failed."""
+        status = self._process.poll()
+        if status not in (None, 0, 1):
+            raise self._failure()
+        return status is not None
+
+    def log(self):
+        log = Log()
+        for line in self._log.read_text().splitlines():
+            match line.split():
+                case ["completed"]:
+                    log.completed += 1
+                case ["set-up", started, answered]:
+                    log.set_up_ms.append(int(answered) - int(started))
+                case ["request", method]:
+                    log.requests[method] += 1
+        return log

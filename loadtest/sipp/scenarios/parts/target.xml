@@ -1,0 +1,1 @@
+<ereg regexp="sips?:[^>]*" search_in="hdr" header="Contact:" assign_to="target"/>
