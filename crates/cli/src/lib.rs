@@ -14,6 +14,7 @@ mod commands;
 mod fault;
 mod files;
 mod input;
+mod names;
 mod output;
 mod private_file;
 mod private_files;

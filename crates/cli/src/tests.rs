@@ -395,7 +395,7 @@ fn get_single_rule() {
         outcome
             .expect_err("there is none")
             .to_string()
-            .starts_with("no dispatch rule has the id SDR_2")
+            .starts_with("no dispatch rule has the id or name SDR_2")
     );
 }
 

@@ -11,6 +11,7 @@ use tandem_wire::admin::{
 use crate::Fault;
 use crate::args::{Common, WriteArgs};
 use crate::client::{Client, methods};
+use crate::names::Named;
 use crate::output::table::{Cell, Column, record, rows};
 use crate::output::{show, show_item};
 use crate::view::View;
@@ -62,11 +63,11 @@ pub struct PlacementArgs {
     /// Destination country as ISO 3166-1 alpha-2; omit it for a trunk without a country
     #[arg(long, value_name = "COUNTRY", default_value = "")]
     pub country: String,
-    /// Id of the call's trunk, inbound or outbound
-    #[arg(long, value_name = "ID", default_value = "")]
+    /// The call's trunk, inbound or outbound
+    #[arg(long, value_name = "NAME|ID", default_value = "")]
     pub trunk: String,
-    /// Id of the rule that takes an inbound call
-    #[arg(long, value_name = "ID", default_value = "")]
+    /// The rule that takes an inbound call
+    #[arg(long, value_name = "NAME|ID", default_value = "")]
     pub rule: String,
     /// Agent of the call; by default the first one of the rule, or any
     #[arg(long, value_name = "NAME", default_value = "")]
@@ -175,8 +176,8 @@ fn explain(args: &PlacementArgs, out: &mut dyn Write) -> Result<(), Fault> {
         country: args.country.clone(),
         region: args.region.clone(),
         call_id: args.call.clone(),
-        trunk_id: args.trunk.clone(),
-        rule_id: args.rule.clone(),
+        trunk_id: Named::TRUNK.id(&args.common.connection, &args.trunk)?,
+        rule_id: Named::RULE.id(&args.common.connection, &args.rule)?,
         agent_name: args.agent.clone(),
     };
     let placement =

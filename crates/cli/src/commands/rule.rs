@@ -13,6 +13,7 @@ use super::resource::{Resource, ResourceCommand};
 use crate::Fault;
 use crate::client::methods;
 use crate::input::{agents, list, map, pair};
+use crate::names::Named;
 use crate::output::table::{Cell, Column};
 use crate::view::View;
 
@@ -26,6 +27,7 @@ const RULE: Resource = Resource {
     id_key: "sip_dispatch_rule_id",
     ids_key: "dispatch_rule_ids",
     id_prefix: DispatchRuleId::PREFIX,
+    named: Named::RULE,
 };
 
 const COLUMNS: &[Column<SipDispatchRuleInfo>] = &[
@@ -55,7 +57,7 @@ pub(crate) type RuleCommand = ResourceCommand<RuleOptions, RuleFilter>;
 #[derive(Debug, Args)]
 pub struct RuleFilter {
     /// Only rules for one of these trunks
-    #[arg(long = "trunk", value_name = "ID", value_delimiter = ',')]
+    #[arg(long = "trunk", value_name = "NAME|ID", value_delimiter = ',')]
     trunk_ids: Vec<String>,
 }
 
@@ -66,7 +68,7 @@ pub struct RuleOptions {
     #[arg(long)]
     name: Option<String>,
     /// Trunks of the rule, separated by commas; "" stands for all trunks
-    #[arg(long = "trunks", alias = "trunk", value_name = "IDS")]
+    #[arg(long = "trunks", alias = "trunk", value_name = "NAMES|IDS")]
     #[serde(serialize_with = "list")]
     trunk_ids: Vec<String>,
     #[command(flatten)]
@@ -136,18 +138,22 @@ fn room_config<S: Serializer>(names: &[String], serializer: S) -> Result<S::Ok, 
 }
 
 pub(crate) fn run(command: RuleCommand, out: &mut dyn Write) -> Result<(), Fault> {
-    RULE.run(command, list_rules, out)
+    RULE.run(
+        command,
+        |ids, filter, view, out| list_rules(ids, &filter, view, out),
+        out,
+    )
 }
 
 fn list_rules(
     ids: Vec<String>,
-    filter: RuleFilter,
+    filter: &RuleFilter,
     view: &View,
     out: &mut dyn Write,
 ) -> Result<(), Fault> {
     let request = ListSipDispatchRuleRequest {
         dispatch_rule_ids: ids,
-        trunk_ids: filter.trunk_ids,
+        trunk_ids: Named::INBOUND_TRUNK.ids(&view.common.connection, &filter.trunk_ids)?,
         page: None,
     };
     view.show(

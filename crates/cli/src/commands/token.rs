@@ -78,7 +78,7 @@ struct Grants {
     /// Place and transfer calls
     #[arg(long)]
     sip_call: bool,
-    /// Limit --sip-call to the trunks with these ids
+    /// Limit --sip-call to the trunks with these ids. Names do not work, because a token is signed without a node
     #[arg(long, value_name = "IDS", value_delimiter = ',', requires = "sip_call")]
     sip_trunks: Option<Vec<String>>,
     /// Limit --sip-call to these countries and prefixes, such as DE,+1415

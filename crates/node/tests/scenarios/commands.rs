@@ -3,6 +3,7 @@
 mod accounts;
 mod everyday;
 mod import;
+mod names;
 mod safeguards;
 
 use std::fs;
@@ -245,7 +246,7 @@ fn documented_commands_parse() {
                     is_quoted ^= letter == '"';
                     letter == ' ' && !is_quoted
                 })
-                .take_while(|word| !["|", ">"].contains(word))
+                .take_while(|word| !word.starts_with(['|', '>', '<']))
                 .filter(|word| !word.is_empty())
                 .map(|word| word.trim_matches('"'));
             let parsed = Cli::try_parse_from(words);

@@ -197,7 +197,11 @@ pub(crate) fn run(command: &AccountCommand, out: &mut dyn Write) -> Result<(), F
             user,
             options,
             write,
-        } => create(options.fields(Some(user))?, write, out),
+        } => create(
+            options.fields(Some(user), &write.common.connection)?,
+            write,
+            out,
+        ),
         AccountCommand::Update(args) => update(args, out),
         AccountCommand::Get { account, view } => get(account, view, out),
         AccountCommand::Delete { accounts, write } => delete(accounts, write, out),
@@ -248,7 +252,9 @@ fn create(mut fields: Fields, write: &WriteArgs, out: &mut dyn Write) -> Result<
 }
 
 fn update(args: &UpdateArgs, out: &mut dyn Write) -> Result<(), Fault> {
-    let mut fields = args.options.fields(args.user.as_deref())?;
+    let mut fields = args
+        .options
+        .fields(args.user.as_deref(), &args.write.common.connection)?;
     let generated = args.new_password.then(|| generate_password(&mut fields));
     if fields.is_empty() {
         return Err(Fault::Input("nothing to change: use options".to_owned()));

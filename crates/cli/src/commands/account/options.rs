@@ -7,7 +7,9 @@ use serde::Serialize;
 use tandem_model::IdSuffix;
 
 use crate::Fault;
+use crate::client::Connection;
 use crate::input::{Fields, from_options, list, map, pair};
+use crate::names::Named;
 
 /// Fields of an account. An empty value removes a setting.
 #[derive(Debug, Args, Serialize)]
@@ -33,7 +35,7 @@ pub struct AccountOptions {
     #[serde(serialize_with = "list")]
     allowed_destinations: Vec<String>,
     /// Trunk for calls to outside numbers
-    #[arg(long = "outbound-trunk", value_name = "ID")]
+    #[arg(long = "outbound-trunk", value_name = "NAME|ID")]
     outbound_trunk_id: Option<String>,
     /// Admit phones only at the gateways of this region
     #[arg(long)]
@@ -78,8 +80,15 @@ impl AccountLimits {
 
 impl AccountOptions {
     /// The given fields of an account.
-    pub(super) fn fields(&self, user: Option<&str>) -> Result<Fields, Fault> {
+    pub(super) fn fields(
+        &self,
+        user: Option<&str>,
+        connection: &Connection,
+    ) -> Result<Fields, Fault> {
         let mut fields = from_options(self, "tandem.admin.v1.SIPAccountInfo")?;
+        if let Some(field) = fields.get_mut("outbound_trunk_id") {
+            Named::OUTBOUND_TRUNK.replace(connection, field)?;
+        }
         fields.extend(user.map(|user| ("user".to_owned(), user.into())));
         if self.password.as_deref() == Some("-") {
             let line = io::stdin().lines().next().transpose()?;

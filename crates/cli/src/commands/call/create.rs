@@ -9,6 +9,7 @@ use crate::Fault;
 use crate::args::Common;
 use crate::client::{Client, methods};
 use crate::input::{from_file, from_options, map, pair, read, switch};
+use crate::names::Named;
 use crate::output::show;
 use crate::output::table::record;
 use crate::progress::Progress;
@@ -30,7 +31,11 @@ pub struct CreateArgs {
 #[derive(Debug, Args, Serialize)]
 struct CallOptions {
     /// Outbound trunk
-    #[arg(long = "trunk", value_name = "ID", required_unless_present = "file")]
+    #[arg(
+        long = "trunk",
+        value_name = "NAME|ID",
+        required_unless_present = "file"
+    )]
     sip_trunk_id: Option<String>,
     /// Number to call
     #[arg(
@@ -78,6 +83,9 @@ pub(super) fn run(args: &CreateArgs, out: &mut dyn Write) -> Result<(), Fault> {
         .map(|file| from_file(read(file)?, REQUEST));
     let mut request = file.transpose()?.unwrap_or_default();
     request.extend(from_options(&args.options, REQUEST)?);
+    if let Some(field) = request.get_mut("sip_trunk_id") {
+        Named::OUTBOUND_TRUNK.replace(&args.common.connection, field)?;
+    }
     let client = Client::new(&args.common.connection)?;
     let call = Progress::during("calling", || {
         client.call_with_json(&methods::CREATE_SIP_PARTICIPANT, &request.into())

@@ -13,6 +13,7 @@ use tandem_wire::admin::{Call, ListCallsRequest, ListCallsResponse};
 use crate::Fault;
 use crate::age::{from_timestamp, now, parse_time, span, to_timestamp};
 use crate::client::{Received, field, methods, set_field};
+use crate::names::Named;
 use crate::output::show_item;
 use crate::output::table::{Cell, Column, Table};
 use crate::progress::Progress;
@@ -82,10 +83,10 @@ struct Query {
     #[arg(long, value_name = "NUMBER")]
     to: Option<String>,
     /// Only calls of this trunk
-    #[arg(long = "trunk", value_name = "ID")]
+    #[arg(long = "trunk", value_name = "NAME|ID")]
     trunk_id: Option<String>,
     /// Only calls of this dispatch rule
-    #[arg(long = "rule", value_name = "ID")]
+    #[arg(long = "rule", value_name = "NAME|ID")]
     rule_id: Option<String>,
     /// Only calls in this room
     #[arg(long = "room", value_name = "ROOM")]
@@ -132,7 +133,9 @@ impl Query {
 
 pub(super) fn run(args: &ListArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let view = &args.view;
-    let request = args.query.to_wire();
+    let mut request = args.query.to_wire();
+    request.trunk_id = Named::TRUNK.id(&view.common.connection, &request.trunk_id)?;
+    request.rule_id = Named::RULE.id(&view.common.connection, &request.rule_id)?;
     let fetch = || {
         if args.all {
             Progress::during("reading calls", || all_pages(view, &request))

@@ -29,7 +29,7 @@ pub struct DiffArgs {
 
 pub(crate) fn run(args: &DiffArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let Common { connection, output } = &args.common;
-    let Selection { kind, id } = args.selector.resolve()?;
+    let Selection { kind, id } = args.selector.resolve(connection)?;
     let request = DiffRequest {
         kind,
         id,

@@ -86,7 +86,7 @@ pub(crate) fn watch(args: EventsArgs, out: &mut dyn Write) -> Result<(), Fault> 
 }
 
 pub(crate) fn run(args: &EventsArgs, out: &mut dyn Write) -> Result<(), Fault> {
-    let Selection { kind, id } = args.selector.resolve()?;
+    let Selection { kind, id } = args.selector.resolve(&args.common.connection)?;
     let mut feed = Feed {
         common: &args.common,
         selection: ListHistoryRequest {

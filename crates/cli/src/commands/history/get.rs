@@ -49,7 +49,7 @@ pub struct GetArgs {
 
 pub(crate) fn run(args: &GetArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let Common { connection, output } = &args.common;
-    let Selection { kind, id } = args.selector.resolve()?;
+    let Selection { kind, id } = args.selector.resolve(connection)?;
     let request = GetObjectsRequest {
         kind,
         id,

@@ -45,7 +45,7 @@ pub(crate) fn run(args: &HistoryArgs, out: &mut dyn Write) -> Result<(), Fault> 
         return export::run(command, out);
     }
     let Common { connection, output } = &args.common;
-    let Selection { kind, id } = args.selector.resolve()?;
+    let Selection { kind, id } = args.selector.resolve(connection)?;
     let request = ListHistoryRequest {
         kind,
         id,

@@ -41,7 +41,7 @@ pub struct RollbackArgs {
 }
 
 pub(crate) fn run(args: &RollbackArgs, out: &mut dyn Write) -> Result<(), Fault> {
-    let Selection { kind, id } = args.selector.resolve()?;
+    let Selection { kind, id } = args.selector.resolve(&args.common.connection)?;
     let request = RollbackRequest {
         kind,
         id,

@@ -1,8 +1,11 @@
 //! The arguments that select objects by kind and id.
 
 use clap::Args;
+use tandem_wire::admin::ListHistoryRequest;
 
 use crate::Fault;
+use crate::client::{Client, ClientError, Connection, methods};
+use crate::names::Named;
 
 /// The words for kinds of objects, with their names in the API.
 const KINDS: [(&str, &str); 7] = [
@@ -20,7 +23,8 @@ const KINDS: [(&str, &str); 7] = [
 pub(super) struct Selector {
     /// Only this kind: trunk, inbound-trunk, outbound-trunk, rule, account, route or webhook. May be omitted before an id
     kind: Option<String>,
-    /// Only the object with this id, or the route of this country
+    /// Only the object with this id, the trunk or rule with this name, the account of this user, or the route of this country
+    #[arg(value_name = "NAME|ID")]
     id: Option<String>,
 }
 
@@ -32,7 +36,7 @@ pub(super) struct Selection {
 
 impl Selector {
     /// Tells a kind from an id, as the first argument may be either.
-    pub(super) fn resolve(&self) -> Result<Selection, Fault> {
+    pub(super) fn resolve(&self, connection: &Connection) -> Result<Selection, Fault> {
         // An unset variable in a script must not turn the rollback of one object into that of all.
         if self.kind.iter().chain(&self.id).any(String::is_empty) {
             return Err(Fault::new(
@@ -58,7 +62,34 @@ impl Selector {
         };
         Ok(Selection {
             kind: kind.to_owned(),
-            id: id.to_owned(),
+            id: identify(connection, kind, id)?,
         })
+    }
+}
+
+/// Returns `text` if an object of this kind has ever had it as its id, and otherwise the id of the one with that name.
+fn identify(connection: &Connection, kind: &str, text: &str) -> Result<String, Fault> {
+    let named = match kind {
+        "trunk" => Named::TRUNK,
+        "inbound_trunk" => Named::INBOUND_TRUNK,
+        "outbound_trunk" => Named::OUTBOUND_TRUNK,
+        "dispatch_rule" => Named::RULE,
+        "account" => Named::ACCOUNT,
+        _ => return Ok(text.to_owned()),
+    };
+    if named.is_id(text) {
+        return Ok(text.to_owned());
+    }
+    // The id of a deleted object comes first, or its rollback would change a live object with that name.
+    let request = ListHistoryRequest {
+        kind: kind.to_owned(),
+        id: text.to_owned(),
+        limit: 1,
+        ..ListHistoryRequest::default()
+    };
+    match Client::new(connection)?.call(&methods::LIST_HISTORY, &request) {
+        Ok(_) => Ok(text.to_owned()),
+        Err(ClientError::Refused { code, .. }) if code == "not_found" => named.id(connection, text),
+        Err(error) => Err(error.into()),
     }
 }

@@ -13,10 +13,21 @@ use serde_json::{Value, json};
 use super::history::get::object_at;
 use crate::Fault;
 use crate::args::WriteArgs;
-use crate::client::Client;
+use crate::client::{Client, Connection};
+use crate::names::Named;
 use crate::output::table::record;
 use crate::output::{show, show_item};
+use crate::style::Style;
 use crate::view::View;
+
+/// The lists of trunks in the requests for a rule, as JSON pointers.
+const TRUNK_LISTS: [&str; 5] = [
+    "/dispatch_rule/trunk_ids",
+    "/replace/trunk_ids",
+    "/update/trunk_ids/set",
+    "/update/trunk_ids/add",
+    "/update/trunk_ids/remove",
+];
 
 /// A kind of object in LiveKit's SIP service.
 pub(crate) struct Resource {
@@ -35,6 +46,7 @@ pub(crate) struct Resource {
     /// The key of the ids in a list request.
     pub(crate) ids_key: &'static str,
     pub(crate) id_prefix: &'static str,
+    pub(crate) named: Named,
 }
 
 /// Commands for one kind of object, with its options for fields and for filters.
@@ -52,8 +64,8 @@ pub enum ResourceCommand<Options: Args, Filter: Args> {
     /// List all, or a selection
     #[command(alias = "ls")]
     List {
-        /// Only those with these ids
-        #[arg(long, value_delimiter = ',')]
+        /// Only those with these names or ids
+        #[arg(long, value_name = "NAME|ID", value_delimiter = ',')]
         id: Vec<String>,
         #[command(flatten)]
         filter: Filter,
@@ -63,7 +75,8 @@ pub enum ResourceCommand<Options: Args, Filter: Args> {
     /// Show one
     #[command(alias = "show")]
     Get {
-        /// The id
+        /// The name or id
+        #[arg(value_name = "NAME|ID")]
         id: String,
         /// The state at this revision, time or age
         #[arg(long, value_name = "REVISION|TIME", conflicts_with = "watch")]
@@ -82,8 +95,8 @@ pub enum ResourceCommand<Options: Args, Filter: Args> {
     },
     /// Delete one or several
     Delete {
-        /// The ids
-        #[arg(value_name = "ID", required = true)]
+        /// The names or ids
+        #[arg(value_name = "NAME|ID", required = true)]
         ids: Vec<String>,
         #[command(flatten)]
         write: WriteArgs,
@@ -93,11 +106,11 @@ pub enum ResourceCommand<Options: Args, Filter: Args> {
 /// The object and the file of an update.
 #[derive(Debug, Args)]
 pub struct UpdateTarget {
-    /// The id, and YAML or JSON with the whole object; - reads standard input
-    #[arg(value_names = ["ID", "FILE"], num_args = 0..=2)]
+    /// The name or id, and YAML or JSON with the whole object; - reads standard input
+    #[arg(value_names = ["NAME|ID", "FILE"], num_args = 0..=2)]
     arguments: Vec<String>,
-    /// The id, unless it is the first argument or in the file
-    #[arg(long)]
+    /// The name or id, unless it is the first argument or in the file
+    #[arg(long, value_name = "NAME|ID")]
     id: Option<String>,
     /// Change only the fields in the file, and keep the others
     #[arg(long)]
@@ -115,7 +128,7 @@ impl Resource {
         list: impl FnOnce(Vec<String>, Filter, &View, &mut dyn Write) -> Result<(), Fault>,
         out: &mut dyn Write,
     ) -> Result<(), Fault> {
-        let (verb, request, write) = match command {
+        let (verb, mut request, write) = match command {
             ResourceCommand::Create {
                 file,
                 options,
@@ -130,11 +143,18 @@ impl Resource {
                 options,
                 write,
             } => {
-                let request = self.update_request(&target, &options)?;
+                let mut request = self.update_request(&target, &options)?;
+                if let Some(field) = request.get_mut(self.id_key) {
+                    self.named.replace(&write.common.connection, field)?;
+                }
                 ("Update", self.with_stored_limits(request, &write)?, write)
             }
-            ResourceCommand::List { id, filter, view } => return list(id, filter, &view, out),
+            ResourceCommand::List { id, filter, view } => {
+                let ids = self.named.ids(&view.common.connection, &id)?;
+                return list(ids, filter, &view, out);
+            }
             ResourceCommand::Get { id, at, view } => {
+                let id = self.named.id(&view.common.connection, &id)?;
                 let fetch = || match &at {
                     Some(at) => object_at(&view.common.connection, self.kind, &id, at),
                     None => self.get(&view.client()?, &id),
@@ -143,6 +163,7 @@ impl Resource {
             }
             ResourceCommand::Delete { ids, write } => return self.delete(&ids, &write, out),
         };
+        identify_trunks(&write.common.connection, &mut request)?;
         let object = write.client()?.call_untyped(&self.method(verb), &request)?;
         show(&write.common.output, &object, out, record)
     }
@@ -173,7 +194,7 @@ impl Resource {
             .find(|object| object[self.id_key] == id);
         found.cloned().ok_or_else(|| {
             Fault::not_found(
-                format!("no {} has the id {id}", self.noun),
+                format!("no {} has the id or name {id}", self.noun),
                 &format!("{} list", self.command),
             )
         })
@@ -181,6 +202,8 @@ impl Resource {
 
     fn delete(&self, ids: &[String], write: &WriteArgs, out: &mut dyn Write) -> Result<(), Fault> {
         let client = write.client()?;
+        // All names are looked up first, so that an ambiguous one deletes nothing.
+        let ids = self.named.ids(&write.common.connection, ids)?;
         ids.iter().try_for_each(|id| {
             let object = client.call_untyped(self.delete_method, &json!({ self.id_key: id }))?;
             show_item(&write.common.output, &object, out, |_| {
@@ -188,4 +211,25 @@ impl Resource {
             })
         })
     }
+}
+
+/// Replaces the names of a rule's trunks by their ids.
+fn identify_trunks(connection: &Connection, request: &mut Value) -> Result<(), Fault> {
+    for pointer in TRUNK_LISTS {
+        let trunks = request.pointer_mut(pointer).and_then(Value::as_array_mut);
+        for trunk in trunks.into_iter().flatten() {
+            let text = trunk.as_str().unwrap_or_default();
+            match Named::INBOUND_TRUNK.find(connection, text)? {
+                Some(id) => *trunk = id.into(),
+                // The API stores any id, as LiveKit's does, so a mistyped name would go unnoticed.
+                None => Style::Warn.report(
+                    "warning",
+                    format!(
+                        "no inbound trunk has the id or name {text:?}: see `tandem trunk in list`"
+                    ),
+                ),
+            }
+        }
+    }
+    Ok(())
 }

@@ -16,6 +16,7 @@ use crate::Fault;
 use crate::client::{Received, field, methods};
 use crate::commands::resource::{Resource, ResourceCommand};
 use crate::input::list;
+use crate::names::Named;
 use crate::output::table::{Cell, Column};
 use crate::view::View;
 
@@ -29,6 +30,7 @@ const INBOUND: Resource = Resource {
     id_key: "sip_trunk_id",
     ids_key: "trunk_ids",
     id_prefix: TrunkId::PREFIX,
+    named: Named::INBOUND_TRUNK,
 };
 
 const OUTBOUND: Resource = Resource {
@@ -36,6 +38,7 @@ const OUTBOUND: Resource = Resource {
     kind: "outbound_trunk",
     command: "trunk out",
     stem: "SIPOutboundTrunk",
+    named: Named::OUTBOUND_TRUNK,
     ..INBOUND
 };
 
@@ -95,8 +98,8 @@ pub enum TrunkCommand {
     Out(ResourceCommand<OutboundOptions, TrunkFilter>),
     /// Show health and registration of outbound trunks, as each gateway sees them
     Health {
-        /// Only trunks with these ids
-        #[arg(value_name = "ID")]
+        /// Only trunks with these names or ids
+        #[arg(value_name = "NAME|ID")]
         ids: Vec<String>,
         #[command(flatten)]
         view: View,
@@ -206,7 +209,10 @@ pub(crate) fn run(command: TrunkCommand, out: &mut dyn Write) -> Result<(), Faul
     match command {
         TrunkCommand::In(command) => INBOUND.run(command, list_inbound, out),
         TrunkCommand::Out(command) => OUTBOUND.run(command, list_outbound, out),
-        TrunkCommand::Health { ids, view } => health::run(ids, &view, out),
+        TrunkCommand::Health { ids, view } => {
+            let ids = Named::OUTBOUND_TRUNK.ids(&view.common.connection, &ids)?;
+            health::run(ids, &view, out)
+        }
     }
 }
 
