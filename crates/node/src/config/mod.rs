@@ -4,6 +4,7 @@
 //! the source of `docs/configuration.md`. This module opens no socket and no directory.
 
 mod check;
+mod commented;
 mod duration;
 mod mistakes;
 mod read;
@@ -23,8 +24,10 @@ use std::path::{Path, PathBuf};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use self::commented::commented;
 use self::mistakes::Mistakes;
 pub use self::mistakes::{ConfigError, Mistake, Position};
+use self::schema::Schema;
 use self::sections::{
     Api, Capture, Cluster, Failover, Grpc, Http, Limits, Metrics, Node, Recordings, Rooms, Rtp,
     Secrets, Sip, Siprec, Storage, Telemetry, WebRtc, Webhooks,
@@ -129,10 +132,13 @@ impl Config {
         mistakes.into_result(self)
     }
 
-    /// Returns the complete configuration as a file, with all defaults; secrets are `[hidden]`.
+    /// Returns the complete configuration as a file, with every key and its meaning; secrets are `[hidden]`.
     #[must_use]
     pub fn show(&self) -> String {
-        toml::to_string(self).expect("every value of the configuration has a form in TOML")
+        let text =
+            toml::to_string(self).expect("every value of the configuration has a form in TOML");
+        let values = toml::from_str(&text).expect("it was written as TOML");
+        commented(&Schema::of::<Self>(), &values)
     }
 
     /// Returns the directory of the log, with journal and snapshot.

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use super::Config;
-use super::schema::{Schema, Type, alternatives, json_schema};
+use super::schema::{Schema, json_schema};
 
 const INTRODUCTION: &str = r#"# Configuration
 
@@ -22,7 +22,7 @@ my-key = "a random secret of at least 32 characters"
 
 ```sh
 tandem config check node.toml    # lists every mistake, with its line
-tandem config show node.toml     # prints the file with all defaults
+tandem config show node.toml     # prints the file with every key, its meaning and its default
 tandem serve --config node.toml
 ```
 
@@ -94,7 +94,7 @@ fn write_section(page: &mut String, heading: &str, key: &Schema, table: &Schema)
         };
         *page += &format!(
             "| `{name}` | {} | {default} | {} |\n",
-            values(key),
+            key.allowed_values(),
             meaning(key)
         );
     }
@@ -107,44 +107,8 @@ fn meaning(key: &Schema) -> String {
         "every key needs a doc comment"
     );
     let mut text = key.notes.description.clone();
-    for variant in &key.items.as_deref().unwrap_or(key).one_of {
+    for variant in key.variants() {
         text += &format!("<br>`{}`: {}", variant.name, variant.description);
     }
     text.replace('\n', " ")
-}
-
-fn values(key: &Schema) -> String {
-    if let Some(range) = &key.notes.range {
-        return range.clone();
-    }
-    if !key.one_of.is_empty() {
-        return alternatives(
-            key.one_of
-                .iter()
-                .map(|variant| format!("`{:?}`", variant.name)),
-        );
-    }
-    if !key.notes.values.is_empty() {
-        return alternatives(key.notes.values.iter().map(|value| format!("`{value}`")));
-    }
-    alternatives(key.types().iter().map(|allowed| match allowed {
-        Type::Boolean => "`true` or `false`".to_owned(),
-        Type::Integer => {
-            let min = key.minimum.unwrap_or(0);
-            key.maximum
-                .map_or_else(|| format!("{min} or more"), |max| format!("{min} to {max}"))
-        }
-        Type::String => "string".to_owned(),
-        Type::Array => {
-            let items = key
-                .items
-                .as_deref()
-                .expect("a list has a schema for its items");
-            match values(items).as_str() {
-                "string" => "list of strings".to_owned(),
-                items => format!("list of {items}"),
-            }
-        }
-        Type::Object => "table".to_owned(),
-    }))
 }

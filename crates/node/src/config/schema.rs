@@ -61,14 +61,12 @@ pub(super) struct Schema {
     pub(super) properties: BTreeMap<String, Self>,
     pub(super) required: Vec<String>,
     additional_properties: Option<OtherKeys>,
-    /// Keywords that only the reference shows.
-    #[cfg(test)]
+    /// Keywords that only the reference and `config show` use.
     #[serde(flatten)]
     pub(super) notes: Notes,
 }
 
 /// The keywords that describe a key and take no part in its check.
-#[cfg(test)]
 #[derive(Default, Deserialize)]
 #[serde(default)]
 pub(super) struct Notes {
@@ -76,9 +74,9 @@ pub(super) struct Notes {
     pub(super) default: Option<Value>,
     /// The values of a type whose `Deserialize` reports others in its own words.
     #[serde(rename = "enum")]
-    pub(super) values: Vec<Value>,
+    values: Vec<Value>,
     #[serde(rename = "x-range")]
-    pub(super) range: Option<String>,
+    range: Option<String>,
 }
 
 /// A variant of an enum.
@@ -86,7 +84,6 @@ pub(super) struct Notes {
 pub(super) struct Variant {
     #[serde(rename = "const")]
     pub(super) name: String,
-    #[cfg(test)]
     pub(super) description: String,
 }
 
@@ -149,6 +146,48 @@ impl Schema {
             Some(OtherKeys::Allowed(values)) => Some(values),
             Some(OtherKeys::Denied(_)) | None => None,
         }
+    }
+
+    /// Returns the variants of an enum, or of the items of a list.
+    pub(super) fn variants(&self) -> &[Variant] {
+        &self.items.as_deref().unwrap_or(self).one_of
+    }
+
+    /// Describes the values of a key for a reader, such as "1 to 8". Literal values are in backticks.
+    pub(super) fn allowed_values(&self) -> String {
+        if let Some(range) = &self.notes.range {
+            return range.clone();
+        }
+        if !self.one_of.is_empty() {
+            return alternatives(
+                self.one_of
+                    .iter()
+                    .map(|variant| format!("`{:?}`", variant.name)),
+            );
+        }
+        if !self.notes.values.is_empty() {
+            return alternatives(self.notes.values.iter().map(|value| format!("`{value}`")));
+        }
+        alternatives(self.types().iter().map(|allowed| match allowed {
+            Type::Boolean => "`true` or `false`".to_owned(),
+            Type::Integer => {
+                let min = self.minimum.unwrap_or(0);
+                self.maximum
+                    .map_or_else(|| format!("{min} or more"), |max| format!("{min} to {max}"))
+            }
+            Type::String => "string".to_owned(),
+            Type::Array => {
+                let items = self
+                    .items
+                    .as_deref()
+                    .expect("a list has a schema for its items");
+                match items.allowed_values().as_str() {
+                    "string" => "list of strings".to_owned(),
+                    items => format!("list of {items}"),
+                }
+            }
+            Type::Object => "table".to_owned(),
+        }))
     }
 
     /// Checks type and range of a value that is not a table. The error names the remedy.

@@ -385,6 +385,44 @@ fn shown_config_parses_and_hides_secrets() {
 }
 
 #[test]
+fn shown_config_explains_every_key() {
+    let shown = Config::default().show();
+    let lines: Vec<_> = shown
+        .lines()
+        .map(|line| line.trim_start_matches("# "))
+        .collect();
+    let root = super::schema::Schema::of::<Config>();
+    let mut sections = vec![&root];
+    while let Some(section) = sections.pop() {
+        for (name, key) in &section.properties {
+            for line in key.notes.description.lines() {
+                assert!(lines.contains(&line) || line.is_empty(), "{name}: {line}");
+            }
+            if key.is_table() || key.table_items().is_some() {
+                sections.push(key.table_items().or(key.named_values()).unwrap_or(key));
+            } else {
+                let start = format!("{name} = ");
+                assert!(lines.iter().any(|line| line.starts_with(&start)), "{name}");
+            }
+        }
+    }
+    for line in [
+        "# shared_port = <1 to 65534>",
+        "# [cluster]",
+        "# name = <string, required>",
+    ] {
+        assert!(shown.lines().any(|shown| shown == line), "{line}");
+    }
+}
+
+#[test]
+fn shown_config_keeps_chosen_names() {
+    let text = "[api.keys]\n\"a.b\" = \"[hidden]\"\n[api.key_limits.\"a.b\"]\ncalls_at_once = 3\n";
+    let config = parse(text).expect("no mistakes");
+    assert_eq!(parse(&config.show()), Ok(config));
+}
+
+#[test]
 fn calls_without_trunk() {
     for (text, expected) in [
         ("", CallsWithoutTrunk::Refuse),
