@@ -58,6 +58,10 @@ pub(crate) fn generate(_: &[&str]) -> bool {
     shell::run_reading(command(&generators), |_| {});
     report.step("code and references", command(&generators));
     report.step("compatibility", command("tests/compatibility/run --write"));
+    report.step(
+        "book's references",
+        command("tests/book/references --write"),
+    );
     report.step("web pages", command("npm run --silent --prefix web build"));
     report.finish()
 }
@@ -73,6 +77,8 @@ pub(crate) fn ci(_: &[&str]) -> bool {
 
     check_dependencies_and_workflow(&mut report);
     report.step("compatibility", command("tests/compatibility/run"));
+    report.step("book's references", command("tests/book/references"));
+    report.step("book", command("tests/book/build"));
     report.step("doc tests", command("cargo test --workspace --doc --quiet"));
     // These tests are not repeated, and the cores of a build machine are often shared. So fewer of them run at once.
     let rust_tests = format!("{RUST_TESTS} --test-threads 2");
@@ -94,6 +100,7 @@ pub(crate) fn ci(_: &[&str]) -> bool {
     });
     report.step("phones", command("tests/long/run --hold 10"));
     report.step("sipp", command("tests/long/sipp --short"));
+    report.step("tutorials", command("tests/book/walkthrough"));
     report.step("regions", command("tests/regions/run"));
     report.step("agents", command("tests/agents/run"));
     report.step("guests", command("tests/guests/run"));

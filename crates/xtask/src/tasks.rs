@@ -26,6 +26,11 @@ const GROUPS: &[Group] = &[
                 checks::generate,
                 "Writes the generated code, references and web pages again",
             ),
+            Task::script(
+                "book",
+                "tests/book/build",
+                "Builds the documentation into target/book, and checks its links",
+            ),
             Task::function(
                 "ci",
                 checks::ci,
@@ -70,6 +75,11 @@ const GROUPS: &[Group] = &[
                 "test guests",
                 "tests/guests/run",
                 "The attacks of hostile guests, until each meets its limit",
+            ),
+            Task::script(
+                "test tutorials",
+                "tests/book/walkthrough",
+                "Runs the code blocks of the README and the tutorials in order",
             ),
             Task::script(
                 "test compatibility",
