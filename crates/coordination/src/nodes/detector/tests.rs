@@ -72,7 +72,6 @@ fn measure(size: NodeId) -> Figures {
 }
 
 #[test]
-#[expect(clippy::print_stdout, reason = "the figures of docs/performance.md")]
 fn traffic_and_delays_do_not_grow_with_the_cluster() {
     let all = [10, 30, 200].map(|size| (size, measure(size)));
     for (size, figures) in &all {
