@@ -13,9 +13,18 @@ const COPIES = {
   "livekit-client.js": "node_modules/livekit-client/dist/livekit-client.umd.js",
 };
 
+/** Packages that reach the bundles through JsSIP. */
+const INDIRECT = ["debug", "events", "ms", "sdp-transform"];
+
+function licence(name) {
+  const folder = `node_modules/${name}`;
+  const file = readdirSync(folder).find((file) => /^license(\.md)?$/i.test(file));
+  return `# ${name}\n\n${readFileSync(`${folder}/${file}`)}`;
+}
+
 function licences() {
   const names = Object.keys(JSON.parse(readFileSync("package.json")).dependencies);
-  return names.map((name) => `# ${name}\n\n${readFileSync(`node_modules/${name}/LICENSE`)}`).join("\n");
+  return [...names, ...INDIRECT].map(licence).join("\n");
 }
 
 const {outputFiles} = await build({

@@ -1,10 +1,12 @@
-// The page of `tandem dev`: joins a room, calls phones and sends keys.
+// The page of `tandem dev`: calls this node as a phone, joins a room, calls phones and sends keys.
 import type {Participant} from "livekit-client";
 import {LogOut, MicOff, Phone, PhoneIncoming, PhoneOff, User} from "lucide-preact";
 import {render} from "preact";
 import {useLayoutEffect, useState} from "preact/hooks";
 import {Badge, Brand, Button, Card, Empty, Field, Form} from "../shared/components";
 import {ThemeButton} from "../shared/theme";
+import {Keypad} from "./Keypad";
+import {PhoneSection} from "./PhoneSection";
 import {admitCallers, call, hangUp, isPhone, join, log, logLines, nameOf, participants, sendKey} from "./room";
 
 const root = document.getElementById("app")!;
@@ -12,7 +14,7 @@ const logFailure = (action: Promise<unknown>) => action.catch((error) => log(err
 const isMuted = (participant: Participant) =>
   !participant.isMicrophoneEnabled && participant.trackPublications.size > 0;
 /** For controls that are about to be removed or disabled, and would lose the keyboard's focus. */
-const focusFirstControl = () => root.querySelector<HTMLElement>("main :is(input, button)")?.focus();
+const focusFirstControl = () => root.querySelector<HTMLElement>("#room-section :is(input, button)")?.focus();
 
 function personRow(participant: Participant) {
   const status = participant.attributes["sip.callStatus"];
@@ -81,11 +83,7 @@ function DialCard() {
         </div>
         <small id="test-hint">No phone at hand? The test phone answers over SIP and returns your voice.</small>
       </Form>
-      <div class="keypad" role="group" aria-label="Keys">
-        {[..."123456789*0#"].map((key) => (
-          <Button onClick={() => logFailure(sendKey(key))}>{key}</Button>
-        ))}
-      </div>
+      <Keypad label="Keys" onKey={(key) => logFailure(sendKey(key))} />
     </Card>
   );
 }
@@ -94,7 +92,10 @@ function CallPage() {
   const [roomName, setRoomName] = useState("lobby");
   const [name, setName] = useState("");
   const isInRoom = participants.value.length > 0;
-  useLayoutEffect(focusFirstControl, [isInRoom]);
+  useLayoutEffect(() => {
+    // The page opens with the focus on the phone.
+    if (globalThis.room) focusFirstControl();
+  }, [isInRoom]);
   return (
     <div class="call-page vstack gap-3">
       <header class="hstack gap-2">
@@ -102,50 +103,53 @@ function CallPage() {
           <h1>
             <Brand />
           </h1>
-          <small>Talk with callers from your browser.</small>
+          <small>Talk with agents and callers from your browser.</small>
         </div>
         <a class="btn btn-plain" href="/console" target="_blank">
           Console
         </a>
         <ThemeButton />
       </header>
-      <main class="columns">
-        {isInRoom ? (
-          <div class="vstack gap-3">
-            <RoomCard />
-            <DialCard />
-          </div>
-        ) : (
-          <Card title="Join a room">
-            <Form onSubmit={(values) => logFailure(join(values.room, values.name))}>
-              <Field label="Room" name="room" value={roomName} onValue={setRoomName} required maxLength={128} />
-              <Field
-                label="Your name"
-                name="name"
-                value={name}
-                onValue={setName}
-                autocomplete="name"
-                required
-                maxLength={64}
-              />
-              <Button type="submit" look="primary">
-                Join
-              </Button>
-            </Form>
+      <main class="vstack gap-3">
+        <PhoneSection />
+        <div id="room-section" class="columns">
+          {isInRoom ? (
+            <div class="vstack gap-3">
+              <RoomCard />
+              <DialCard />
+            </div>
+          ) : (
+            <Card title="Join a room">
+              <Form onSubmit={(values) => logFailure(join(values.room, values.name))}>
+                <Field label="Room" name="room" value={roomName} onValue={setRoomName} required maxLength={128} />
+                <Field
+                  label="Your name"
+                  name="name"
+                  value={name}
+                  onValue={setName}
+                  autocomplete="name"
+                  required
+                  maxLength={64}
+                />
+                <Button type="submit" look="primary">
+                  Join
+                </Button>
+              </Form>
+            </Card>
+          )}
+          <Card title="Events" flush>
+            {logLines.value.length === 0 && <Empty>Nothing has happened yet.</Empty>}
+            <div role="log">
+              <ol class="list-group list-group-flush">
+                {logLines.value.map(({id, text}) => (
+                  <li key={id} class="list-group-item">
+                    {text}
+                  </li>
+                ))}
+              </ol>
+            </div>
           </Card>
-        )}
-        <Card title="Events" flush>
-          {logLines.value.length === 0 && <Empty>Nothing has happened yet.</Empty>}
-          <div role="log">
-            <ol class="list-group list-group-flush">
-              {logLines.value.map(({id, text}) => (
-                <li key={id} class="list-group-item">
-                  {text}
-                </li>
-              ))}
-            </ol>
-          </div>
-        </Card>
+        </div>
       </main>
     </div>
   );

@@ -1,8 +1,7 @@
-// The room of the call page. Tokens are signed here, because the key of `tandem dev` is not a secret.
+// The room of the call page.
 import {signal} from "@preact/signals";
 import type {ConnectionError, Participant, Room} from "livekit-client";
-import {signToken, type Claims} from "../shared/token";
-import {twirp} from "../shared/twirp";
+import {request, requireSecureContext, token} from "./node";
 
 declare global {
   const LivekitClient: typeof import("livekit-client");
@@ -21,16 +20,10 @@ export const logLines = signal<{id: number; text: string}[]>([]);
 
 export const nameOf = (participant?: Participant) => participant?.name || participant?.identity || "The server";
 export const isPhone = (participant: Participant) => participant.kind === ParticipantKind.SIP;
-const token = (name: string, grants: Claims) => signToken("devkey", "secret", {sub: name, name, ...grants});
 
 export function log(text: string) {
   const id = (logLines.value.at(-1)?.id ?? 0) + 1;
   logLines.value = [...logLines.value, {id, text}].slice(-MAX_LOG_LINES);
-}
-
-async function request<T>(method: string, body: object) {
-  const grants = {sip: {admin: true, call: true}, video: {roomAdmin: true, room: room.name}};
-  return (await twirp<T>(token("page", grants), method, body)).message;
 }
 
 function publishParticipants() {
@@ -81,9 +74,7 @@ function addRemedy(error: ConnectionError): never {
 }
 
 export async function join(name: string, identity: string) {
-  if (!isSecureContext) {
-    throw new Error("Browsers allow calls only over HTTPS or on localhost: open this page on the machine of the node.");
-  }
+  requireSecureContext();
   globalThis.room = new LivekitClient.Room();
   followRoom();
   const video = {roomJoin: true, room: name, canUpdateOwnMetadata: true};
@@ -101,19 +92,23 @@ export async function admitCallers() {
 
 export async function call(number: string, server: string, name = number) {
   log(`Calling ${name}.`);
-  await request("livekit.SIP/CreateSIPParticipant", {
-    trunk: {hostname: server},
-    sip_number: "tandem",
-    sip_call_to: number,
-    room_name: room.name,
-    participant_identity: `phone-${number}`,
-    participant_name: name,
-  });
+  await request(
+    "livekit.SIP/CreateSIPParticipant",
+    {
+      trunk: {hostname: server},
+      sip_number: "tandem",
+      sip_call_to: number,
+      room_name: room.name,
+      participant_identity: `phone-${number}`,
+      participant_name: name,
+    },
+    room.name,
+  );
 }
 
 export async function hangUp() {
   for (const {identity} of participants.value.filter(isPhone)) {
-    await request("livekit.RoomService/RemoveParticipant", {room: room.name, identity});
+    await request("livekit.RoomService/RemoveParticipant", {room: room.name, identity}, room.name);
   }
 }
 

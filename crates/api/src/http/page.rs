@@ -1,4 +1,4 @@
-//! The page of `tandem dev`, with which a browser joins rooms. `web/` has its sources.
+//! The page of `tandem dev`, with which a browser calls the node and joins rooms. `web/` has its sources.
 
 use axum::extract::{Path, State};
 use axum::response::{Html, IntoResponse, Response};

@@ -44,7 +44,7 @@ pub(super) fn print(config: &Config, node: &Node) {
     text.extend(websocket_hint(node));
     if node.test_phone.is_some() {
         text.push_str(&format!(
-            "Open {url} in a browser to talk with callers.\n\n"
+            "Open {url} in a browser to call this node, or to talk with callers.\n\n"
         ));
     }
     text.push_str(&format!("export LIVEKIT_URL={url}\n"));
