@@ -32,13 +32,14 @@ export function hasTone(samples, hertz) {
   return power > 0.1 && 2 * (last ** 2 + before ** 2 - factor * last * before) / samples.length > power / 2;
 }
 
-export function launchBrowser() {
+export function launchBrowser(extraArguments = []) {
   return load("playwright-core").chromium.launch({
     executablePath: execFileSync("sh", ["-c", "command -v chromium"]).toString().trim(),
     args: [
       "--use-fake-ui-for-media-stream", "--use-fake-device-for-media-stream", "--disable-background-networking",
       "--disable-component-update", "--disable-sync", "--no-first-run", "--disable-quic", "--disable-gpu",
       "--autoplay-policy=no-user-gesture-required", "--allow-loopback-in-peer-connection", "--ignore-certificate-errors",
+      ...extraArguments,
     ],
   });
 }

@@ -127,6 +127,11 @@ const GROUPS: &[Group] = &[
                 "Ten cuts of the workers' sockets during 20 calls, then a killed agent",
             ),
             Task::script(
+                "long conversation",
+                "tests/long/conversation",
+                "Chromium talks with examples/voice-agent; downloads 1 GB of models",
+            ),
+            Task::script(
                 "long guests",
                 "tests/long/guests",
                 "A minute of attacks beside 20 ordinary rooms; needs two idle cores",

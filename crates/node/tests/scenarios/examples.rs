@@ -1,11 +1,11 @@
-//! The examples, started by the command in their README.
+//! The examples, started by the command in their README. `tests/long/conversation` tests the voice agent, which
+//! downloads models.
 
 use std::net::SocketAddr;
 use std::process::Command;
 use std::time::Duration;
 
 use tandem_rtp_proto::Codec;
-use tandem_sip_proto::Method;
 use tandem_test_kit::{Phone, require, talk, talk_until, until};
 use tempfile::TempDir;
 
@@ -62,19 +62,6 @@ impl Example {
         });
         caller
     }
-}
-
-#[test]
-#[ignore = "needs eSpeak and Python"]
-fn voice_agent_speaks_and_hangs_up() {
-    let example = Example::start("voice-agent");
-    let mut caller = example.caller("anna", 440.0);
-    caller.dial("#");
-    talk_until("the agent hangs up", &mut [&mut caller], |phones| {
-        phones[0]
-            .received(|message| message.method() == Method::Bye)
-            .is_some()
-    });
 }
 
 #[test]

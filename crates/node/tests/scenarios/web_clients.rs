@@ -12,8 +12,9 @@ use serde_json::json;
 use tandem_rtp_proto::Codec;
 use tandem_test_kit::{ChildProcess, Phone, free_port, free_ports, require, talk_until, until};
 
+use crate::agents::{ECHO, ROOT, Worker, listed};
 use crate::cluster::Cluster;
-use crate::support::{Node, twirp_write};
+use crate::support::{Node, TANDEM, twirp_write};
 use crate::{direct, secure};
 
 /// The time for a whole script. Each of its steps has a timeout of its own, with a better message.
@@ -212,6 +213,25 @@ fn browser_page_and_caller() {
         data.path(),
     );
     page.wait();
+}
+
+#[test]
+#[ignore = "needs LiveKit's SDKs"]
+fn browser_page_calls_an_agent() {
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &[]);
+    let routing = format!("{ROOT}/examples/voice-agent/routing.yaml");
+    let applied = Command::new(TANDEM)
+        .args(["apply", "--file", &routing])
+        .env("LIVEKIT_URL", format!("http://{}", node.http))
+        .env("LIVEKIT_API_KEY", "devkey")
+        .env("LIVEKIT_API_SECRET", "secret")
+        .output()
+        .expect("it runs");
+    assert!(applied.status.success(), "{applied:?}");
+    let _worker = Worker::start(node.http, ECHO, "receptionist");
+    listed(node.http, "workers", 1);
+    Script::start(&node, data.path(), "page_phone.mjs", "").wait();
 }
 
 #[test]
