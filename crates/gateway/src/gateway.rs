@@ -14,7 +14,7 @@ use tandem_sip_proto::{
 
 use crate::auth::guessing::DelayedRequests;
 use crate::auth::{Authenticator, SharedAuth, StaleCredentials};
-use crate::call::failover::{Failover, fence, hand_over, save, unanswered};
+use crate::call::failover::{Failover, fence, hand_over, save};
 use crate::call::inbound::intake;
 use crate::call::outbound::placing;
 use crate::call::ringing::revocation::Revocations;
@@ -540,7 +540,7 @@ impl TransactionUser for Gateway {
         let cx = &mut self.context(endpoint, now);
         revocation::end_revoked(cx);
         save::save_due(cx);
-        unanswered::handle_timeout(cx);
+        cx.failover.end_unanswered(cx.services, cx.endpoint, cx.now);
         cx.siprec.handle_timeout(cx.endpoint, now);
         while let Some(slot) = cx.calls.pop_due(now) {
             cx.with_call(slot, LiveCall::handle_timeout);

@@ -10,13 +10,12 @@ use tandem_rtp_io::LegReport;
 use tandem_rtp_proto::sdp::AudioStream;
 use tandem_telemetry::instruments;
 
-use super::dialog::sender;
-use super::failover::{arrival, in_place, resume, save};
+use super::failover::save;
 use super::media::trace;
-use super::outbound::{placing, responses};
+use super::outbound::responses;
 use super::session_timer::SessionStep;
 use super::wait::fallback_call;
-use super::{CallContext, LiveCall, Side, phone, recording, ringing, wait};
+use super::{CallContext, LiveCall, Side, failover, recording, ringing, wait};
 use crate::forwarders::media_cookie;
 use crate::record;
 use crate::services::Services;
@@ -62,7 +61,7 @@ impl LiveCall {
         }
         match &mut self.side {
             Side::Inbound(inbound) => {
-                let timed_out = inbound.handle_timeout(self.flow, cx.endpoint, cx.now);
+                let timed_out = inbound.handle_timeout(self.peer.flow(), cx.endpoint, cx.now);
                 self.handle_inputs(timed_out, cx.now);
             }
             Side::Outbound(outbound) => outbound.handle_timeout(cx.endpoint, cx.now),
@@ -94,18 +93,27 @@ impl LiveCall {
     /// Carries out the outputs of the call until there are none, then sets its timer.
     pub(super) fn drive(&mut self, cx: &mut CallContext<'_>) {
         // Without a lease, another node may have taken the call over. The outputs stay queued until that is known.
-        if self.is_finished || cx.failover.awaits_lease(self, cx.services, cx.now) {
+        if self.is_finished
+            || self
+                .failover
+                .awaits_lease(&self.id, self.slot, cx.failover, cx.services, cx.now)
+        {
             return;
         }
         if self.failover.is_frozen() {
             return;
         }
-        arrival::advance(self, cx);
-        in_place::advance(self, cx);
-        resume::advance(self, cx);
+        failover::advance(self, cx);
         while !self.is_finished {
             // Outputs come first: the state machine must be drained before it gets the next response of a callee.
-            if let Some(output) = cx.failover.next_output(self, cx.services) {
+            let output = self.failover.next_output(
+                &mut self.state_machine,
+                &self.id,
+                self.slot,
+                cx.failover,
+                cx.services,
+            );
+            if let Some(output) = output {
                 let input = self.carry_out(output, cx);
                 self.handle_inputs(input, cx.now);
             } else if self.failover.is_suspended() {
@@ -120,15 +128,22 @@ impl LiveCall {
 
     /// Follows up on whatever an event may have changed, so that no handler has to remember it.
     fn settle(&mut self, cx: &mut CallContext<'_>) {
-        self.media.find_host(self.slot, self.flow, cx.node());
-        sender::find_peer_addresses(self, cx);
-        phone::identify(self, None, cx.services);
-        save::save_answer(self, cx);
-        cx.failover.save_soon(self, cx.services, cx.now);
+        self.media.find_host(self.slot, self.peer.flow(), cx.node());
+        if self.is_answered() {
+            self.peer
+                .find_addresses(self.side.dialog(), self.slot, cx.node());
+            self.peer
+                .identify_phone(self.side.dialog(), &self.facts, None, cx.services);
+            // A standby would end the call by its last copy.
+            if self.failover.is_saved_as_ringing() {
+                save::save_now(self, cx);
+            }
+        }
+        self.save_soon(cx.failover, cx.services, cx.now);
         self.follow_hold(cx);
         // A released call only waits for the last report of its media leg, and needs no timer.
         let next = self.poll_timeout().filter(|_| self.closing.is_none());
-        cx.calls.set_deadline(self, next);
+        cx.calls.set_deadline(self.slot, &mut self.deadline, next);
     }
 
     fn poll_timeout(&self) -> Option<Instant> {
@@ -161,7 +176,7 @@ impl LiveCall {
         match output {
             Output::Ring => {
                 if let Side::Inbound(inbound) = &mut self.side {
-                    inbound.ring(self.flow, cx.endpoint, cx.now);
+                    inbound.ring(self.peer.flow(), cx.endpoint, cx.now);
                 }
             }
             Output::Enter => return self.enter(cx),
@@ -176,8 +191,29 @@ impl LiveCall {
             Output::BeginWait => wait::begin(self, cx),
             Output::EndWait => wait::end(self, cx),
             Output::FallBack => wait::fall_back(self, cx),
-            Output::Invite => placing::send_invite(self, cx),
-            Output::Cancel(reason) => placing::cancel(self, reason, cx),
+            Output::Invite => {
+                self.open_leg(cx);
+                if let Side::Outbound(outbound) = &mut self.side {
+                    let participant = self.participant.id().cloned();
+                    outbound.send_invite(
+                        self.slot,
+                        participant,
+                        &self.media,
+                        cx.services,
+                        cx.endpoint,
+                        cx.now,
+                    );
+                }
+            }
+            Output::Cancel(reason) => {
+                let fields = self.closing_fields(cx.services);
+                if let Side::Outbound(outbound) = &mut self.side
+                    && outbound.cancel(reason, &fields, cx.endpoint, cx.now)
+                {
+                    // The call is released without waiting for the callee's response, which is normally 487 (RFC 3261 §9.2).
+                    self.final_status = 487;
+                }
+            }
             Output::RingCallees => return ringing::ring_callees(self, cx),
             Output::ReportOutcome => {
                 if let Side::Outbound(outbound) = &mut self.side {
@@ -227,7 +263,7 @@ impl LiveCall {
             let options = self.profile().media_options();
             let cookie = media_cookie(self.slot, cx.command_sender);
             self.media
-                .open_leg(&options, cookie, self.flow, cx.services);
+                .open_leg(&options, cookie, self.peer.flow(), cx.services);
         }
     }
 
@@ -235,7 +271,7 @@ impl LiveCall {
     pub(super) fn apply_stream(&mut self, stream: AudioStream, services: &Services) {
         if self
             .media
-            .update_stream(stream, &self.id, self.flow, services)
+            .update_stream(stream, &self.id, self.peer.flow(), services)
         {
             self.media.report_stream(&stream, self.profile(), services);
         }
@@ -279,12 +315,13 @@ impl LiveCall {
     /// Releases the resources of an ended call. [`Self::finish`] follows when its media leg has reported its
     /// statistics.
     pub(super) fn release(&mut self, reason: ReasonCode, cx: &mut CallContext<'_>) {
-        arrival::end(self, cx.services);
-        cx.failover.end_copies(self, cx.services);
+        self.failover
+            .end(&self.id, self.slot, cx.failover, cx.services);
         cx.siprec.end(&self.id, cx.endpoint, cx.now);
         fallback_call::end(self, reason, cx);
         ringing::end(self, cx);
-        cx.calls.release(self);
+        cx.calls.set_deadline(self.slot, &mut self.deadline, None);
+        cx.calls.release(self.slot, &self.id);
         cx.services.coordination.usage().end(&self.id);
         self.transfer.end(cx.services);
         let mut referrer = None;
@@ -331,7 +368,7 @@ impl LiveCall {
             instruments::call_level(below);
         }
         self.spans.ended(self.final_status, reason, report.as_ref());
-        trace::ended(self.sip_call_id(), report.as_ref(), cx.services);
+        trace::ended(self.side.sip_call_id(), report.as_ref(), cx.services);
         let now = tandem_telemetry::now();
         let calls = cx.services.plane.calls();
         let complete =
@@ -354,6 +391,6 @@ impl LiveCall {
         self.profile()
             .report_dialog(DialogState::Terminated, services);
         self.facts.account = None;
-        self.phone = None;
+        self.peer.forget_phone();
     }
 }

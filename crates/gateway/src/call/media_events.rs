@@ -15,7 +15,7 @@ use crate::record;
 use crate::sip::request::IncomingRequest;
 
 pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContext<'_>) {
-    trace::media_event(call.sip_call_id(), event, cx.now, cx.services);
+    trace::media_event(call.side.sip_call_id(), event, cx.now, cx.services);
     match event {
         MediaEvent::Closed(report) => call.finish(Some(report), cx),
         MediaEvent::Report(report) => {
@@ -25,7 +25,7 @@ pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
             });
         }
         // Before the ACK, the ACK timeout ends the call.
-        MediaEvent::Silent(_) if cx.calls.awaits_first_ack(call) => {}
+        MediaEvent::Silent(_) if cx.calls.awaits_first_ack(&call.side) => {}
         MediaEvent::Silent(silence) => {
             if let Some(options) = call
                 .media
@@ -47,11 +47,14 @@ pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
         MediaEvent::Latched(_) => {
             tracing::debug!(call = %call.id, "media of the peer has arrived");
             // A caller that sends media has received the 200.
-            if let Some(invite) = call.invite() {
+            if let Some(invite) = call.side.received_invite() {
                 cx.calls.unconfirmed().remove(invite);
             }
             call.confirm_by_media(cx);
-            in_place::handle_media(call, cx);
+            if call.failover.is_in_place() {
+                in_place::keep_former_stream(call, cx.services);
+                call.drive(cx);
+            }
         }
         MediaEvent::Digit(key) => handle_key(call, DtmfSource::Events, key, cx),
         MediaEvent::DtmfDetected(key) => handle_key(call, DtmfSource::Tone, key, cx),
@@ -79,7 +82,7 @@ pub(super) fn handle_info(
 ) {
     let key = match dtmf::key_of_info(info.message) {
         Ok(key) => key,
-        Err(refused) => return call.refuse_request(info, &refused, cx.endpoint, cx.now),
+        Err(refused) => return info.refuse_in_call(&call.id, &refused, cx.endpoint, cx.now),
     };
     cx.endpoint.respond(info.tx, &Reply::new(200), cx.now);
     if let Some(key) = key {

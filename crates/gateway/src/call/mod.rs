@@ -3,7 +3,7 @@
 //! An event finds its call once, by [`CallContext::with_call`]. The call passes it to its state machine, and `drive.rs`
 //! carries out the outputs.
 //!
-//! Each *part* of a call is a type with private fields: [`CallMedia`], [`SessionRefresh`], [`CallHold`],
+//! Each *part* of a call is a type with private fields: [`CallPeer`], [`CallMedia`], [`SessionRefresh`],
 //! [`OutgoingTransfer`] and others. A part does not see the call. It is given what it uses, and returns what the call must
 //! do next: an input for the state machine, or a request to send. Two narrow views serve as such arguments:
 //!
@@ -25,7 +25,7 @@ mod media_events;
 mod node;
 mod options;
 pub(crate) mod outbound;
-mod phone;
+mod peer;
 mod recording;
 pub(crate) mod ringing;
 pub(crate) mod room;
@@ -40,14 +40,14 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use tandem_call::Call;
-use tandem_model::{CallId, DispatchRule, InboundTrunk, ReasonCode, Residency};
+use tandem_model::{CallId, DispatchRule, InboundTrunk, ReasonCode};
 use tandem_rooms::{Cluster, Join};
 use tandem_sip_io::{CommandSender, Resolver};
 use tandem_sip_proto::{
-    Dialog, DialogClient, DialogRequest, Endpoint, Flow, ForkingUac, Message, Reliable, ServerTx,
+    Dialog, DialogClient, DialogError, DialogRequest, Endpoint, Flow, ForkingUac, Message,
+    Reliable, ServerTx,
 };
 
-use self::dialog::sender::PeerAddresses;
 use self::failover::{CallFailover, Failover};
 use self::hold::CallHold;
 use self::media::CallMedia;
@@ -55,6 +55,7 @@ use self::media::dtmf::DtmfFilter;
 use self::node::LocalNode;
 use self::options::CallProfile;
 use self::outbound::Outbound;
+use self::peer::CallPeer;
 use self::ringing::Ringing;
 use self::ringing::revocation::Revocations;
 use self::room::RoomParticipant;
@@ -73,11 +74,11 @@ use crate::edge::Edge;
 use crate::facts::Facts;
 use crate::owner::Owner;
 use crate::pending_byes::PendingByes;
-use crate::phone_route::PhoneRoute;
 use crate::phones::lookups::Lookups;
 use crate::residency::Location;
 use crate::services::Services;
 use crate::shared::Shared;
+use crate::sip::headers;
 use crate::siprec::RecordingSessions;
 use crate::slot::Slot;
 
@@ -89,12 +90,9 @@ pub(crate) struct LiveCall {
     side: Side,
     /// Our requests in the dialog.
     requests: DialogClient,
-    flow: Flow,
+    peer: CallPeer,
     facts: Facts,
     media: CallMedia,
-    peer_addresses: PeerAddresses,
-    /// Present after the answer, if the peer is the phone of an account.
-    phone: Option<Box<PhoneRoute>>,
     /// DTMF from the peer.
     dtmf: DtmfFilter,
     session: SessionRefresh,
@@ -155,6 +153,43 @@ impl Side {
             Self::Inbound(inbound) => Some(&mut inbound.dialog),
             Self::Outbound(outbound) => outbound.dialog(),
         }
+    }
+
+    /// Our Contact in the dialog; empty without a dialog.
+    fn contact(&mut self, flow: Flow) -> String {
+        self.dialog()
+            .map_or_else(String::new, |dialog| dialog.contact(flow))
+    }
+
+    /// Our tag in the dialog; empty without a dialog.
+    fn local_tag(&mut self) -> Box<str> {
+        let tag = self
+            .dialog()
+            .map(|dialog| headers::text(dialog.local_tag()));
+        tag.unwrap_or_default()
+    }
+
+    /// The INVITE that created the dialog of an inbound call.
+    fn received_invite(&self) -> Option<ServerTx> {
+        match self {
+            Self::Inbound(inbound) => inbound.invite,
+            Self::Outbound(_) => None,
+        }
+    }
+
+    fn take_pending_join(&mut self) -> Option<Box<Join>> {
+        match self {
+            Self::Inbound(inbound) => inbound.pending_join.take(),
+            Self::Outbound(_) => None,
+        }
+    }
+
+    /// Checks a request that has our tag, and adopts its CSeq and connection.
+    fn accept(&mut self, request: &Message, flow: Flow) -> Result<(), DialogError> {
+        let dialog = self.dialog_of(request).ok_or(DialogError::Elsewhere)?;
+        dialog.accept(request)?;
+        dialog.follow_connection(flow);
+        Ok(())
     }
 
     /// Our INVITE, while it has no final response.
@@ -317,11 +352,10 @@ impl LiveCall {
             state_machine: call.state_machine,
             side: call.side,
             requests: DialogClient::new(Owner::Call(slot).pack(), None, rand::random()),
-            flow: call.flow,
+            peer: CallPeer::new(call.flow),
             facts: call.facts,
             media: call.media,
-            peer_addresses: PeerAddresses::default(),
-            phone: None,
+
             dtmf: DtmfFilter::default(),
             session: call.session,
             participant: RoomParticipant::Absent,
@@ -346,7 +380,7 @@ impl LiveCall {
             slot: self.slot,
             side: &self.side,
             facts: &self.facts,
-            flow: self.flow,
+            flow: self.peer.flow(),
             is_answered: self.is_answered(),
             span: self.spans.call(),
         }
@@ -354,16 +388,6 @@ impl LiveCall {
 
     fn is_answered(&self) -> bool {
         self.state_machine.is_answered()
-    }
-
-    /// The regions that may have any part of this call.
-    fn residency(&self) -> Residency {
-        self.profile().residency()
-    }
-
-    /// The `Call-ID` of its messages.
-    fn sip_call_id(&self) -> &[u8] {
-        self.side.sip_call_id()
     }
 
     /// Custom header fields of the BYE, CANCEL or refusal that ends a call. Requested fields replace those of the trunk.
@@ -375,41 +399,11 @@ impl LiveCall {
         fields
     }
 
-    /// The INVITE that created the dialog of an inbound call.
-    fn invite(&self) -> Option<ServerTx> {
-        match &self.side {
-            Side::Inbound(inbound) => inbound.invite,
-            Side::Outbound(_) => None,
-        }
-    }
-
-    /// The dialog, once there is one.
-    fn dialog(&mut self) -> Option<&mut Dialog> {
-        self.side.dialog()
-    }
-
-    /// Our Contact in the dialog; empty without a dialog.
-    fn contact(&mut self) -> String {
-        let flow = self.flow;
-        self.dialog()
-            .map_or_else(String::new, |dialog| dialog.contact(flow))
-    }
-
     /// Sends a request in the dialog. Returns `false` without a dialog, or if too many requests are pending.
     fn ask(&mut self, ask: DialogRequest, endpoint: &mut Endpoint, now: Instant) -> bool {
-        phone::follow(self);
+        self.peer
+            .follow_phone(self.side.dialog(), self.failover.is_resuming());
         let dialog = self.side.dialog();
         dialog.is_some_and(|dialog| self.requests.ask(dialog, ask, endpoint, now).is_ok())
-    }
-
-    /// Keeps our requests to the phone of an account at that phone's host, as for its registered contact.
-    fn pin_dialog_of_phone(&mut self) {
-        // A new dialog may have another phone of the account.
-        self.phone = None;
-        if self.facts.account.is_some()
-            && let Some(dialog) = self.dialog()
-        {
-            dialog.pin_to_peer();
-        }
     }
 }

@@ -12,7 +12,6 @@ use tandem_sip_io::LookupResult;
 use tandem_sip_proto::{DialogError, ServerTx};
 use tandem_sip_trace::MediaFact;
 
-use super::failover::hand_over;
 use super::room::{RoomParticipant, move_room};
 use super::{CallContext, Side, media_events, recording, transfer};
 use crate::command::orders::{MoveOrder, TransferOrder};
@@ -27,7 +26,10 @@ pub(crate) fn request(request: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
         .and_then(|tag| cx.calls.slot_of(named_call(tag)))
         .and_then(|slot| {
             cx.try_with_call(slot, |call, cx| {
-                if !hand_over::intercept(call, request, cx) {
+                if !call
+                    .failover
+                    .intercept(&call.id, request, cx.endpoint, cx.now)
+                {
                     call.handle_request(request, cx);
                 }
             })
@@ -98,13 +100,13 @@ pub(crate) fn key(slot: Slot, key: char, cx: &mut CallContext<'_>) {
 pub(crate) fn media_host(slot: Slot, name: &str, found: &LookupResult, cx: &mut CallContext<'_>) {
     cx.with_call(slot, |call, cx| {
         call.media
-            .handle_host(name, found, &call.id, call.flow, cx.services)
+            .handle_host(name, found, &call.id, call.peer.flow(), cx.services)
     });
 }
 
 /// Passes on the addresses of a host name in the call's dialog.
 pub(crate) fn peer_addresses(slot: Slot, addresses: &[IpAddr], cx: &mut CallContext<'_>) {
-    cx.with_call(slot, |call, _| call.peer_addresses.extend(addresses));
+    cx.with_call(slot, |call, _| call.peer.add_addresses(addresses));
 }
 
 /// Passes on the addresses of a contact that a 3xx has named.

@@ -8,7 +8,7 @@ use slotmap::SlotMap;
 use tandem_model::CallId;
 use tandem_sip_proto::{Deadlines, ServerTx};
 
-use super::LiveCall;
+use super::{LiveCall, Side};
 use crate::edge::unconfirmed::Unconfirmed;
 use crate::slot::Slot;
 
@@ -52,11 +52,10 @@ impl CallTable {
     }
 
     /// Moves an ended call out of the reach of requests. It keeps its slot for the last events of its media leg.
-    pub(super) fn release(&mut self, call: &mut LiveCall) {
-        self.set_deadline(call, None);
-        self.slot_by_id.remove(&call.id);
+    pub(super) fn release(&mut self, slot: Slot, id: &CallId) {
+        self.slot_by_id.remove(id);
         self.ended.truncate(MAX_ENDED - 1);
-        self.ended.push_front((call.slot, call.id.clone()));
+        self.ended.push_front((slot, id.clone()));
     }
 
     pub(super) fn remove(&mut self, slot: Slot) {
@@ -105,8 +104,8 @@ impl CallTable {
     }
 
     /// Whether the INVITE that created the dialog of an inbound call has no ACK yet.
-    pub(super) fn awaits_first_ack(&self, call: &LiveCall) -> bool {
-        call.invite()
+    pub(super) fn awaits_first_ack(&self, side: &Side) -> bool {
+        side.received_invite()
             .is_some_and(|invite| self.slot_by_invite.contains_key(&invite))
     }
 
@@ -138,9 +137,15 @@ impl CallTable {
         self.ended.retain(|(_, ended)| ended != id);
     }
 
-    pub(super) fn set_deadline(&mut self, call: &mut LiveCall, next: Option<Instant>) {
-        let former = std::mem::replace(&mut call.deadline, next);
-        self.deadlines.set(call.slot, former, next);
+    /// Replaces a call's deadline. The call keeps `current`, by which its entry is found.
+    pub(super) fn set_deadline(
+        &mut self,
+        slot: Slot,
+        current: &mut Option<Instant>,
+        next: Option<Instant>,
+    ) {
+        let former = std::mem::replace(current, next);
+        self.deadlines.set(slot, former, next);
     }
 
     /// Removes the deadline of a call that is due.

@@ -2,7 +2,7 @@
 
 use std::time::Instant;
 
-use tandem_model::ReasonCode;
+use tandem_model::{CallId, ReasonCode};
 use tandem_sip_proto::{DialogError, Endpoint, Flow, Message, Reply, ServerTx};
 
 use super::offer::RefusedOffer;
@@ -25,6 +25,23 @@ impl IncomingRequest<'_> {
             reply = reply.header(name, value);
         }
         endpoint.respond(self.tx, &reply, now);
+    }
+
+    /// Refuses a request that has reached its call, and logs that under the call's id.
+    pub(crate) fn refuse_in_call(
+        self,
+        call: &CallId,
+        refused: &Refused,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        tracing::debug!(
+            %call,
+            status = refused.status,
+            reason = %refused.reason,
+            "a request in a dialog is refused"
+        );
+        self.refuse(refused, endpoint, now);
     }
 }
 

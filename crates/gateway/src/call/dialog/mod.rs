@@ -2,19 +2,15 @@
 
 mod outcomes;
 mod reinvite;
-pub(super) mod sender;
-
-use std::time::Instant;
+mod sender;
 
 use tandem_call::Input;
 use tandem_model::{CallId, ReasonCode};
-use tandem_sip_proto::{
-    ClientTx, DialogError, DialogRequest, Endpoint, Failure, Flow, Message, Method, Reply,
-};
+use tandem_sip_proto::{ClientTx, DialogRequest, Failure, Flow, Message, Method, Reply};
 use tandem_telemetry::spans;
 
-use super::failover::resume;
-use super::{CallContext, LiveCall, media_events, phone, transfer};
+use self::sender::Sender;
+use super::{CallContext, LiveCall, inbound, media_events, transfer};
 use crate::pending_byes::PendingBye;
 use crate::services::Services;
 use crate::sip::headers;
@@ -56,43 +52,33 @@ impl LiveCall {
     fn accept_or_refuse(&mut self, request: IncomingRequest<'_>, cx: &mut CallContext<'_>) -> bool {
         // The sender is checked before `accept`, so that a forged request cannot advance the CSeq or move the
         // connection.
-        if self.side.dialog_of(request.message).is_some()
-            && !sender::verify_or_refuse(self, request, cx)
-        {
-            return false;
+        if self.side.dialog_of(request.message).is_some() {
+            let sender = Sender::of(request, &mut self.side, &self.peer);
+            if !sender.verify_or_refuse(self.profile(), self.peer.addresses(), cx) {
+                return false;
+            }
         }
         // A binding that is older than this request must not replace the request's connection later.
-        let former = self.dialog().map(|dialog| dialog.flow());
-        phone::follow(self);
-        if let Err(error) = self.accept(request.message, request.flow) {
+        let former = self.side.dialog().map(|dialog| dialog.flow());
+        self.peer
+            .follow_phone(self.side.dialog(), self.failover.is_resuming());
+        if let Err(error) = self.side.accept(request.message, request.flow) {
             // The request is forged, or the peer has lost its tag: worth a notice in the record.
             let refused = Refused::from(error);
             cx.services.notice(&self.id, refused.reason);
-            self.refuse_request(request, &refused, cx.endpoint, cx.now);
+            request.refuse_in_call(&self.id, &refused, cx.endpoint, cx.now);
             return false;
         }
         self.media.liveness_mut().signalled(cx.now);
         cx.services.note_repair(&self.id, request.message);
-        if former.is_some_and(|former| former.connection != request.flow.connection) {
-            resume::peer_reconnected(self, cx);
+        if former.is_some_and(|former| former.connection != request.flow.connection)
+            && self
+                .failover
+                .peer_reconnected(&self.id, &mut self.requests, &mut self.media, cx.now)
+        {
+            self.drive(cx);
         }
         true
-    }
-
-    pub(super) fn refuse_request(
-        &self,
-        request: IncomingRequest<'_>,
-        refused: &Refused,
-        endpoint: &mut Endpoint,
-        now: Instant,
-    ) {
-        tracing::debug!(
-            call = %self.id,
-            status = refused.status,
-            reason = %refused.reason,
-            "a request in a dialog is refused"
-        );
-        request.refuse(refused, endpoint, now);
     }
 
     /// Handles BYE, which ends the call even before the answer (RFC 3261 §15.1.2).
@@ -110,10 +96,11 @@ impl LiveCall {
 
     /// Handles the ACK of our 200.
     pub(super) fn handle_ack(&mut self, ack: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
-        self.confirm_source(cx);
+        inbound::confirm_source(self.profile(), &self.media, cx);
         cx.services.note_repair(&self.id, ack.message);
         let is_admitted = self.profile().is_admitted();
-        self.media.confirm(is_admitted, self.flow, cx.services);
+        self.media
+            .confirm(is_admitted, self.peer.flow(), cx.services);
         let answered = reinvite::take_answer_of_ack(self, ack, cx.services);
         // The state machine sends no BYE before it knows of the ACK (RFC 3261 §15).
         self.feed(Input::Acked, cx);
@@ -130,8 +117,9 @@ impl LiveCall {
             headers: headers::with_reason(fields, headers::reason(200, reason)),
             body: None,
         };
-        phone::follow(self);
-        let Some(dialog) = self.dialog().cloned() else {
+        self.peer
+            .follow_phone(self.side.dialog(), self.failover.is_resuming());
+        let Some(dialog) = self.side.dialog().cloned() else {
             return;
         };
         let owner = cx.byes.next_owner();
@@ -142,7 +130,7 @@ impl LiveCall {
             self.profile().origin(),
             span,
         );
-        if let Some(route) = self.phone.as_deref() {
+        if let Some(route) = self.peer.phone() {
             pending.follow(route.clone(), bye.clone(), cx.now);
         }
         cx.byes.send(owner, pending, bye, cx.endpoint, cx.now);
@@ -179,14 +167,6 @@ impl LiveCall {
             invite.handle_failure(tx, failure, cx.endpoint, cx.now);
             self.drive(cx);
         }
-    }
-
-    /// Checks a request that has our tag, and adopts its CSeq and connection.
-    fn accept(&mut self, request: &Message, flow: Flow) -> Result<(), DialogError> {
-        let dialog = self.side.dialog_of(request).ok_or(DialogError::Elsewhere)?;
-        dialog.accept(request)?;
-        dialog.follow_connection(flow);
-        Ok(())
     }
 }
 

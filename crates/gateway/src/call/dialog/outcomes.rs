@@ -5,8 +5,7 @@ use std::time::Instant;
 use tandem_call::Input;
 use tandem_sip_proto::{ClientTx, Failure, Message, Method, RequestOutcome};
 
-use crate::call::failover::{arrival, in_place, resume};
-use crate::call::{CallContext, LiveCall, phone, transfer};
+use crate::call::{CallContext, LiveCall, failover, transfer};
 
 pub(super) fn handle_response(
     call: &mut LiveCall,
@@ -66,7 +65,7 @@ pub(super) fn handle_failure(
     else {
         return;
     };
-    phone::fall_back(call);
+    call.peer.leave_relay(call.side.dialog());
     match method {
         Method::Refer => {
             let input = call
@@ -104,14 +103,11 @@ fn refreshed(call: &mut LiveCall, method: Method<'_>, response: &Message, cx: &C
             // After a failed re-INVITE the session stays as it was (RFC 3261 §14.1).
             call.media.session_mut().withdraw();
         }
-        in_place::handle_response(call, response, cx);
-        if arrival::handle_response(call, response, cx.now)
-            || resume::handle_response(call, response, cx.now, cx.services)
-        {
+        if failover::handle_response(call, response, cx) {
             return;
         }
     }
-    let is_caller = call.dialog().is_some_and(|dialog| dialog.is_caller());
+    let is_caller = call.side.dialog().is_some_and(|dialog| dialog.is_caller());
     let expired = call.session.handle_response(response, is_caller, cx.now);
     call.handle_inputs(expired, cx.now);
 }

@@ -4,7 +4,7 @@ use tandem_model::ReasonCode;
 use tandem_rtp_io::Media;
 use tandem_sip_proto::{ALLOW, Message, Method, Reply};
 
-use super::sender;
+use super::sender::Sender;
 use crate::call::{CallContext, LiveCall, Side};
 use crate::services::Services;
 use crate::sip::SUPPORTED;
@@ -22,7 +22,7 @@ pub(super) fn handle(call: &mut LiveCall, request: IncomingRequest<'_>, cx: &mut
     };
     let accepted = match outcome {
         Ok(accepted) => accepted,
-        Err(refused) => return call.refuse_request(request, &refused, cx.endpoint, cx.now),
+        Err(refused) => return request.refuse_in_call(&call.id, &refused, cx.endpoint, cx.now),
     };
     let mut reply = Reply::new(200)
         .header("Contact", &accepted.contact)
@@ -52,7 +52,7 @@ fn accept(
     cx: &mut CallContext<'_>,
 ) -> Result<Accepted, Refused> {
     let message = request.message;
-    if !call.is_answered() || cx.calls.awaits_first_ack(call) {
+    if !call.is_answered() || cx.calls.awaits_first_ack(&call.side) {
         return Err(too_early(&call.side));
     }
     // Glare: our own re-INVITE is still pending (RFC 3261 §14.2).
@@ -72,11 +72,11 @@ fn accept(
     if is_invite {
         cx.calls.await_ack(request.tx, call.slot);
     }
-    if let Some(dialog) = call.dialog() {
+    if let Some(dialog) = call.side.dialog() {
         // Both methods are target refresh requests (RFC 3261 §12.2.2, RFC 3311 §5.2).
         dialog.refresh(message);
         if dialog.move_to(request.flow) {
-            call.flow = request.flow;
+            call.peer.set_flow(request.flow);
         }
     }
     let description = match offer {
@@ -86,7 +86,7 @@ fn accept(
         None => None,
     };
     Ok(Accepted {
-        contact: call.contact(),
+        contact: call.side.contact(call.peer.flow()),
         timer,
         description,
     })
@@ -122,7 +122,7 @@ fn accept_early_update(
     };
     let contact = dialog.map(|dialog| {
         dialog.refresh(update);
-        dialog.contact(call.flow)
+        dialog.contact(call.peer.flow())
     });
     Ok(Accepted {
         contact: contact.unwrap_or_default(),
@@ -154,7 +154,8 @@ pub(super) fn take_answer_of_ack(
         return Ok(());
     }
     let is_running = call.media.stream().is_some();
-    if is_running && !sender::is_peer(call, ack, services) {
+    if is_running && !Sender::of(ack, &mut call.side, &call.peer).is_peer(call.profile(), services)
+    {
         call.media.session_mut().withdraw();
         services.notice(&call.id, ReasonCode::ForeignRequest);
         return Ok(());

@@ -6,14 +6,14 @@
 use std::time::{Duration, Instant};
 
 use tandem_call::Input;
-use tandem_coordination::failover::OfferOutcome;
-use tandem_model::ReasonCode;
-use tandem_sip_proto::Message;
+use tandem_coordination::failover::{CallCopies, OfferOutcome};
+use tandem_model::{CallId, ReasonCode};
+use tandem_sip_proto::{DialogClient, Endpoint, Message};
 use tandem_telemetry::instruments;
 use tokio::sync::oneshot;
 
 use super::fence;
-use super::resume::{self, Reinvite};
+use super::resume::{self, TakeOver};
 use crate::call::session_timer::SessionRefresh;
 use crate::call::{CallContext, LiveCall};
 use crate::services::Services;
@@ -31,7 +31,7 @@ pub(super) struct Arrival {
     stage: Stage,
     deadline: Instant,
     /// For an ordinary take-over, in case the other gateway fails meanwhile.
-    take_over: Option<Box<Reinvite>>,
+    take_over: Option<Box<TakeOver>>,
 }
 
 #[derive(Clone, Copy)]
@@ -58,6 +58,86 @@ impl Arrival {
         }
     }
 
+    pub(super) fn awaits_response(&self) -> bool {
+        !matches!(self.stage, Stage::Entering)
+    }
+
+    /// Handles the final response to the re-INVITE. A 2xx brings the call's new session timer.
+    pub(super) fn handle_response(
+        &mut self,
+        response: &Message,
+        session: &mut SessionRefresh,
+        now: Instant,
+    ) {
+        self.stage = match response.status() {
+            200..300 => Stage::Entering,
+            // 500: another INVITE is still pending at the peer (RFC 3261 §14.2).
+            491 | 500 | 503 => Stage::Failed(OfferOutcome::Busy),
+            // A proxy has not reached the peer.
+            408 | 480 | 504 => Stage::Failed(OfferOutcome::Unreachable),
+            _ => Stage::Failed(OfferOutcome::Refused),
+        };
+        if matches!(self.stage, Stage::Entering) {
+            self.deadline = now + ENTRY_TIMEOUT;
+            *session = SessionRefresh::of_answer(response, now);
+        }
+    }
+
+    /// Reports a call that ends here during its hand-over. Its end is this gateway's to report, so it counts as moved.
+    pub(super) fn end(self, call: &CallId, copies: &CallCopies) {
+        copies.confirm(call);
+        self.report(OfferOutcome::Moved);
+    }
+
+    /// The outcome, once it is known that the peer does not move.
+    fn poll_failure(
+        &mut self,
+        requests: &mut DialogClient,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) -> Option<OfferOutcome> {
+        let is_due = now >= self.deadline;
+        match self.stage {
+            Stage::Failed(outcome) => Some(outcome),
+            Stage::Inviting if is_due => {
+                // No retransmission may move the peer after the call was given back.
+                if requests.withdraw_invite(endpoint) {
+                    return Some(OfferOutcome::Unreachable);
+                }
+                self.stage = Stage::Proceeding;
+                self.deadline = now + FINAL_RESPONSE_TIMEOUT;
+                None
+            }
+            Stage::Proceeding if is_due => Some(OfferOutcome::Unreachable),
+            Stage::Inviting | Stage::Proceeding | Stage::Entering => None,
+        }
+    }
+
+    /// Whether the call must enter its room now. This is true once, after the peer has moved.
+    fn poll_entry(&mut self) -> bool {
+        matches!(self.stage, Stage::Entering) && self.take_over.take().is_some()
+    }
+
+    /// Whether the other gateway may stop. Not earlier: the room must have this gateway's audio first.
+    fn is_complete(&self, is_in_room: bool, now: Instant) -> bool {
+        matches!(self.stage, Stage::Entering) && (is_in_room || now >= self.deadline)
+    }
+
+    /// The take-over that follows a failed hand-over, if the other gateway has failed meanwhile and this node is its
+    /// standby.
+    fn take_over_from_failed(
+        &mut self,
+        call: &CallId,
+        services: &Services,
+    ) -> Option<Box<TakeOver>> {
+        if services.coordination.replication().is_contested(call) {
+            return None;
+        }
+        let mut take_over = self.take_over.take()?;
+        take_over.end_contest();
+        Some(take_over)
+    }
+
     fn report(self, outcome: OfferOutcome) {
         // The other gateway may have failed, or its link.
         let _ = self.requester.send(outcome);
@@ -70,8 +150,13 @@ pub(super) fn begin(
     requester: oneshot::Sender<OfferOutcome>,
     cx: &mut CallContext<'_>,
 ) {
-    let is_sent = cx.unavailable().is_none()
-        && resume::moving_invite(call).is_some_and(|invite| call.ask(invite, cx.endpoint, cx.now));
+    let invite = call
+        .failover
+        .take_over
+        .as_ref()
+        .filter(|_| cx.unavailable().is_none())
+        .and_then(|take_over| take_over.invite(&mut call.media));
+    let is_sent = invite.is_some_and(|invite| call.ask(invite, cx.endpoint, cx.now));
     call.failover.arrival = Some(Box::new(Arrival {
         requester,
         stage: if is_sent {
@@ -80,99 +165,37 @@ pub(super) fn begin(
             Stage::Failed(OfferOutcome::Declined)
         },
         deadline: cx.now + RESPONSE_TIMEOUT,
-        take_over: call.failover.reinvite.take(),
+        take_over: call.failover.take_over.take(),
     }));
 }
 
-/// Handles the final response to a re-INVITE, after its SDP was applied. Returns whether it was that of a hand-over.
-pub(crate) fn handle_response(call: &mut LiveCall, response: &Message, now: Instant) -> bool {
-    let arrival = call.failover.arrival.as_mut();
-    let Some(arrival) = arrival.filter(|arrival| !matches!(arrival.stage, Stage::Entering)) else {
-        return false;
-    };
-    arrival.stage = match response.status() {
-        200..300 => Stage::Entering,
-        // 500: another INVITE is still pending at the peer (RFC 3261 §14.2).
-        491 | 500 | 503 => Stage::Failed(OfferOutcome::Busy),
-        // A proxy has not reached the peer.
-        408 | 480 | 504 => Stage::Failed(OfferOutcome::Unreachable),
-        _ => Stage::Failed(OfferOutcome::Refused),
-    };
-    if matches!(arrival.stage, Stage::Entering) {
-        arrival.deadline = now + ENTRY_TIMEOUT;
-        call.session = SessionRefresh::of_answer(response, now);
-    }
-    true
-}
-
 /// Takes the next step of a hand-over, if the call is in one.
-pub(crate) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     let Some(mut arrival) = call.failover.arrival.take() else {
         return;
     };
-    let is_due = cx.now >= arrival.deadline;
-    match arrival.stage {
-        Stage::Failed(outcome) => return give_back(call, *arrival, outcome, cx),
-        Stage::Inviting if is_due => {
-            // No retransmission may move the peer after the call was given back.
-            if call.requests.withdraw_invite(cx.endpoint) {
-                return give_back(call, *arrival, OfferOutcome::Unreachable, cx);
-            }
-            arrival.stage = Stage::Proceeding;
-            arrival.deadline = cx.now + FINAL_RESPONSE_TIMEOUT;
+    if let Some(outcome) = arrival.poll_failure(&mut call.requests, cx.endpoint, cx.now) {
+        tracing::debug!(call = %call.id, ?outcome, "an offered call has not moved");
+        call.failover.take_over = arrival.take_over_from_failed(&call.id, cx.services);
+        if !call.failover.is_resuming() {
+            fence::give_back(call, cx);
+            arrival.report(outcome);
         }
-        Stage::Proceeding if is_due => {
-            return give_back(call, *arrival, OfferOutcome::Unreachable, cx);
-        }
-        Stage::Inviting | Stage::Proceeding => {}
-        Stage::Entering => {
-            if arrival.take_over.take().is_some() {
-                enter(call, cx);
-            }
-            // Not earlier: the room must have this gateway's audio before the other one stops.
-            if is_due || call.participant.id().is_some() {
-                return arrival.report(OfferOutcome::Moved);
-            }
-        }
-    }
-    call.failover.arrival = Some(arrival);
-}
-
-fn enter(call: &mut LiveCall, cx: &mut CallContext<'_>) {
-    instruments::failover_call("received");
-    if call.media.stream().is_some() {
-        return resume::complete_take_over(call, cx);
-    }
-    // The 2xx has moved the dialog here, although its answer is of no use.
-    cx.services.coordination.copies().confirm(&call.id);
-    call.handle_input(Input::HangupRequested(ReasonCode::BadSdp), cx.now);
-}
-
-fn give_back(
-    call: &mut LiveCall,
-    mut arrival: Arrival,
-    outcome: OfferOutcome,
-    cx: &mut CallContext<'_>,
-) {
-    tracing::debug!(call = %call.id, ?outcome, "an offered call has not moved");
-    let coordination = &cx.services.coordination;
-    // The other gateway has failed meanwhile, and this node is its standby.
-    if !coordination.replication().is_contested(&call.id)
-        && let Some(mut take_over) = arrival.take_over.take()
-    {
-        take_over.attempts.end_contest();
-        call.failover.reinvite = Some(take_over);
         return;
     }
-    coordination.copies().give_back(&call.id);
-    fence::drop_call(call, ReasonCode::TakenOver, cx);
-    arrival.report(outcome);
-}
-
-/// Reports a call that ends here during its hand-over. Its end is this gateway's to report, so it counts as moved.
-pub(crate) fn end(call: &mut LiveCall, services: &Services) {
-    if let Some(arrival) = call.failover.arrival.take() {
-        services.coordination.copies().confirm(&call.id);
+    if arrival.poll_entry() {
+        instruments::failover_call("received");
+        if call.media.stream().is_some() {
+            resume::complete_take_over(call, cx);
+        } else {
+            // The 2xx has moved the dialog here, although its answer is of no use.
+            cx.services.coordination.copies().confirm(&call.id);
+            call.handle_input(Input::HangupRequested(ReasonCode::BadSdp), cx.now);
+        }
+    }
+    if arrival.is_complete(call.participant.id().is_some(), cx.now) {
         arrival.report(OfferOutcome::Moved);
+    } else {
+        call.failover.arrival = Some(arrival);
     }
 }

@@ -7,29 +7,32 @@ use tandem_call::Output;
 use tandem_coordination::failover::{LocalCall, Mobility};
 use tandem_model::{CallId, ReasonCode};
 use tandem_rtp_proto::Trust;
-use tandem_sip_proto::Method;
 use tandem_telemetry::instruments;
 
-use super::{Custody, fence, save};
+use super::custody::Custody;
+use super::{fence, save};
 use crate::call::room::RoomParticipant;
 use crate::call::wait::fallback_call;
 use crate::call::{CallContext, LiveCall};
 use crate::command::HandOverOrder;
-use crate::saved_call::SKIPPED_REQUESTS;
-use crate::sip::request::{IncomingRequest, Refused};
 
 /// A failed `send` only means that the hand-over was interrupted.
 pub(super) fn handle_order(order: HandOverOrder, cx: &mut CallContext<'_>) {
     match order {
         HandOverOrder::List(requester) => {
             let live = cx.calls.iter().filter(|call| call.closing.is_none());
-            let _ = requester.send(live.map(|call| describe(call, cx)).collect());
+            let described = live.map(|call| LocalCall {
+                id: call.id.clone(),
+                residency: call.facts.residency.clone(),
+                mobility: mobility(call, cx),
+            });
+            let _ = requester.send(described.collect());
         }
         HandOverOrder::Freeze(id, requester) => cx.with_call_by_id(&id, |call, cx| {
             let _ = requester.send(freeze(call, cx));
         }),
         HandOverOrder::Keep(id) => cx.with_call_by_id(&id, |call, cx| {
-            reclaim(call);
+            call.failover.custody.reclaim(call.side.dialog());
             call.drive(cx);
         }),
         HandOverOrder::LetGo(id, requester) => cx.with_call_by_id(&id, |call, cx| {
@@ -38,20 +41,12 @@ pub(super) fn handle_order(order: HandOverOrder, cx: &mut CallContext<'_>) {
     }
 }
 
-fn describe(call: &LiveCall, cx: &CallContext<'_>) -> LocalCall {
-    LocalCall {
-        id: call.id.clone(),
-        residency: call.residency(),
-        mobility: mobility(call, cx),
-    }
-}
-
 fn mobility(call: &LiveCall, cx: &CallContext<'_>) -> Mobility {
     if !is_established(call) {
         return Mobility::Unanswered;
     }
     // Only the client can open a WebSocket (RFC 7118 §5).
-    if call.flow.transport.is_websocket() {
+    if call.peer.flow().transport.is_websocket() {
         return Mobility::Bound;
     }
     let is_transferring = call.transfer.poll_timeout().is_some();
@@ -62,7 +57,7 @@ fn mobility(call: &LiveCall, cx: &CallContext<'_>) -> Mobility {
         || is_transferring
         || call.referral.is_pending()
         || cx.ringing.involves(call.slot)
-        || cx.fallback_calls.is_dialling(call, cx.calls);
+        || cx.fallback_calls.is_dialling(call.slot, cx.calls);
     if is_busy {
         Mobility::Busy
     } else {
@@ -88,19 +83,6 @@ fn freeze(call: &mut LiveCall, cx: &mut CallContext<'_>) -> bool {
     true
 }
 
-/// Goes on with a call that was offered. [`LiveCall::drive`] must follow.
-fn reclaim(call: &mut LiveCall) {
-    if call.failover.custody != Custody::Offered {
-        return;
-    }
-    call.failover.custody = Custody::Own;
-    // Even a peer that has refused the re-INVITE has seen its CSeq, and takes lower ones for out of order (RFC 3261
-    // §12.2.2). A re-INVITE that is still on its way becomes out of order itself.
-    if let Some(dialog) = call.dialog() {
-        dialog.skip(2 * SKIPPED_REQUESTS);
-    }
-}
-
 /// Drops a call that has moved. Returns the reason if it has ended here meanwhile, so that it must end there, too.
 fn let_go(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<ReasonCode> {
     instruments::failover_call("handed-over");
@@ -121,7 +103,7 @@ fn let_go(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<ReasonCode> {
 pub(crate) fn hang_up_all(cx: &mut CallContext<'_>) {
     for slot in cx.calls.slots() {
         cx.with_call(slot, |call, cx| {
-            reclaim(call);
+            call.failover.custody.reclaim(call.side.dialog());
             end(call, cx);
         });
     }
@@ -146,12 +128,16 @@ pub(crate) fn leave_all(ending: &[CallId], cx: &mut CallContext<'_>) -> usize {
 /// Ends a call, unless it is still on its way here: another process carries that one, and a BYE would end it there.
 fn end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     let is_arriving = call.failover.arrival.is_some() || call.failover.is_resuming();
-    let coordination = &cx.services.coordination;
-    if is_arriving && coordination.replication().is_contested(&call.id) {
+    if is_arriving
+        && cx
+            .services
+            .coordination
+            .replication()
+            .is_contested(&call.id)
+    {
         call.requests.withdraw_invite(cx.endpoint);
         call.failover.arrival = None;
-        coordination.copies().give_back(&call.id);
-        return fence::drop_call(call, ReasonCode::TakenOver, cx);
+        return fence::give_back(call, cx);
     }
     call.end(ReasonCode::Draining, cx);
 }
@@ -163,7 +149,8 @@ fn leave(call: &mut LiveCall, cx: &mut CallContext<'_>) -> bool {
     }
     // A call in the middle of a take-over cannot be saved, but still has the copy that it came with.
     save::save_now(call, cx);
-    if !cx.services.coordination.copies().is_copied(&call.id) || call.failover.is_saved_as_ringing {
+    if !cx.services.coordination.copies().is_copied(&call.id) || call.failover.is_saved_as_ringing()
+    {
         return false;
     }
     tracing::debug!(call = %call.id, "a call is left to another process");
@@ -172,31 +159,4 @@ fn leave(call: &mut LiveCall, cx: &mut CallContext<'_>) -> bool {
         participant.abandon();
     }
     true
-}
-
-/// Keeps a request of the peer from changing a call whose last state is already elsewhere. Returns whether the request
-/// was dealt with.
-pub(crate) fn intercept(
-    call: &LiveCall,
-    request: IncomingRequest<'_>,
-    cx: &mut CallContext<'_>,
-) -> bool {
-    let changes_call = matches!(
-        request.message.method(),
-        Method::Invite | Method::Update | Method::Refer
-    );
-    match call.failover.custody {
-        // The peer repeats the request after a moment, at the gateway that has the call then (RFC 3261 §14.1).
-        Custody::Offered if changes_call => {
-            let refused = Refused::new(491, ReasonCode::RequestPending);
-            call.refuse_request(request, &refused, cx.endpoint, cx.now);
-            true
-        }
-        // Without a response the peer retransmits the request, and the next process may get it.
-        Custody::Left => {
-            cx.endpoint.abandon(request.tx);
-            true
-        }
-        Custody::Own | Custody::Offered => false,
-    }
 }

@@ -6,14 +6,14 @@
 
 use std::time::{Duration, Instant};
 
-use tandem_call::Input;
-use tandem_model::ReasonCode;
+use tandem_model::CallId;
 use tandem_rtp_io::Reservation;
 use tandem_rtp_proto::sdp::{AudioStream, Session};
-use tandem_sip_proto::{Flow, Message};
+use tandem_sip_proto::{DialogClient, Flow};
 
-use crate::call::session_timer::SessionRefresh;
-use crate::call::{CallContext, LiveCall};
+use crate::call::LiveCall;
+use crate::call::media::CallMedia;
+use crate::call::node::LocalNode;
 use crate::saved_call::SavedCall;
 use crate::services::Services;
 
@@ -33,96 +33,90 @@ impl InPlace {
     pub(super) fn reserve(
         saved: &SavedCall,
         flow: Flow,
-        cx: &CallContext<'_>,
+        node: LocalNode<'_>,
+        now: Instant,
     ) -> Option<(Self, Reservation)> {
-        let (bind, advertised) = cx.config.media_ips(flow);
+        let (bind, advertised) = node.config.media_ips(flow);
         let local = saved.session.local();
         let local = local.filter(|local| local.ip() == advertised)?;
         let (session, stream) = saved.session.resume_in_place()?;
-        let media = &cx.services.media;
+        let media = &node.services.media;
         let Ok(reservation) = media.reserve_former(bind, local, &stream, flow.peer.ip()) else {
             tracing::debug!(call = %saved.record.id, "the former RTP port of a call is not free");
             return None;
         };
         let in_place = Self {
             former: Some((session, stream)),
-            deadline: (!stream.direction.receives()).then(|| cx.now + QUIET_PEER_DELAY),
+            deadline: (!stream.direction.receives()).then(|| now + QUIET_PEER_DELAY),
         };
         Some((in_place, reservation))
+    }
+
+    /// Lets the open leg of the restored call receive the peer's audio.
+    pub(super) fn expect_audio(&self, media: &CallMedia, flow: Flow, services: &Services) {
+        if let Some((_, stream)) = &self.former {
+            media.expect(*stream, flow, services);
+        }
     }
 
     pub(super) fn poll_timeout(&self) -> Option<Instant> {
         self.deadline
     }
-}
 
-/// Lets the open leg of a restored call receive the peer's audio.
-pub(super) fn begin(call: &mut LiveCall, in_place: InPlace, services: &Services) {
-    if let Some((_, stream)) = &in_place.former {
-        call.media.expect(*stream, call.flow, services);
+    /// Whether the call must go on without a sign of its peer.
+    pub(super) fn is_due(&self, now: Instant) -> bool {
+        self.deadline.is_some_and(|deadline| now >= deadline)
     }
-    call.failover.in_place = Some(Box::new(in_place));
-}
 
-/// Handles the first audio of a peer.
-pub(crate) fn handle_media(call: &mut LiveCall, cx: &mut CallContext<'_>) {
-    if call.failover.in_place.is_some() {
-        keep_former_stream(call, cx.services);
-        call.drive(cx);
-    }
-}
-
-/// Goes on with a call whose peer has no reason to send audio.
-pub(crate) fn advance(call: &mut LiveCall, cx: &CallContext<'_>) {
-    let in_place = call.failover.in_place.as_deref();
-    if in_place
-        .and_then(InPlace::poll_timeout)
-        .is_some_and(|deadline| cx.now >= deadline)
-    {
-        keep_former_stream(call, cx.services);
-    }
-}
-
-/// Handles the final response to a re-INVITE, after its SDP was applied and before the take-over sees it.
-pub(crate) fn handle_response(call: &mut LiveCall, response: &Message, cx: &CallContext<'_>) {
-    if call.failover.in_place.is_none() {
-        return;
-    }
-    // The peer's audio is usually faster than its response, and has completed the take-over.
-    let has_entered = call.failover.reinvite.is_none();
-    match response.status() {
-        200..300 => call.session = SessionRefresh::of_answer(response, cx.now),
-        // The peer has hung up while no process was running.
-        481 if has_entered => {
-            call.handle_input(Input::HangupRequested(ReasonCode::NodeLost), cx.now)
+    /// Gives the media its former session back, and returns the stream of that. `None` if there is a newer one.
+    fn restore_session(
+        &mut self,
+        call: &CallId,
+        requests: &DialogClient,
+        media: &mut CallMedia,
+    ) -> Option<AudioStream> {
+        self.deadline = None;
+        let (mut session, stream) = self.former.take().filter(|_| media.stream().is_none())?;
+        tracing::debug!(%call, "a call goes on at its former RTP port");
+        // The session has the same offer as the re-INVITE, whose answer it must take if that is still pending.
+        if !requests.is_inviting() {
+            session.withdraw();
         }
-        481 => {}
-        // The take-over repeats the re-INVITE, and audio may still come meanwhile.
-        491 | 500 | 503 if !has_entered => return,
-        _ => {}
+        *media.session_mut() = session;
+        Some(stream)
     }
-    // After a failed re-INVITE the session stays as it was (RFC 3261 §14.1).
-    if response.status() != 481 {
-        keep_former_stream(call, cx.services);
+}
+
+/// The effect of the final response to its re-INVITE on a call at its former port.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Sequel {
+    KeepFormerStream,
+    /// The take-over repeats the re-INVITE, and audio may still come meanwhile.
+    AwaitRepetition,
+    /// The peer has hung up while no process was running, and the call is in its room already.
+    HangUp,
+    /// The same, but the take-over is still pending, and ends the call.
+    LeaveToTakeOver,
+}
+
+impl Sequel {
+    /// `has_entered` if the take-over is complete.
+    pub(super) fn of(status: u16, has_entered: bool) -> Self {
+        match status {
+            481 if has_entered => Self::HangUp,
+            481 => Self::LeaveToTakeOver,
+            491 | 500 | 503 if !has_entered => Self::AwaitRepetition,
+            // After a failed re-INVITE the session stays as it was (RFC 3261 §14.1).
+            _ => Self::KeepFormerStream,
+        }
     }
-    call.failover.in_place = None;
 }
 
 /// Makes the former stream the agreed one, unless there is a newer one. That completes the take-over.
-fn keep_former_stream(call: &mut LiveCall, services: &Services) {
-    let Some(in_place) = &mut call.failover.in_place else {
-        return;
-    };
-    in_place.deadline = None;
-    let former = in_place.former.take();
-    let Some((mut session, stream)) = former.filter(|_| call.media.stream().is_none()) else {
-        return;
-    };
-    tracing::debug!(call = %call.id, "a call goes on at its former RTP port");
-    // The session has the same offer as the re-INVITE, whose answer it must take if that is still pending.
-    if !call.requests.is_inviting() {
-        session.withdraw();
+pub(in crate::call) fn keep_former_stream(call: &mut LiveCall, services: &Services) {
+    if let Some(in_place) = &mut call.failover.in_place
+        && let Some(stream) = in_place.restore_session(&call.id, &call.requests, &mut call.media)
+    {
+        call.apply_stream(stream, services);
     }
-    *call.media.session_mut() = session;
-    call.apply_stream(stream, services);
 }

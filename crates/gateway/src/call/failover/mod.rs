@@ -6,84 +6,88 @@
 //!
 //! `in_place.rs` continues a call on its former RTP port, and `unanswered.rs` ends those that were still ringing. In a
 //! planned move, `hand_over.rs` gives a call away, and `arrival.rs` takes it.
+//!
+//! The state of each step is a type that does not see the call: [`CopyState`], [`Suspension`], [`Custody`],
+//! [`TakeOver`], [`Arrival`] and [`InPlace`]. The functions that take a whole call enter its room, end it, or save it.
 
-pub(super) mod arrival;
+mod arrival;
+mod copy;
+mod custody;
 pub(crate) mod fence;
 pub(crate) mod hand_over;
 pub(super) mod in_place;
+mod lease;
 mod reconnect;
 mod restore;
-pub(super) mod resume;
+mod resume;
 pub(crate) mod save;
-pub(crate) mod unanswered;
+mod unanswered;
 
-use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Instant;
 
+use tandem_call::{Call, Input, Output};
+use tandem_coordination::failover::Advice;
 use tandem_dispatch::Entry;
-use tandem_model::ReasonCode;
-use tandem_rooms::{Checkpoint, SavedRoom};
+use tandem_model::{CallId, ReasonCode};
+use tandem_rooms::SavedRoom;
+use tandem_sip_proto::{Dialog, DialogClient, Endpoint, Message};
 
 use self::arrival::Arrival;
-use self::in_place::InPlace;
-use self::reconnect::PhoneSearch;
-use self::resume::Reinvite;
+use self::copy::{CopyState, SaveQueue};
+use self::custody::Custody;
+use self::in_place::{InPlace, Sequel};
+use self::lease::{Lease, Suspension};
+use self::resume::TakeOver;
 use self::unanswered::Unanswered;
-use super::CallContext;
+use super::media::CallMedia;
+use super::session_timer::SessionRefresh;
+use super::{CallContext, LiveCall};
 use crate::command::{FailoverOrder, Order};
+use crate::saved_call::SKIPPED_REQUESTS;
+use crate::services::Services;
+use crate::sip::request::IncomingRequest;
 use crate::slot::Slot;
 
-/// The failover state of a SIP thread. Each call is at most once in each list.
+/// The failover state of a SIP thread.
 #[derive(Default)]
 pub(crate) struct Failover {
-    /// Calls with the time of their first unsaved change, oldest first.
-    unsaved: VecDeque<(Instant, Slot)>,
-    /// After this instant, another node may have taken over calls. `None` without a cluster.
-    lease: Option<Instant>,
-    /// Calls that wait for the next lease.
-    suspended: Vec<Slot>,
+    unsaved: SaveQueue,
+    lease: Lease,
     unanswered: Unanswered,
 }
 
 impl Failover {
     pub(crate) fn poll_timeout(&self) -> Option<Instant> {
         let of_unanswered = self.unanswered.poll_timeout();
-        self.next_save().into_iter().chain(of_unanswered).min()
+        self.unsaved
+            .poll_timeout()
+            .into_iter()
+            .chain(of_unanswered)
+            .min()
     }
-}
 
-/// Which process may act in the dialog of a call.
-#[derive(Clone, Copy, PartialEq, Eq, Default)]
-enum Custody {
-    #[default]
-    Own,
-    /// Another gateway is sending its re-INVITE.
-    Offered,
-    /// This process is stopping, and another one will continue the call from its copy.
-    Left,
+    /// Takes the due steps in ending the ringing calls of failed processes.
+    pub(crate) fn end_unanswered(
+        &mut self,
+        services: &Services,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        self.unanswered.handle_timeout(services, endpoint, now);
+    }
 }
 
 /// The failover state of a call.
 #[derive(Default)]
-pub(crate) struct CallFailover {
-    has_copy: bool,
-    /// Whether the copy shows the call as ringing.
-    is_saved_as_ringing: bool,
+pub(super) struct CallFailover {
+    copy: CopyState,
     custody: Custody,
-    is_unsaved: bool,
-    is_suspended: bool,
-    /// The reason of a BYE that waits for the answer of a standby.
-    held_hangup: Option<ReasonCode>,
-    /// Whether another node reports the end of the call.
-    is_reported_elsewhere: bool,
-    /// The move of the call's room, while the call is suspended.
-    room_move: Option<Box<Checkpoint>>,
+    suspension: Suspension,
     /// Whether the participant has left the room of its rule.
     has_moved: bool,
     /// Present until the peer has moved to this process.
-    reinvite: Option<Box<Reinvite>>,
-    search: PhoneSearch,
+    take_over: Option<Box<TakeOver>>,
     /// The participant of a resumed call, until it enters its room.
     entry: Option<Box<Entry>>,
     /// The former state of that room, from which it continues if its node is lost too.
@@ -98,16 +102,41 @@ impl CallFailover {
         self.custody != Custody::Own
     }
 
+    /// See [`Custody::intercept`].
+    pub(super) fn intercept(
+        &self,
+        call: &CallId,
+        request: IncomingRequest<'_>,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) -> bool {
+        self.custody.intercept(call, request, endpoint, now)
+    }
+
     pub(super) fn has_moved(&self) -> bool {
         self.has_moved
     }
 
     pub(super) fn is_suspended(&self) -> bool {
-        self.is_suspended
+        self.suspension.is_active()
+    }
+
+    pub(super) fn is_saved_as_ringing(&self) -> bool {
+        self.copy.shows_ringing()
     }
 
     pub(super) fn is_reported_elsewhere(&self) -> bool {
-        self.is_reported_elsewhere
+        self.copy.is_reported_elsewhere()
+    }
+
+    /// Whether the peer has yet to move to this process.
+    pub(super) fn is_resuming(&self) -> bool {
+        self.take_over.is_some()
+    }
+
+    /// Whether the call has its former RTP port, and its re-INVITE has no outcome yet.
+    pub(super) fn is_in_place(&self) -> bool {
+        self.in_place.is_some()
     }
 
     /// Notes that the participant has left the room of its rule.
@@ -130,9 +159,7 @@ impl CallFailover {
 
     pub(super) fn poll_timeout(&self) -> Option<Instant> {
         [
-            self.reinvite
-                .as_ref()
-                .map(|reinvite| self.search.poll_timeout(reinvite.attempts.poll_timeout())),
+            self.take_over.as_deref().map(TakeOver::poll_timeout),
             self.arrival.as_deref().map(Arrival::poll_timeout),
             self.in_place.as_deref().and_then(InPlace::poll_timeout),
         ]
@@ -141,20 +168,192 @@ impl CallFailover {
         .min()
     }
 
-    /// Whether the peer has yet to move to this process.
-    pub(super) fn is_resuming(&self) -> bool {
-        self.reinvite.is_some()
+    /// Whether the outputs of the call must wait for the next lease. Its audio goes on meanwhile.
+    pub(super) fn awaits_lease(
+        &mut self,
+        call: &CallId,
+        slot: Slot,
+        thread: &mut Failover,
+        services: &Services,
+        now: Instant,
+    ) -> bool {
+        if thread.lease.has_expired(now) {
+            self.suspend(call, slot, thread, services);
+        }
+        thread.lease.is_required() && self.is_suspended()
+    }
+
+    /// Holds back the outputs of the call until the other nodes have said whether they have taken it over.
+    pub(super) fn suspend(
+        &mut self,
+        call: &CallId,
+        slot: Slot,
+        thread: &mut Failover,
+        services: &Services,
+    ) {
+        if self.copy.exists() && thread.lease.is_required() && !self.is_suspended() {
+            tracing::debug!(%call, "a call waits for the next lease");
+            self.suspension.begin(slot, &mut thread.lease);
+            services.coordination.copies().question(call);
+        }
+    }
+
+    /// The next output of the call, unless it is a BYE that must wait. The call is then suspended.
+    pub(super) fn next_output(
+        &mut self,
+        state_machine: &mut Call,
+        call: &CallId,
+        slot: Slot,
+        thread: &mut Failover,
+        services: &Services,
+    ) -> Option<Output> {
+        let held = self.suspension.take_hangup().map(Output::Hangup);
+        let output = held.or_else(|| state_machine.poll_output())?;
+        if let Output::Hangup(reason) = output
+            && self.copy.exists()
+            && lease::may_follow_take_over(call, reason, services)
+        {
+            tracing::debug!(%call, %reason, "the end of a call waits for its standby");
+            self.suspension.hold_hangup(reason, slot, &mut thread.lease);
+            return None;
+        }
+        Some(output)
     }
 
     /// A re-INVITE of the call got no response.
     pub(super) fn reinvite_failed(&mut self, now: Instant) {
-        if let Some(reinvite) = &mut self.reinvite {
-            reinvite.attempts.failed(now);
+        if let Some(take_over) = &mut self.take_over {
+            take_over.reinvite_failed(now);
         }
         if let Some(arrival) = &mut self.arrival {
             arrival.reinvite_failed();
         }
     }
+
+    /// Handles a request that the peer has sent over a new connection. Our re-INVITE may be stuck on the way to its
+    /// former one, and must not cause a 491. It is repeated a moment later, unless the request brings an offer.
+    ///
+    /// Returns whether [`LiveCall::drive`] must follow.
+    pub(super) fn peer_reconnected(
+        &mut self,
+        call: &CallId,
+        requests: &mut DialogClient,
+        media: &mut CallMedia,
+        now: Instant,
+    ) -> bool {
+        if self.is_resuming() {
+            tracing::debug!(%call, "the peer of a call that is taken over has connected");
+            resume::abandon_invite(requests, media);
+            self.reinvite_failed(now);
+            return true;
+        }
+        // The call goes on at its former port, and does not need its re-INVITE.
+        if self.in_place.take().is_some() {
+            resume::abandon_invite(requests, media);
+        }
+        false
+    }
+
+    /// Takes news of a take-over. [`LiveCall::drive`] must follow.
+    fn advise(&mut self, advice: Advice, dialog: Option<&mut Dialog>, now: Instant) {
+        match (advice, &mut self.take_over) {
+            (Advice::Withdraw, Some(take_over)) => take_over.withdraw(now),
+            (Advice::Uncontested, Some(take_over)) => take_over.end_contest(),
+            (Advice::Withdraw | Advice::Uncontested, None) => {}
+            (Advice::Skip(epochs), _) => {
+                if let Some(dialog) = dialog {
+                    dialog.skip(SKIPPED_REQUESTS.saturating_mul(epochs));
+                }
+            }
+        }
+    }
+
+    /// Removes the copies of a call that is being released.
+    pub(super) fn end(
+        &mut self,
+        call: &CallId,
+        slot: Slot,
+        thread: &mut Failover,
+        services: &Services,
+    ) {
+        let copies = services.coordination.copies();
+        if let Some(arrival) = self.arrival.take() {
+            arrival.end(call, copies);
+        }
+        thread.unsaved.remove_if_last(slot);
+        if self.copy.exists() && self.take_over.take().is_some() {
+            // A BYE has ended the dialog during the take-over, for the former owner too.
+            copies.confirm(call);
+        }
+        self.copy.end(call, copies);
+    }
+}
+
+impl LiveCall {
+    /// Notes that the call may have changed, so that its copy follows.
+    pub(super) fn save_soon(&mut self, thread: &mut Failover, services: &Services, now: Instant) {
+        if save::may_have_news(self) && services.coordination.copies().is_enabled() {
+            thread.unsaved.add(self.slot, &mut self.failover.copy, now);
+        }
+    }
+}
+
+/// Takes the next step of a hand-over or a take-over, if the call is in one.
+pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+    arrival::advance(call, cx);
+    // The peer has no reason to send audio, and has not said that the call is over.
+    if call
+        .failover
+        .in_place
+        .as_ref()
+        .is_some_and(|in_place| in_place.is_due(cx.now))
+    {
+        in_place::keep_former_stream(call, cx.services);
+    }
+    resume::advance(call, cx);
+}
+
+/// Handles the final response to a re-INVITE, after its SDP was applied. Returns whether it was that of a hand-over or
+/// a take-over.
+pub(super) fn handle_response(
+    call: &mut LiveCall,
+    response: &Message,
+    cx: &CallContext<'_>,
+) -> bool {
+    if call.failover.is_in_place() {
+        if (200..300).contains(&response.status()) {
+            call.session = SessionRefresh::of_answer(response, cx.now);
+        }
+        // The peer's audio is usually faster than its response, and has completed the take-over.
+        let has_entered = !call.failover.is_resuming();
+        let sequel = Sequel::of(response.status(), has_entered);
+        match sequel {
+            Sequel::KeepFormerStream => in_place::keep_former_stream(call, cx.services),
+            Sequel::HangUp => {
+                call.handle_input(Input::HangupRequested(ReasonCode::NodeLost), cx.now)
+            }
+            Sequel::AwaitRepetition | Sequel::LeaveToTakeOver => {}
+        }
+        if sequel != Sequel::AwaitRepetition {
+            call.failover.in_place = None;
+        }
+    }
+    if let Some(arrival) = &mut call.failover.arrival
+        && arrival.awaits_response()
+    {
+        arrival.handle_response(response, &mut call.session, cx.now);
+        return true;
+    }
+    let Some(take_over) = &mut call.failover.take_over else {
+        return false;
+    };
+    if call.media.stream().is_some() {
+        call.session = SessionRefresh::of_answer(response, cx.now);
+    } else {
+        let is_caller = call.side.dialog().is_some_and(|dialog| dialog.is_caller());
+        take_over.handle_refusal(&call.id, response.status(), is_caller, cx.services, cx.now);
+    }
+    true
 }
 
 pub(crate) fn handle_order(order: FailoverOrder, cx: &mut CallContext<'_>) {
@@ -163,10 +362,17 @@ pub(crate) fn handle_order(order: FailoverOrder, cx: &mut CallContext<'_>) {
         Order::Receive(saved, flow, requester) => {
             restore::restore(*saved, flow, Some(requester), cx)
         }
-        Order::EndRinging(call) => unanswered::inherit(*call, cx),
+        Order::EndRinging(call) => {
+            cx.failover
+                .unanswered
+                .inherit(*call, cx.services, cx.endpoint, cx.now)
+        }
         Order::HandOver(order) => hand_over::handle_order(order, cx),
         Order::Advise(id, advice) => {
-            cx.with_call_by_id(&id, |call, cx| fence::advise(call, advice, cx));
+            cx.with_call_by_id(&id, |call, cx| {
+                call.failover.advise(advice, call.side.dialog(), cx.now);
+                call.drive(cx);
+            });
         }
         Order::Fence(superseded, lease) => fence::fence(&superseded, lease, cx),
     }

@@ -2,7 +2,9 @@
 
 use std::time::{Duration, Instant};
 
-use crate::call::{LiveCall, phone};
+use tandem_sip_proto::Dialog;
+
+use crate::call::peer::CallPeer;
 
 /// How often the first re-INVITE asks whether the account's bindings have arrived.
 const LOOKUP_INTERVAL: Duration = Duration::from_millis(5);
@@ -17,7 +19,7 @@ pub(super) struct PhoneSearch {
     awaits_lookup: bool,
 }
 
-/// The result of [`search`].
+/// The result of [`PhoneSearch::search`].
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Found {
     /// The bindings are on their way, and a re-INVITE would have to guess the connection.
@@ -36,27 +38,28 @@ impl PhoneSearch {
             None => attempt_at,
         }
     }
-}
 
-pub(super) fn search(call: &mut LiveCall, now: Instant) -> Found {
-    let Some(route) = &call.phone else {
-        return Found::Nothing;
-    };
-    let awaits_lookup = route.is_looking_up() && call.flow.transport.is_reliable();
-    let interval = if awaits_lookup {
-        LOOKUP_INTERVAL
-    } else {
-        SEARCH_INTERVAL
-    };
-    call.failover.search = PhoneSearch {
-        due_at: Some(now + interval),
-        awaits_lookup,
-    };
-    if awaits_lookup {
-        Found::NotYet
-    } else if phone::follow(call) {
-        Found::NewFlow
-    } else {
-        Found::Nothing
+    /// Examines the bindings, and moves the dialog to a new one.
+    pub(super) fn search(
+        &mut self,
+        peer: &mut CallPeer,
+        dialog: Option<&mut Dialog>,
+        now: Instant,
+    ) -> Found {
+        let Some(route) = peer.phone() else {
+            return Found::Nothing;
+        };
+        self.awaits_lookup = route.is_looking_up() && peer.flow().transport.is_reliable();
+        if self.awaits_lookup {
+            self.due_at = Some(now + LOOKUP_INTERVAL);
+            return Found::NotYet;
+        }
+        self.due_at = Some(now + SEARCH_INTERVAL);
+        // The flow of a call that is being taken over has ended with the former process.
+        if peer.follow_phone(dialog, true) {
+            Found::NewFlow
+        } else {
+            Found::Nothing
+        }
     }
 }

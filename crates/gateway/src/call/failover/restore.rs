@@ -15,15 +15,16 @@ use tandem_telemetry::instruments;
 use tokio::sync::oneshot;
 use tracing::Span;
 
-use super::in_place::{self, InPlace};
-use super::resume::Reinvite;
+use super::copy::CopyState;
+use super::in_place::InPlace;
+use super::resume::TakeOver;
 use super::{CallFailover, arrival, fence};
 use crate::call::inbound::intake;
 use crate::call::media::{CallMedia, trace};
 use crate::call::outbound::Outbound;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::spans::CallSpans;
-use crate::call::{CallContext, Inbound, NewCall, Side, phone};
+use crate::call::{CallContext, Inbound, NewCall, Side};
 use crate::login::outbound_login;
 use crate::resumer::abandon;
 use crate::saved_call::SavedCall;
@@ -38,7 +39,7 @@ pub(super) fn restore(
     let id = saved.record.id.clone();
     cx.with_call_by_id(&id, |stale, cx| {
         // The call returns before this node has learned that it was away. The copy is that of the new epoch.
-        stale.failover.has_copy = false;
+        stale.failover.copy.disown();
         fence::drop_call(stale, ReasonCode::TakenOver, cx);
     });
     let Some(side) = restore_side(&saved, flow, cx) else {
@@ -74,13 +75,13 @@ pub(super) fn restore(
     let saved_phone = saved.phone.take();
     let relay = saved.relay;
     let failover = CallFailover {
-        has_copy: true,
+        copy: CopyState::inherited(),
         has_moved: saved.has_moved,
-        reinvite: Some(Box::new(Reinvite {
+        take_over: Some(Box::new(TakeOver::new(
             attempts,
-            session: saved.session.clone(),
-            session_expires: saved.session_expires.take(),
-        })),
+            saved.session.clone(),
+            saved.session_expires.take(),
+        ))),
         entry: saved.entry.take().map(Box::new),
         room: saved.room.take(),
         ..CallFailover::default()
@@ -90,7 +91,7 @@ pub(super) fn restore(
     let is_port_vacant =
         requester.is_none() && !cx.services.coordination.replication().is_contested(&id);
     let (in_place, former_port) = (is_port_vacant && !cx.is_full())
-        .then(|| InPlace::reserve(&saved, flow, cx))
+        .then(|| InPlace::reserve(&saved, flow, cx.node(), cx.now))
         .flatten()
         .unzip();
     let media = restore_media(&saved, former_port, flow, cx);
@@ -98,10 +99,15 @@ pub(super) fn restore(
     cx.add_call(call, |call, cx| {
         call.failover = failover;
         call.final_status = 200;
-        call.peer_addresses.extend(&peer_addresses);
-        call.pin_dialog_of_phone();
-        phone::identify(call, Some(saved_phone.unwrap_or_default()), cx.services);
-        phone::resume_relay(call, relay, cx.services);
+        call.peer.add_addresses(&peer_addresses);
+        call.peer.begin_dialog(call.side.dialog(), &call.facts);
+        let phone = Some(saved_phone.unwrap_or_default());
+        call.peer
+            .identify_phone(call.side.dialog(), &call.facts, phone, cx.services);
+        if let Some(node) = relay {
+            call.peer
+                .resume_relay(call.side.dialog(), node, cx.services);
+        }
         if let Some(login) = login {
             call.requests.log_in(login);
         }
@@ -112,7 +118,8 @@ pub(super) fn restore(
         cx.edge.verify_source(flow.peer.ip(), cx.now);
         call.open_leg(cx);
         if let Some(in_place) = in_place {
-            in_place::begin(call, in_place, cx.services);
+            in_place.expect_audio(&call.media, flow, cx.services);
+            call.failover.in_place = Some(Box::new(in_place));
         }
         if let Some(requester) = requester {
             arrival::begin(call, requester, cx);

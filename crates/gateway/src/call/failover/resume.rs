@@ -3,59 +3,171 @@
 use std::time::Instant;
 
 use tandem_call::{Call, Resumption, ResumptionStep};
-use tandem_model::ReasonCode;
+use tandem_model::{CallId, ReasonCode};
 use tandem_rtp_io::{Media, dtls_fingerprint};
 use tandem_rtp_proto::sdp::SavedSession;
-use tandem_sip_proto::{ALLOW, DialogRequest, Message, Method, glare_wait};
+use tandem_sip_proto::{ALLOW, Dialog, DialogClient, DialogRequest, Endpoint, Method, glare_wait};
 use tandem_telemetry::instruments;
 
 use super::fence;
-use super::reconnect::{self, Found};
-use crate::call::session_timer::SessionRefresh;
+use super::reconnect::{Found, PhoneSearch};
+use crate::call::media::CallMedia;
+use crate::call::peer::CallPeer;
 use crate::call::{CallContext, LiveCall};
 use crate::services::Services;
 
 /// The contents and the attempts of the re-INVITE.
-pub(super) struct Reinvite {
-    pub(super) attempts: Resumption,
-    pub(super) session: SavedSession,
-    pub(super) session_expires: Option<String>,
+pub(super) struct TakeOver {
+    attempts: Resumption,
+    search: PhoneSearch,
+    session: SavedSession,
+    session_expires: Option<String>,
+}
+
+/// The next work of a call that is being taken over.
+enum Step {
+    /// Send this re-INVITE. If that fails, give up.
+    Invite(DialogRequest),
+    /// End the call, with a BYE if the peer may still have the dialog.
+    GiveUp { has_dialog: bool },
+}
+
+impl TakeOver {
+    pub(super) fn new(
+        attempts: Resumption,
+        session: SavedSession,
+        session_expires: Option<String>,
+    ) -> Self {
+        Self {
+            attempts,
+            search: PhoneSearch::default(),
+            session,
+            session_expires,
+        }
+    }
+
+    pub(super) fn poll_timeout(&self) -> Instant {
+        self.search.poll_timeout(self.attempts.poll_timeout())
+    }
+
+    /// The re-INVITE got no response.
+    pub(super) fn reinvite_failed(&mut self, now: Instant) {
+        self.attempts.failed(now);
+    }
+
+    /// The former owner is back.
+    pub(super) fn withdraw(&mut self, now: Instant) {
+        self.attempts.withdraw(now);
+    }
+
+    /// The former owner has ended.
+    pub(super) fn end_contest(&mut self) {
+        self.attempts.end_contest();
+    }
+
+    /// Handles a final response to the re-INVITE that has no usable answer.
+    pub(super) fn handle_refusal(
+        &mut self,
+        call: &CallId,
+        status: u16,
+        is_caller: bool,
+        services: &Services,
+        now: Instant,
+    ) {
+        // With these three, a proxy says that it has not reached the peer.
+        if !matches!(status, 408 | 480 | 504) {
+            services.coordination.copies().note_refusal(call);
+        }
+        self.attempts
+            .refused(status, glare_wait(is_caller, rand::random()), now);
+    }
+
+    /// Makes the offer with this node's media address. `None` without an RTP port.
+    pub(super) fn invite(&self, media: &mut CallMedia) -> Option<DialogRequest> {
+        media.leg()?;
+        let (session, offer) = self.session.resume(media.local(), dtls_fingerprint)?;
+        *media.session_mut() = session;
+        let expires = self
+            .session_expires
+            .as_deref()
+            .map(|value| ("Session-Expires", value));
+        let headers = [("Allow", ALLOW), ("Supported", "timer, replaces")]
+            .into_iter()
+            .chain(expires);
+        Some(DialogRequest {
+            method: Method::Invite,
+            headers: headers
+                .map(|(name, value)| (name.to_owned(), value.to_owned()))
+                .collect(),
+            body: Some(("application/sdp", offer.into())),
+        })
+    }
+
+    fn poll_step(
+        &mut self,
+        peer: &mut CallPeer,
+        dialog: Option<&mut Dialog>,
+        requests: &mut DialogClient,
+        media: &mut CallMedia,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) -> Option<Step> {
+        match self.search.search(peer, dialog, now) {
+            Found::NotYet => return None,
+            Found::NewFlow => {
+                abandon_invite(requests, media);
+                self.attempts.found_flow(now);
+            }
+            Found::Nothing => {}
+        }
+        match self.attempts.poll_step(now)? {
+            ResumptionStep::GiveUp { has_dialog } => Some(Step::GiveUp { has_dialog }),
+            ResumptionStep::Recall => {
+                if requests.withdraw_invite(endpoint) {
+                    self.attempts.recalled();
+                    media.session_mut().withdraw();
+                }
+                None
+            }
+            ResumptionStep::Invite => {
+                let invite = self.invite(media);
+                Some(invite.map_or(Step::GiveUp { has_dialog: true }, Step::Invite))
+            }
+        }
+    }
+}
+
+/// Stops waiting for a pending re-INVITE, and withdraws its offer.
+pub(super) fn abandon_invite(requests: &mut DialogClient, media: &mut CallMedia) {
+    if requests.is_inviting() {
+        requests.abandon_invite();
+        media.session_mut().withdraw();
+    }
 }
 
 /// Takes the next step of a take-over, if the call is in one.
-pub(crate) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
-    if !call.failover.is_resuming() {
+pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+    let Some(take_over) = &mut call.failover.take_over else {
         return;
-    }
+    };
     // The peer's own offer counts, too: phones send one after they have lost their connection.
     if call.media.stream().is_some() {
         instruments::failover_call("resumed");
         return complete_take_over(call, cx);
     }
-    let found = reconnect::search(call, cx.now);
-    if found == Found::NewFlow {
-        abandon_invite(call);
-    }
-    let Some(reinvite) = &mut call.failover.reinvite else {
-        return;
-    };
-    match found {
-        Found::NotYet => return,
-        Found::NewFlow => reinvite.attempts.found_flow(cx.now),
-        Found::Nothing => {}
-    }
-    let has_dialog = match reinvite.attempts.poll_step(cx.now) {
+    let step = take_over.poll_step(
+        &mut call.peer,
+        call.side.dialog(),
+        &mut call.requests,
+        &mut call.media,
+        cx.endpoint,
+        cx.now,
+    );
+    let has_dialog = match step {
         None => return,
-        Some(ResumptionStep::GiveUp { has_dialog }) => has_dialog,
-        Some(ResumptionStep::Recall) => {
-            if call.requests.withdraw_invite(cx.endpoint) {
-                reinvite.attempts.recalled();
-                call.media.session_mut().withdraw();
-            }
-            return;
-        }
-        Some(ResumptionStep::Invite) => {
-            if moving_invite(call).is_some_and(|invite| call.ask(invite, cx.endpoint, cx.now)) {
+        Some(Step::GiveUp { has_dialog }) => has_dialog,
+        Some(Step::Invite(invite)) => {
+            if call.ask(invite, cx.endpoint, cx.now) {
                 return;
             }
             true
@@ -64,15 +176,10 @@ pub(crate) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     tracing::debug!(call = %call.id, has_dialog, "a take-over has failed");
     instruments::failover_call("failed");
     call.requests.withdraw_invite(cx.endpoint);
+    let replication = cx.services.coordination.replication();
     // The former owner is only silent, and may still carry the call. A BYE would end it there too.
-    if cx
-        .services
-        .coordination
-        .replication()
-        .is_contested(&call.id)
-    {
-        cx.services.coordination.copies().give_back(&call.id);
-        return fence::drop_call(call, ReasonCode::TakenOver, cx);
+    if replication.is_contested(&call.id) {
+        return fence::give_back(call, cx);
     }
     if has_dialog {
         call.send_bye(ReasonCode::NodeLost, cx);
@@ -80,34 +187,13 @@ pub(crate) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     fence::drop_call(call, ReasonCode::NodeLost, cx);
 }
 
-/// Handles a request that the peer has sent over a new connection. Our re-INVITE may be stuck on the way to its former
-/// one, and must not cause a 491. It is repeated a moment later, unless the request brings an offer.
-pub(crate) fn peer_reconnected(call: &mut LiveCall, cx: &mut CallContext<'_>) {
-    if call.failover.is_resuming() {
-        tracing::debug!(call = %call.id, "the peer of a call that is taken over has connected");
-        abandon_invite(call);
-        call.failover.reinvite_failed(cx.now);
-        call.drive(cx);
-    } else if call.failover.in_place.take().is_some() {
-        // The call goes on at its former port, and does not need its re-INVITE.
-        abandon_invite(call);
-    }
-}
-
-fn abandon_invite(call: &mut LiveCall) {
-    if call.requests.is_inviting() {
-        call.requests.abandon_invite();
-        call.media.session_mut().withdraw();
-    }
-}
-
 /// Enters the room only now, so that a call that has ended, or that stays with its former owner, never appears there.
 pub(super) fn complete_take_over(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     cx.services.notice(&call.id, ReasonCode::TakenOver);
     // A phone may have come back from another address.
-    call.media.trust_peer(call.flow, cx.services);
+    call.media.trust_peer(call.peer.flow(), cx.services);
     call.media.with_leg(cx.services, Media::start);
-    call.failover.reinvite = None;
+    call.failover.take_over = None;
     let owner = call.profile().call_owner();
     let budgets = call.profile().toll_policy(&owner, cx.services).budgets();
     cx.services.coordination.usage().resume(&call.id, &budgets);
@@ -118,54 +204,4 @@ pub(super) fn complete_take_over(call: &mut LiveCall, cx: &mut CallContext<'_>) 
     } else if let Some(input) = call.enter(cx) {
         call.handle_input(input, cx.now);
     }
-}
-
-/// Handles the final response to a re-INVITE, after its SDP was applied. Returns whether it was that of a take-over.
-pub(crate) fn handle_response(
-    call: &mut LiveCall,
-    response: &Message,
-    now: Instant,
-    services: &Services,
-) -> bool {
-    let is_caller = call.dialog().is_some_and(|dialog| dialog.is_caller());
-    let Some(reinvite) = &mut call.failover.reinvite else {
-        return false;
-    };
-    // With these three, a proxy says that it has not reached the peer.
-    if call.media.stream().is_none() && !matches!(response.status(), 408 | 480 | 504) {
-        services.coordination.copies().note_refusal(&call.id);
-    }
-    match call.media.stream() {
-        Some(_) => call.session = SessionRefresh::of_answer(response, now),
-        None => reinvite.attempts.refused(
-            response.status(),
-            glare_wait(is_caller, rand::random()),
-            now,
-        ),
-    }
-    true
-}
-
-/// Makes the offer with this node's media address. `None` without an RTP port.
-pub(super) fn moving_invite(call: &mut LiveCall) -> Option<DialogRequest> {
-    call.media.leg()?;
-    let reinvite = call.failover.reinvite.as_ref()?;
-    let (session, offer) = reinvite
-        .session
-        .resume(call.media.local(), dtls_fingerprint)?;
-    *call.media.session_mut() = session;
-    let expires = reinvite
-        .session_expires
-        .as_deref()
-        .map(|value| ("Session-Expires", value));
-    let headers = [("Allow", ALLOW), ("Supported", "timer, replaces")]
-        .into_iter()
-        .chain(expires);
-    Some(DialogRequest {
-        method: Method::Invite,
-        headers: headers
-            .map(|(name, value)| (name.to_owned(), value.to_owned()))
-            .collect(),
-        body: Some(("application/sdp", offer.into())),
-    })
 }

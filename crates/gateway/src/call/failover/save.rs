@@ -1,17 +1,15 @@
 //! Saves the facts of calls: all of an answered one, and of a ringing one those that are needed to end it.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use tandem_call_log::CallRecord;
-use tandem_coordination::failover::End;
 use tandem_dispatch::Entry;
+use tandem_model::CallId;
 use tandem_rooms::SavedRoom;
 use tandem_rtp_proto::Trust;
-use tandem_sip_proto::Flow;
+use tandem_sip_proto::{Endpoint, Flow};
 
-use super::{Custody, Failover};
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
 use crate::call::room::RoomParticipant;
@@ -21,51 +19,9 @@ use crate::phone_route::PhoneRoute;
 use crate::saved_call::{RingingCall, SavedCall, outline, to_wire};
 use crate::services::Services;
 
-/// A change is saved after one to two times this delay, together with others. Shorter calls are never saved.
-const SAVE_DELAY: Duration = Duration::from_millis(20);
-
-impl Failover {
-    pub(super) fn next_save(&self) -> Option<Instant> {
-        // Twice the delay, so that one wake-up saves all calls that have changed within one delay.
-        self.unsaved
-            .front()
-            .map(|(changed_at, _)| *changed_at + 2 * SAVE_DELAY)
-    }
-
-    /// Notes that a call may have changed.
-    pub(crate) fn save_soon(&mut self, call: &mut LiveCall, services: &Services, now: Instant) {
-        if may_have_news(call)
-            && services.coordination.copies().is_enabled()
-            && !std::mem::replace(&mut call.failover.is_unsaved, true)
-        {
-            self.unsaved.push_back((now, call.slot));
-        }
-    }
-
-    /// Removes the copies of a call that is being released.
-    pub(crate) fn end_copies(&mut self, call: &mut LiveCall, services: &Services) {
-        // Saves the thread a wake-up after a short call.
-        if self
-            .unsaved
-            .back()
-            .is_some_and(|(_, last)| *last == call.slot)
-        {
-            self.unsaved.pop_back();
-        }
-        if call.failover.has_copy {
-            let copies = services.coordination.copies();
-            if call.failover.reinvite.take().is_some() {
-                // A BYE has ended the dialog during the take-over, for the former owner too.
-                copies.confirm(&call.id);
-            }
-            call.failover.is_reported_elsewhere = copies.end(&call.id) == End::KeepQuiet;
-        }
-    }
-}
-
 /// Whether a call may have facts that its copy lacks.
-fn may_have_news(call: &LiveCall) -> bool {
-    if call.closing.is_some() || call.failover.custody != Custody::Own {
+pub(super) fn may_have_news(call: &LiveCall) -> bool {
+    if call.closing.is_some() || call.failover.is_frozen() {
         return false;
     }
     if call.state_machine.is_answered() {
@@ -73,58 +29,51 @@ fn may_have_news(call: &LiveCall) -> bool {
         return call.media.trust() != Trust::Unconfirmed;
     }
     // A received INVITE never changes. Ours does, with each challenge, target and early dialog.
-    matches!(call.side, Side::Outbound(_)) || !call.failover.has_copy
+    matches!(call.side, Side::Outbound(_)) || !call.failover.copy.exists()
 }
 
 /// Saves the calls whose changes are old enough.
 pub(crate) fn save_due(cx: &mut CallContext<'_>) {
-    while let Some(&(changed_at, slot)) = cx.failover.unsaved.front()
-        && cx.now >= changed_at + SAVE_DELAY
-    {
-        cx.failover.unsaved.pop_front();
+    while let Some(slot) = cx.failover.unsaved.pop_due(cx.now) {
         cx.with_call(slot, |call, cx| {
-            call.failover.is_unsaved = false;
+            call.failover.copy.dequeue();
             save_now(call, cx);
         });
     }
 }
 
-/// Saves a call at once if it was answered after its last copy. A standby would end it by that copy.
-pub(crate) fn save_answer(call: &mut LiveCall, cx: &CallContext<'_>) {
-    if call.failover.is_saved_as_ringing && call.state_machine.is_answered() {
-        save_now(call, cx);
-    }
-}
-
 /// Returns whether the call's copy has its present state.
-pub(super) fn save_now(call: &mut LiveCall, cx: &CallContext<'_>) -> bool {
+pub(in crate::call) fn save_now(call: &mut LiveCall, cx: &CallContext<'_>) -> bool {
     if !may_have_news(call) {
         return false;
     }
     let is_ringing = !call.state_machine.is_answered();
     let facts = if is_ringing {
-        ringing_facts(call, cx)
+        ringing_facts(&call.id, &call.side, cx.endpoint, cx.node())
     } else {
-        answered_call(call, cx).map(to_wire::call)
+        answered_call(call, cx.node()).map(to_wire::call)
     };
     let Some(facts) = facts else {
         return false;
     };
-    call.failover.is_saved_as_ringing = is_ringing;
-    call.failover.has_copy = true;
-    let saved = outline::around(facts, call.residency(), &call.id, cx.services);
-    cx.services.coordination.copies().save(&call.id, saved);
+
+    let saved = outline::around(facts, call.facts.residency.clone(), &call.id, cx.services);
+    let copies = cx.services.coordination.copies();
+    call.failover.copy.save(&call.id, saved, is_ringing, copies);
     true
 }
 
 /// `None` if the call has no record.
-fn ringing_facts(call: &LiveCall, cx: &CallContext<'_>) -> Option<Bytes> {
-    let record = cx.services.plane.calls().get(&call.id)?;
-    let (ringing, caller_host) = match &call.side {
+fn ringing_facts(
+    call: &CallId,
+    side: &Side,
+    endpoint: &Endpoint,
+    node: LocalNode<'_>,
+) -> Option<Bytes> {
+    let record = node.services.plane.calls().get(call)?;
+    let (ringing, caller_host) = match side {
         Side::Inbound(inbound) => {
-            let invite = inbound
-                .invite
-                .and_then(|tx| cx.endpoint.received_invite(tx));
+            let invite = inbound.invite.and_then(|tx| endpoint.received_invite(tx));
             let ringing = RingingCall {
                 record,
                 request: None,
@@ -136,14 +85,14 @@ fn ringing_facts(call: &LiveCall, cx: &CallContext<'_>) -> Option<Bytes> {
             let ringing = RingingCall {
                 record,
                 request: Some(outbound.request().clone()),
-                invites: outbound.pending_invites(cx.endpoint),
+                invites: outbound.pending_invites(endpoint),
             };
             (ringing, None)
         }
     };
     // A caller that has connected over TLS must prove the name of its URI, as after an answer (RFC 5922 §7.3).
     let tls_name = |flow: Flow| {
-        let called = cx
+        let called = node
             .resolver
             .and_then(|resolver| resolver.locals().tls_name(flow.name));
         called.or_else(|| caller_host.clone())
@@ -152,16 +101,16 @@ fn ringing_facts(call: &LiveCall, cx: &CallContext<'_>) -> Option<Bytes> {
 }
 
 /// `None` if the call has no agreed media, or its participant was removed.
-fn answered_call(call: &mut LiveCall, cx: &CallContext<'_>) -> Option<SavedCall> {
+fn answered_call(call: &mut LiveCall, node: LocalNode<'_>) -> Option<SavedCall> {
     let session = call.media.session().save(call.media.local())?;
-    let dialog = call.dialog()?.save();
-    let relay = call.dialog()?.flow().relay();
-    let record = cx.services.plane.calls().get(&call.id)?;
+    let dialog = call.side.dialog()?.save();
+    let relay = call.side.dialog()?.flow().relay();
+    let record = node.services.plane.calls().get(&call.id)?;
     let (request, targets) = match &call.side {
         Side::Inbound(_) => (None, &[][..]),
         Side::Outbound(outbound) => (Some(outbound.request().clone()), outbound.addresses()),
     };
-    let mut peer_addresses = [targets, call.peer_addresses.as_slice()].concat();
+    let mut peer_addresses = [targets, call.peer.addresses()].concat();
     peer_addresses.sort_unstable();
     peer_addresses.dedup();
     Some(SavedCall {
@@ -170,12 +119,12 @@ fn answered_call(call: &mut LiveCall, cx: &CallContext<'_>) -> Option<SavedCall>
                 call.profile(),
                 &call.participant,
                 &record,
-                cx.node(),
+                node,
             )?)
         } else {
             None
         },
-        room: current_room(&call.participant, &record, cx.services),
+        room: current_room(&call.participant, &record, node.services),
         record,
         facts: call.facts.clone(),
         dialog,
@@ -185,11 +134,11 @@ fn answered_call(call: &mut LiveCall, cx: &CallContext<'_>) -> Option<SavedCall>
         request,
         max_duration: call.state_machine.ends_at() - call.began,
         session_expires: call.session.expires_value(),
-        tls_name: cx
+        tls_name: node
             .resolver
-            .and_then(|resolver| resolver.locals().tls_name(call.flow.name)),
+            .and_then(|resolver| resolver.locals().tls_name(call.peer.flow().name)),
         peer_addresses,
-        phone: call.phone.as_deref().map(PhoneRoute::save),
+        phone: call.peer.phone().map(PhoneRoute::save),
         relay,
         has_login: !call.requests.has_no_login(),
     })

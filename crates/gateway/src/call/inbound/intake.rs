@@ -334,7 +334,7 @@ impl Intake<'_> {
             spans: self.spans,
         };
         cx.add_call(call, |call, cx| {
-            call.pin_dialog_of_phone();
+            call.peer.begin_dialog(call.side.dialog(), &call.facts);
             let is_flood = standing == Standing::Stranger && cx.edge.is_flood(peer, cx.now);
             cx.edge
                 .shares()
@@ -515,7 +515,7 @@ pub(crate) fn call_config(
 fn end_unconfirmed(slot: Slot, cx: &mut CallContext<'_>) {
     cx.edge.shares().end_wait(slot);
     cx.with_call(slot, |call, cx| {
-        let invite = call.invite();
+        let invite = call.side.received_invite();
         call.feed(Input::AckTimedOut, cx);
         if let Some(invite) = invite {
             // Stops the retransmissions of the response, whose destination may be forged.

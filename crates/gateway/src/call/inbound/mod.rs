@@ -11,7 +11,8 @@ use tandem_model::ReasonCode;
 use tandem_sip_proto::{ALLOW, Reply, Transport};
 use tandem_telemetry::spans;
 
-use super::media::trace;
+use super::media::{CallMedia, trace};
+use super::options::CallProfile;
 use super::spans::note_decision;
 use super::{CallContext, LiveCall, Side};
 use crate::record;
@@ -26,8 +27,8 @@ impl LiveCall {
         {
             cx.endpoint.respond(prack.tx, &Reply::new(200), cx.now)
         } else {
-            self.refuse_request(
-                prack,
+            prack.refuse_in_call(
+                &self.id,
                 &Refused::new(481, ReasonCode::NoDialog),
                 cx.endpoint,
                 cx.now,
@@ -38,13 +39,15 @@ impl LiveCall {
 
     pub(super) fn answer(&mut self, cx: &mut CallContext<'_>) {
         self.open_leg(cx);
-        let Some(invite) = self.invite() else { return };
+        let Some(invite) = self.side.received_invite() else {
+            return;
+        };
         let fields = self
             .profile()
             .fields(true, || self.participant.attributes(cx.services));
         let timer = self.session.begin(cx.now);
-        let tag = self.local_tag();
-        let contact = self.contact();
+        let tag = self.side.local_tag();
+        let contact = self.side.contact(self.peer.flow());
         let described = self.media.first_description();
         let mut reply = Reply::new(200)
             .to_tag(&tag)
@@ -59,7 +62,7 @@ impl LiveCall {
             reply = reply.header(name, value);
         }
         // The source may be forged, and its victim would get every retransmission.
-        if self.flow.transport == Transport::Udp && !self.profile().is_admitted() {
+        if self.peer.flow().transport == Transport::Udp && !self.profile().is_admitted() {
             reply = reply.repeated_rarely();
         }
         cx.endpoint.respond(invite, &reply, cx.now);
@@ -79,10 +82,12 @@ impl LiveCall {
     }
 
     pub(super) fn refuse(&mut self, status: u16, reason: ReasonCode, cx: &mut CallContext<'_>) {
-        let Some(invite) = self.invite() else { return };
+        let Some(invite) = self.side.received_invite() else {
+            return;
+        };
         let fields = self.closing_fields(cx.services);
         let fields = headers::with_reason(fields, headers::reason(status, reason));
-        let tag = self.local_tag();
+        let tag = self.side.local_tag();
         let mut reply = Reply::new(status).to_tag(&tag);
         for (name, value) in &fields {
             reply = reply.header(name, value);
@@ -119,8 +124,8 @@ impl LiveCall {
                 Err(breach) => {
                     tracing::debug!(call = %self.id, %breach, "the rule of a PIN has other regions");
                     let capture = &cx.services.capture;
-                    capture.end(self.sip_call_id());
-                    capture.withhold(self.sip_call_id());
+                    capture.end(self.side.sip_call_id());
+                    capture.withhold(self.side.sip_call_id());
                     cx.services
                         .plane
                         .calls()
@@ -148,41 +153,34 @@ impl LiveCall {
         }
     }
 
-    /// The tag of the responses to its INVITE.
-    fn local_tag(&mut self) -> Box<str> {
-        let tag = self
-            .dialog()
-            .map(|dialog| headers::text(dialog.local_tag()));
-        tag.unwrap_or_default()
-    }
-
-    /// Counts the call as confirmed. The ACK has our random tag, which only the INVITE's source has received. The ACK's
-    /// own source proves nothing.
-    pub(super) fn confirm_source(&self, cx: &mut CallContext<'_>) {
-        let was_flood = cx.edge.shares().confirm(self.slot);
-        // The trace of a call in a flood was put off until its ACK.
-        if was_flood {
-            trace::begun(self.profile(), &self.media, cx.services);
-        }
-        cx.edge.verify_source(self.flow.peer.ip(), cx.now);
-    }
-
     /// Treats the first media from an account's phone as its ACK. pyVoIP writes a random tag into its ACK, so its calls
     /// would end after 32 s. Other callers need the real ACK, which proves their address.
     pub(super) fn confirm_by_media(&mut self, cx: &mut CallContext<'_>) {
         if self.facts.account.is_some()
             && self.final_status == 200
             && !self.media.session().is_offering()
-            && let Some(invite) = self.invite()
-            && cx.calls.awaits_first_ack(self)
+            && let Some(invite) = self.side.received_invite()
+            && cx.calls.awaits_first_ack(&self.side)
         {
             let is_admitted = self.profile().is_admitted();
-            self.media.confirm(is_admitted, self.flow, cx.services);
+            self.media
+                .confirm(is_admitted, self.peer.flow(), cx.services);
             // Stops the retransmissions of the 200.
             cx.endpoint.abandon(invite);
             cx.calls.end_ack_wait(invite);
-            self.confirm_source(cx);
+            confirm_source(self.profile(), &self.media, cx);
             self.feed(Input::Acked, cx);
         }
     }
+}
+
+/// Counts a call as confirmed. The ACK has our random tag, which only the INVITE's source has received. The ACK's own
+/// source proves nothing.
+pub(super) fn confirm_source(call: CallProfile<'_>, media: &CallMedia, cx: &mut CallContext<'_>) {
+    let was_flood = cx.edge.shares().confirm(call.slot);
+    // The trace of a call in a flood was put off until its ACK.
+    if was_flood {
+        trace::begun(call, media, cx.services);
+    }
+    cx.edge.verify_source(call.flow.peer.ip(), cx.now);
 }

@@ -1,17 +1,19 @@
 //! Begins an outbound call, and sends and cancels its INVITE.
 
+use std::time::Instant;
+
 use tandem_call::{Call, Input, OutboundCall, OutboundConfig};
 use tandem_coordination::outbound::{Dial, OutboundLimits, OutboundParticipant, OutboundRequest};
 use tandem_coordination::phones::DialogState;
 use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::PseudonymKey;
 use tandem_model::{
-    Attributes, CallId, Dialtone, DispatchRuleId, PhoneNumber, ReasonCode, Revision, RoomName,
-    TrunkId,
+    Attributes, CallId, Dialtone, DispatchRuleId, ParticipantSid, PhoneNumber, ReasonCode,
+    Revision, RoomName, TrunkId,
 };
 use tandem_rtp_io::Toward;
 use tandem_rtp_proto::{DialString, Trust};
-use tandem_sip_proto::{Flow, ForkingUac, Uac, UacPolicy};
+use tandem_sip_proto::{Endpoint, Flow, ForkingUac, Uac, UacPolicy};
 use tandem_telemetry::instruments;
 use tracing::Span;
 
@@ -29,6 +31,7 @@ use crate::owner::Owner;
 use crate::services::Services;
 use crate::sip::offer::{outbound_media, session};
 use crate::sip::{headers, invitation};
+use crate::slot::Slot;
 use crate::{record, toll};
 
 /// Begins a call, or reports to the requester why it cannot.
@@ -200,52 +203,58 @@ pub(crate) fn abandon(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     }
 }
 
-/// Sends the INVITE, and reports to the requester that the call has begun.
-pub(crate) fn send_invite(call: &mut LiveCall, cx: &mut CallContext<'_>) {
-    call.open_leg(cx);
-    let participant = call.participant.id().cloned();
-    let Side::Outbound(outbound) = &mut call.side else {
-        return;
-    };
-    let stage = std::mem::replace(&mut outbound.stage, Stage::Over);
-    let Stage::Waiting(mut uac, targets) = stage else {
-        outbound.stage = stage;
-        return;
-    };
-    if let Some(leg) = call.media.leg()
-        && let Some(tone) = outbound.request.participant.dialtone
-    {
-        let ringback = Some(ringback(tone));
-        cx.services.media.signal(leg, Toward::Room, ringback);
+impl Outbound {
+    /// Sends the INVITE of the call in this slot, and reports to the requester that the call has begun.
+    pub(in crate::call) fn send_invite(
+        &mut self,
+        slot: Slot,
+        participant: Option<ParticipantSid>,
+        media: &CallMedia,
+        services: &Services,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        let stage = std::mem::replace(&mut self.stage, Stage::Over);
+        let Stage::Waiting(mut uac, targets) = stage else {
+            self.stage = stage;
+            return;
+        };
+        if let Some(tone) = self.request.participant.dialtone {
+            media.with_leg(services, |media, leg| {
+                media.signal(leg, Toward::Room, Some(ringback(tone)))
+            });
+        }
+        uac.place(Owner::Call(slot).pack(), targets, endpoint, now);
+        self.stage = Stage::Calling(uac);
+        self.requester.report_begun(Placed {
+            participant,
+            sip_call_id: headers::text(&self.sip_call_id),
+        });
     }
-    uac.place(Owner::Call(call.slot).pack(), targets, cx.endpoint, cx.now);
-    outbound.stage = Stage::Calling(uac);
-    outbound.requester.report_begun(Placed {
-        participant,
-        sip_call_id: headers::text(&outbound.sip_call_id),
-    });
-}
 
-pub(crate) fn cancel(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<'_>) {
-    let fields = call.closing_fields(cx.services);
-    if let Side::Outbound(outbound) = &mut call.side
-        && let Some(uac) = outbound.invite()
-    {
+    /// Sends CANCEL with these custom header fields. Returns `false` if no INVITE is pending.
+    pub(in crate::call) fn cancel(
+        &mut self,
+        reason: ReasonCode,
+        fields: &[(String, String)],
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) -> bool {
+        let Some(uac) = self.invite() else {
+            return false;
+        };
         // With this `Reason`, the phone does not list a missed call (RFC 3326 §3.1).
         if reason == ReasonCode::AnsweredElsewhere {
-            uac.mark_completed_elsewhere(cx.endpoint);
+            uac.mark_completed_elsewhere(endpoint);
         }
-        for (name, value) in &fields {
-            uac.add_cancel_field(name, value, cx.endpoint);
+        for (name, value) in fields {
+            uac.add_cancel_field(name, value, endpoint);
         }
-        uac.cancel(cx.endpoint, cx.now);
-        outbound.stage = Stage::Over;
-        // The call is released without waiting for the callee's response, which is normally 487 (RFC 3261 §9.2).
-        call.final_status = 487;
+        uac.cancel(endpoint, now);
+        self.stage = Stage::Over;
+        true
     }
-}
 
-impl Outbound {
     /// Sends the DTMF digits of the request before the callee hears the room. The media leg reports their end; if there
     /// is nothing to send, that input is returned at once.
     pub(crate) fn send_dtmf(&self, media: &CallMedia, services: &Services) -> Option<Input> {

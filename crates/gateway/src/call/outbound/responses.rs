@@ -4,13 +4,15 @@ use std::time::Instant;
 
 use tandem_call::Input;
 use tandem_coordination::outbound::CallFailed;
-use tandem_model::{MediaEncryption, ReasonCode};
+use tandem_model::{Attributes, MediaEncryption, ReasonCode};
 use tandem_rtp_proto::sdp::NotAgreed;
 use tandem_sip_proto::{Answered, DialogClient, Message, UacEvent};
 
 use super::Stage;
+use crate::call::room::RoomParticipant;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::{CallContext, LiveCall, Side};
+use crate::facts::Facts;
 use crate::owner::Owner;
 use crate::services::Services;
 use crate::sip::headers;
@@ -79,7 +81,7 @@ fn apply_progress(call: &mut LiveCall, message: &Message, services: &Services) -
         .profile()
         .header_filter(services)
         .attributes(message, None);
-    add_attributes(call, &known, services);
+    add_attributes(&known, &mut call.participant, &mut call.facts, services);
     inputs
 }
 
@@ -99,11 +101,11 @@ fn apply_answer(
     call.facts.remote_headers = RemoteHeaders::of(&message);
     let filter = call.profile().header_filter(services);
     let mut made = filter.attributes(&message, call.profile().header_rules());
-    made.extend(filter.dialog_attributes(call.sip_call_id(), dialog.remote_tag()));
+    made.extend(filter.dialog_attributes(call.side.sip_call_id(), dialog.remote_tag()));
     made.extend([headers::time_attribute("lk.sip.answerTime")]);
     call.requests = DialogClient::new(Owner::Call(call.slot).pack(), digest, rand::random());
     call.session = SessionRefresh::of_answer(&message, now);
-    call.flow = flow;
+    call.peer.set_flow(flow);
     call.media.trust_peer(flow, services);
     services.plane.calls().update(&call.id, |record| {
         record.parties.source = flow.peer;
@@ -119,8 +121,8 @@ fn apply_answer(
         }
         outbound.stage = Stage::Talking(Box::new(dialog));
     }
-    call.pin_dialog_of_phone();
-    add_attributes(call, &made, services);
+    call.peer.begin_dialog(call.side.dialog(), &call.facts);
+    add_attributes(&made, &mut call.participant, &mut call.facts, services);
     let agreed = match message.session_description() {
         // A provisional response had the SDP answer.
         None => call.media.session().agreed().copied(),
@@ -139,16 +141,21 @@ fn apply_answer(
     Input::Answered
 }
 
-fn add_attributes(call: &mut LiveCall, made: &tandem_model::Attributes, services: &Services) {
-    if !call.participant.exists() {
+fn add_attributes(
+    made: &Attributes,
+    participant: &mut RoomParticipant,
+    facts: &mut Facts,
+    services: &Services,
+) {
+    if !participant.exists() {
         // A standby branch enters its room after the answer.
-        call.facts.from_headers = made.clone().into_iter().collect();
+        facts.from_headers = made.clone().into_iter().collect();
     }
     let made: Vec<(&str, &str)> = made
         .iter()
         .map(|(name, value)| (&**name, &**value))
         .collect();
     if !made.is_empty() {
-        call.participant.set_attributes(&made, services);
+        participant.set_attributes(&made, services);
     }
 }

@@ -2,16 +2,12 @@
 
 use tandem_model::BRIDGE_ATTRIBUTE;
 
-use crate::call::{CallContext, LiveCall};
+use crate::call::CallContext;
+use crate::call::room::RoomParticipant;
 use crate::command::orders::ReferredBridge;
+use crate::facts::Facts;
 use crate::services::Services;
 use crate::slot::Slot;
-
-/// Puts a call into a bridge of its own, which its callees will join.
-pub(super) fn open(call: &mut LiveCall, services: &Services) {
-    let bridge = call.id.clone();
-    join(call, bridge.as_str(), services);
-}
 
 /// Ends the other party of a failed transfer if the referrer has hung up. The room only learns of the failure from
 /// a target that has entered it.
@@ -35,16 +31,25 @@ pub(super) fn end_abandoned(referrer: Slot, bridge: ReferredBridge, cx: &CallCon
 }
 
 /// Puts a call into this bridge, in place of its former one.
-pub(crate) fn join(call: &mut LiveCall, bridge: &str, services: &Services) {
-    call.participant
-        .set_attributes(&[(BRIDGE_ATTRIBUTE, bridge)], services);
-    call.facts.bridge = Some(bridge.into());
+pub(crate) fn join(
+    bridge: &str,
+    participant: &mut RoomParticipant,
+    facts: &mut Facts,
+    services: &Services,
+) {
+    participant.set_attributes(&[(BRIDGE_ATTRIBUTE, bridge)], services);
+    facts.bridge = Some(bridge.into());
 }
 
-pub(super) fn leave(call: &mut LiveCall, services: &Services) {
+/// Takes an ended call out of its bridge. `is_referring` if a REFER of its peer has no outcome yet.
+pub(super) fn leave(
+    participant: &mut RoomParticipant,
+    facts: &mut Facts,
+    is_referring: bool,
+    services: &Services,
+) {
     // In a blind transfer, phones hang up before the target is in the room. The target takes their place.
-    if call.facts.bridge.take().is_some() && !call.referral.is_pending() {
-        call.participant
-            .set_attributes(&[(BRIDGE_ATTRIBUTE, "")], services);
+    if facts.bridge.take().is_some() && !is_referring {
+        participant.set_attributes(&[(BRIDGE_ATTRIBUTE, "")], services);
     }
 }

@@ -179,7 +179,12 @@ pub(super) fn ring_callees(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Opt
             ReasonCode::LoopDetected,
         )));
     }
-    bridge::open(call, cx.services);
+    bridge::join(
+        call.id.as_str(),
+        &mut call.participant,
+        &mut call.facts,
+        cx.services,
+    );
     let Some(steps) = Callees::of(call.profile(), cx.node()).and_then(Callees::of_rule) else {
         return Some(Input::Rung(RingOutcome::Failed(404, ReasonCode::NoRule)));
     };
@@ -195,7 +200,12 @@ pub(super) fn ring_wait_fallback(
     account: &str,
     cx: &mut CallContext<'_>,
 ) -> bool {
-    bridge::open(call, cx.services);
+    bridge::join(
+        call.id.as_str(),
+        &mut call.participant,
+        &mut call.facts,
+        cx.services,
+    );
     let Some(request) =
         Callees::of(call.profile(), cx.node()).and_then(|callees| callees.named(account))
     else {
@@ -338,7 +348,13 @@ pub(super) fn end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     if let Some(target) = cx.ringing.moving.remove(call.slot) {
         cx.services.coordination.ringer().dismiss(target);
     }
-    bridge::leave(call, cx.services);
+    let is_referring = call.referral.is_pending();
+    bridge::leave(
+        &mut call.participant,
+        &mut call.facts,
+        is_referring,
+        cx.services,
+    );
     call.release_account(cx.services);
 }
 

@@ -15,7 +15,7 @@ use tandem_sip_proto::{NameAddr, ReferRequest, RefusedNetworks, Replaces, Uri, r
 
 use super::callees::Callees;
 use super::{AccountTransfer, Purpose, bridge, status_for_caller};
-use crate::call::media::ringback;
+use crate::call::media::{CallMedia, ringback};
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
 use crate::call::room::{RoomParticipant, move_room};
@@ -177,12 +177,13 @@ pub(crate) fn ring_referred(
 
 /// Begins a transfer to an account, and returns the order if it has any other target. No REFER is sent: a provider
 /// cannot call an account.
-pub(crate) fn take_order(
-    call: &LiveCall,
+pub(in crate::call) fn take_order(
+    call: CallProfile<'_>,
+    media: &CallMedia,
     order: TransferOrder,
     cx: &mut CallContext<'_>,
 ) -> Option<TransferOrder> {
-    let Some((room, callee)) = transfer_callee(call.profile(), &order.request, cx.node()) else {
+    let Some((room, callee)) = transfer_callee(call, &order.request, cx.node()) else {
         return Some(order);
     };
     let TransferOrder { request, requester } = order;
@@ -192,14 +193,14 @@ pub(crate) fn take_order(
         return None;
     }
     cx.services
-        .report_transfer(&call.id, TransferStep::Initiated);
+        .report_transfer(call.id, TransferStep::Initiated);
     let ringback = request.dialtone.map(ringback);
-    call.media.with_leg(cx.services, |media, leg| {
+    media.with_leg(cx.services, |media, leg| {
         media.signal(leg, Toward::Peer, ringback)
     });
     let transfer = Box::new(AccountTransfer { room, requester });
     cx.ringing.start(
-        call.profile(),
+        call,
         vec![RingStep::All(vec![callee])],
         Purpose::Transfer(transfer),
         cx.node(),
@@ -278,6 +279,11 @@ fn move_to_phone(
     cx: &mut CallContext<'_>,
 ) -> Result<(), MoveError> {
     // First, so that the participant enters the new room with the attribute of the bridge.
-    bridge::join(call, room.as_str(), cx.services);
+    bridge::join(
+        room.as_str(),
+        &mut call.participant,
+        &mut call.facts,
+        cx.services,
+    );
     move_room::to_room(call, room, cx)
 }

@@ -56,7 +56,7 @@ impl LiveCall {
             client: None,
             room_config,
             former_room: self.failover.take_room(),
-            residency: self.residency(),
+            residency: self.facts.residency.clone(),
             replaces: entry::replaces(self.profile()),
             sink,
             at: tandem_telemetry::now(),
@@ -128,7 +128,7 @@ impl LiveCall {
         cluster: &Cluster,
         services: &Services,
     ) -> Option<Input> {
-        let pending = self.take_pending_join();
+        let pending = self.side.take_pending_join();
         let Some(mut join) = pending.filter(|_| refusal == NotEntered::IdentityTaken) else {
             return Some(Input::NotEntered(refusal_reason(refusal)));
         };
@@ -143,16 +143,9 @@ impl LiveCall {
         self.join_room(*join, Cluster::enter, cluster, services)
     }
 
-    fn take_pending_join(&mut self) -> Option<Box<Join>> {
-        match &mut self.side {
-            Side::Inbound(inbound) => inbound.pending_join.take(),
-            Side::Outbound(_) => None,
-        }
-    }
-
     /// Notes that the room has admitted the call. The node of a remote room does not tell the room's id.
     pub(super) fn entered(&mut self, room: Option<&RoomSid>) {
-        self.take_pending_join();
+        self.side.take_pending_join();
         let participant = self.participant.id();
         tracing::debug!(
             call = %self.id,

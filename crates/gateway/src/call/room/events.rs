@@ -32,7 +32,8 @@ pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext
     };
     if event == RoomEvent::Removed(RemovalReason::DuplicateIdentity) {
         // The other participant may be this call, at the node that has taken it over.
-        cx.failover.suspend(call, cx.services);
+        call.failover
+            .suspend(&call.id, call.slot, cx.failover, cx.services);
     }
     call.feed(input, cx);
 }
@@ -55,7 +56,7 @@ pub(crate) fn participant_updated(call: &mut LiveCall, cx: &mut CallContext<'_>)
     let attributes = call.participant.attributes(cx.services);
     call.hold.take_request(&attributes);
     call.follow_hold(cx);
-    cx.failover.save_soon(call, cx.services, cx.now);
+    call.save_soon(cx.failover, cx.services, cx.now);
 }
 
 /// Binds a call to the regions of its room. Its SIPREC session has the audio of the others, and its copies have the room.
@@ -78,9 +79,14 @@ pub(crate) fn follow_room(call: &mut LiveCall, checkpoint: Checkpoint, cx: &Call
     if let Some(leg) = call.media.leg() {
         let audio = relayed_audio(call.profile(), &call.media);
         let now = tandem_telemetry::now();
-        let participant = cx
-            .cluster
-            .reenter(checkpoint, call.residency(), leg, audio, sink, now);
+        let participant = cx.cluster.reenter(
+            checkpoint,
+            call.facts.residency.clone(),
+            leg,
+            audio,
+            sink,
+            now,
+        );
         call.participant = participant.map_or(RoomParticipant::Absent, RoomParticipant::Remote);
     }
 }

@@ -23,7 +23,7 @@ pub(crate) fn on_request(
     }
     // The room's node would refuse the call too, but only after it has left its old room, and so end it.
     if let Some(region) = &request.room_region
-        && !call.residency().allows(Some(region))
+        && !call.facts.residency.allows(Some(region))
     {
         tracing::debug!(call = %call.id, "a move is refused: the room is outside the call's regions");
         return Err(MoveError::OutsideRegions);
@@ -105,7 +105,7 @@ fn change_room(
         client: None,
         room_config: None,
         former_room: None,
-        residency: call.residency(),
+        residency: call.facts.residency.clone(),
         replaces: Replaces::Anybody,
         sink: sink.clone(),
         at: tandem_telemetry::now(),
@@ -148,7 +148,7 @@ fn change_room(
     if call.is_answered() {
         call.announcement.call_activated(now);
     }
-    cx.failover.save_soon(call, cx.services, now);
+    call.save_soon(cx.failover, cx.services, now);
     cx.fallback_calls.separate(call, cx.calls);
     Ok(())
 }

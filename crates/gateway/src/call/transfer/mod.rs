@@ -19,7 +19,7 @@ use crate::toll;
 
 /// Begins the transfer that an API client has requested, or reports why it cannot.
 pub(super) fn handle_order(call: &mut LiveCall, order: TransferOrder, cx: &mut CallContext<'_>) {
-    let Some(order) = ringing::transfer::take_order(call, order, cx) else {
+    let Some(order) = ringing::transfer::take_order(call.profile(), &call.media, order, cx) else {
         return;
     };
     let Some(order) = call.transfer.join(order) else {
@@ -86,14 +86,14 @@ pub(super) fn handle_refer(
     );
     let (refer_request, mut request, resolver) = match requested {
         Ok(all) => all,
-        Err(refused) => return call.refuse_request(refer, &refused, cx.endpoint, cx.now),
+        Err(refused) => return refer.refuse_in_call(&call.id, &refused, cx.endpoint, cx.now),
     };
     request.limits.transfers = refer_in::transfers(call.profile()) + 1;
     if call.facts.bridge.is_some() {
         let attributes = &mut request.participant.attributes;
         attributes.insert(REFERRER_ATTRIBUTE.into(), call.id.as_str().into());
     }
-    let contact = call.contact();
+    let contact = call.side.contact(call.peer.flow());
     call.referral.accept(
         refer,
         refer_request.wants_notify,

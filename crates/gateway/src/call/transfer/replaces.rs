@@ -12,6 +12,7 @@ use super::refer_in::IncomingTransfer;
 use crate::call::authority::Claimant;
 use crate::call::inbound::intake::Intake;
 use crate::call::options::CallProfile;
+use crate::call::peer::CallPeer;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::{CallContext, LiveCall, Side, authority};
 use crate::owner::Owner;
@@ -56,8 +57,7 @@ fn replace_if_allowed(
     let invite = intake.request();
     let claimant = Claimant::of_replaces(cx.services, invite.flow, &replaces.to_tag);
     let is_transfer = claimant.is_own_transfer(invite.message, &cx.endpoint.refused_networks());
-    let has_authority =
-        is_transfer || claimant.controls(call.profile(), call.peer_addresses.as_slice());
+    let has_authority = is_transfer || claimant.controls(call.profile(), call.peer.addresses());
     if !has_authority && !authenticate_or_refuse(call.profile(), intake, cx) {
         tracing::debug!(call = %call.id, "an INVITE with Replaces lacks the authority");
         return;
@@ -119,14 +119,15 @@ fn replaces_target(replaces: &Replaces, cx: &CallContext<'_>) -> (Option<Slot>, 
     let Some(call) = cx.calls.get(slot) else {
         return (None, ReplacesTarget::Unknown);
     };
-    if call.sip_call_id() != replaces.call_id || !call.side.has_remote_tag(&replaces.from_tag) {
+    if call.side.sip_call_id() != replaces.call_id || !call.side.has_remote_tag(&replaces.from_tag)
+    {
         return (None, ReplacesTarget::Unknown);
     }
 
     let target = match (&call.side, call.is_answered()) {
         (Side::Inbound(_), false) => ReplacesTarget::RingingInbound,
         (Side::Outbound(_), false) => ReplacesTarget::RingingOutbound,
-        (_, true) if cx.calls.awaits_first_ack(call) => ReplacesTarget::Unconfirmed,
+        (_, true) if cx.calls.awaits_first_ack(&call.side) => ReplacesTarget::Unconfirmed,
         (_, true) => ReplacesTarget::Confirmed,
     };
     (Some(slot), target)
@@ -207,13 +208,12 @@ fn replace(
     call.open_leg(cx);
     // The BYE needs the dialog of the old peer, so it is sent before the call changes.
     call.send_bye(ReasonCode::Replaced, cx);
-    cx.services.capture.end(call.sip_call_id());
+    cx.services.capture.end(call.side.sip_call_id());
     call.transfer.end(cx.services);
     let was_answered = call.is_answered();
     call.requests = DialogClient::new(Owner::Call(call.slot).pack(), None, rand::random());
     call.referral = IncomingTransfer::default();
-    call.flow = invite.flow;
-    call.peer_addresses.clear();
+    call.peer = CallPeer::new(invite.flow);
     call.media.replace_peer(
         replacement.description,
         replacement.local,
@@ -231,11 +231,11 @@ fn replace(
         }
         Side::Outbound(outbound) => outbound.continue_in(dialog, cx.endpoint, cx.now),
     }
-    call.pin_dialog_of_phone();
+    call.peer.begin_dialog(call.side.dialog(), &call.facts);
     cx.calls.await_ack(invite.tx, call.slot);
     peer_changed(call, replacement.stream, cx.services);
     let timer = call.session.begin(cx.now);
-    let contact = call.contact();
+    let contact = call.side.contact(call.peer.flow());
     let tag = cx.services.tags().of(call.id.as_str());
     let mut reply = Reply::new(200)
         .to_tag(&tag)
@@ -257,17 +257,20 @@ fn replace(
 
 /// Updates trace, record, attributes and media of a call that has a new peer.
 fn peer_changed(call: &mut LiveCall, stream: Option<AudioStream>, services: &Services) {
-    services.capture.begin(call.sip_call_id());
-    let sip_call_id = headers::text(call.sip_call_id());
-    let flow = call.flow;
+    services.capture.begin(call.side.sip_call_id());
+    let sip_call_id = headers::text(call.side.sip_call_id());
+    let flow = call.peer.flow();
     services.plane.calls().update(&call.id, |record| {
         record.continues_as(sip_call_id.clone());
         record.parties.source = flow.peer;
         record.parties.transport = flow.transport.as_str();
     });
-    let remote_tag = call.dialog().map(|dialog| dialog.remote_tag().to_vec());
+    let remote_tag = call
+        .side
+        .dialog()
+        .map(|dialog| dialog.remote_tag().to_vec());
     let filter = call.profile().header_filter(services);
-    let shown = filter.dialog_attributes(call.sip_call_id(), &remote_tag.unwrap_or_default());
+    let shown = filter.dialog_attributes(call.side.sip_call_id(), &remote_tag.unwrap_or_default());
     // An empty value removes that of the former peer.
     let known = ["sip.callIDFull", "sip.callTag"]
         .map(|name| (name, shown.get(name).map_or("", |value| &**value)));

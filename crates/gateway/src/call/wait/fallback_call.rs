@@ -37,8 +37,8 @@ enum FallbackRole {
 
 impl FallbackCalls {
     /// Whether a caller waits for the answer of its fallback number.
-    pub(crate) fn is_dialling(&self, call: &LiveCall, calls: &CallTable) -> bool {
-        match self.roles.get(call.slot) {
+    pub(crate) fn is_dialling(&self, caller: Slot, calls: &CallTable) -> bool {
+        match self.roles.get(caller) {
             Some(FallbackRole::LookingUp) => true,
             Some(&FallbackRole::Caller { callee }) => !calls.get(callee).is_some_and(has_answered),
             Some(FallbackRole::Callee { .. }) | None => false,
@@ -58,6 +58,18 @@ impl FallbackCalls {
         };
         self.roles.remove(moved.slot);
         self.roles.remove(other);
+    }
+
+    /// Forgets the pair that a call is in, and returns its other call.
+    fn unpair(&mut self, slot: Slot) -> Option<Slot> {
+        let other = match *self.roles.get(slot)? {
+            FallbackRole::Caller { callee } => callee,
+            FallbackRole::Callee { caller } => caller,
+            FallbackRole::LookingUp => return None,
+        };
+        self.roles.remove(slot);
+        self.roles.remove(other);
+        Some(other)
     }
 }
 
@@ -190,17 +202,13 @@ pub(crate) fn end(ended: &LiveCall, reason: ReasonCode, cx: &mut CallContext<'_>
 
 /// Lets the room end a caller and its answered callee together, because one of them is about to leave this gateway.
 pub(crate) fn convert_to_bridge(call: &mut LiveCall, cx: &mut CallContext<'_>) {
-    let other = match cx.fallback_calls.roles.get(call.slot) {
-        Some(&FallbackRole::Caller { callee }) => callee,
-        Some(&FallbackRole::Callee { caller }) => caller,
-        Some(FallbackRole::LookingUp) | None => return,
+    let Some(other) = cx.fallback_calls.unpair(call.slot) else {
+        return;
     };
-    cx.fallback_calls.roles.remove(call.slot);
-    cx.fallback_calls.roles.remove(other);
-    let id = call.id.clone();
-    bridge::join(call, id.as_str(), cx.services);
+    let id = call.id.as_str();
+    bridge::join(id, &mut call.participant, &mut call.facts, cx.services);
     cx.with_call(other, |other, cx| {
-        bridge::join(other, id.as_str(), cx.services)
+        bridge::join(id, &mut other.participant, &mut other.facts, cx.services)
     });
 }
 

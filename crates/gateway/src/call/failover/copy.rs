@@ -1,0 +1,106 @@
+//! Tracks whether calls have copies, and when they are saved again.
+
+use std::collections::VecDeque;
+use std::time::{Duration, Instant};
+
+use tandem_coordination::failover::{CallCopies, End, Saved};
+use tandem_model::CallId;
+
+use crate::slot::Slot;
+
+/// A change is saved after one to two times this delay, together with others. Shorter calls are never saved.
+const SAVE_DELAY: Duration = Duration::from_millis(20);
+
+/// The state of one call's copy.
+#[derive(Default)]
+pub(super) struct CopyState {
+    exists: bool,
+    shows_ringing: bool,
+    /// Whether the call is in the [`SaveQueue`].
+    is_queued: bool,
+    /// Whether another node reports the end of the call.
+    is_reported_elsewhere: bool,
+}
+
+impl CopyState {
+    /// For a call that is restored from its copy.
+    pub(super) fn inherited() -> Self {
+        Self {
+            exists: true,
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn exists(&self) -> bool {
+        self.exists
+    }
+
+    pub(super) fn shows_ringing(&self) -> bool {
+        self.shows_ringing
+    }
+
+    pub(super) fn is_reported_elsewhere(&self) -> bool {
+        self.is_reported_elsewhere
+    }
+
+    /// Notes that the [`SaveQueue`] has returned the call.
+    pub(super) fn dequeue(&mut self) {
+        self.is_queued = false;
+    }
+
+    pub(super) fn save(
+        &mut self,
+        call: &CallId,
+        saved: Saved,
+        is_ringing: bool,
+        copies: &CallCopies,
+    ) {
+        self.shows_ringing = is_ringing;
+        self.exists = true;
+        copies.save(call, saved);
+    }
+
+    /// Leaves the copy to another call with the same id, so that [`Self::end`] does not remove it.
+    pub(super) fn disown(&mut self) {
+        self.exists = false;
+    }
+
+    /// Removes the copy, if there is one.
+    pub(super) fn end(&mut self, call: &CallId, copies: &CallCopies) {
+        if self.exists {
+            self.is_reported_elsewhere = copies.end(call) == End::KeepQuiet;
+        }
+    }
+}
+
+/// The calls of a thread with the time of their first unsaved change, oldest first. Each is in it at most once.
+#[derive(Default)]
+pub(super) struct SaveQueue(VecDeque<(Instant, Slot)>);
+
+impl SaveQueue {
+    pub(super) fn add(&mut self, slot: Slot, copy: &mut CopyState, now: Instant) {
+        if !std::mem::replace(&mut copy.is_queued, true) {
+            self.0.push_back((now, slot));
+        }
+    }
+
+    /// Saves the thread a wake-up after a short call. Other ended calls are skipped when they are due.
+    pub(super) fn remove_if_last(&mut self, slot: Slot) {
+        self.0.pop_back_if(|(_, last)| *last == slot);
+    }
+
+    /// Removes a call whose change is old enough. [`CopyState::dequeue`] must follow.
+    pub(super) fn pop_due(&mut self, now: Instant) -> Option<Slot> {
+        let (_, slot) = self
+            .0
+            .pop_front_if(|(changed_at, _)| now >= *changed_at + SAVE_DELAY)?;
+        Some(slot)
+    }
+
+    pub(super) fn poll_timeout(&self) -> Option<Instant> {
+        // Twice the delay, so that one wake-up saves all calls that have changed within one delay.
+        self.0
+            .front()
+            .map(|(changed_at, _)| *changed_at + 2 * SAVE_DELAY)
+    }
+}
