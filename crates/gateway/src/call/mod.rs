@@ -155,6 +155,14 @@ impl Side {
         }
     }
 
+    /// Whether there is a dialog, and its requests go to the peer without a proxy.
+    fn is_direct(&self) -> bool {
+        match self {
+            Self::Inbound(inbound) => inbound.dialog.is_direct(),
+            Self::Outbound(outbound) => outbound.is_direct(),
+        }
+    }
+
     /// Our Contact in the dialog; empty without a dialog.
     fn contact(&mut self, flow: Flow) -> String {
         self.dialog()

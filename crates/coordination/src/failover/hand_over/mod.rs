@@ -78,6 +78,8 @@ pub struct LocalCall {
     pub residency: Residency,
     /// Whether the call can move now.
     pub mobility: Mobility,
+    /// Whether the peer is at the other end of a connection, and so may open a new one when this node closes it.
+    pub may_reconnect: bool,
 }
 
 /// Whether a call can move to another gateway.

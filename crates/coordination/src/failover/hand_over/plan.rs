@@ -47,6 +47,8 @@ struct Attempts {
     is_refused: bool,
     /// Whether all running gateways that may have the call were full or have declined it, when they were last asked.
     has_no_taker: bool,
+    /// Whether no gateway was left to try, when they were last asked.
+    has_no_candidate: bool,
 }
 
 impl Attempts {
@@ -54,6 +56,16 @@ impl Attempts {
         self.failed_at.len() < MAX_FAILED_GATEWAYS
             && self.postponements < MAX_POSTPONEMENTS
             && self.not_before.is_none_or(|at| now >= at)
+    }
+
+    /// Whether each gateway that was worth a try has failed to reach the peer.
+    fn is_out_of_reach(&self) -> bool {
+        let is_exhausted = self.failed_at.len() >= MAX_FAILED_GATEWAYS || self.has_no_candidate;
+        !self.failed_at.is_empty() && is_exhausted && !self.is_hopeless()
+    }
+
+    fn is_hopeless(&self) -> bool {
+        self.is_refused || self.has_no_taker
     }
 
     fn may_take(&self, gateway: &Vacancy) -> bool {
@@ -93,7 +105,9 @@ impl Plan {
             .into_iter()
             .filter(|gateway| attempts.may_take(gateway))
             .filter(|gateway| !attempts.failed_at.contains(&gateway.node))
-            .min_by_key(|gateway| (gateway.distance, Reverse(gateway.calls), gateway.node))?;
+            .min_by_key(|gateway| (gateway.distance, Reverse(gateway.calls), gateway.node));
+        attempts.has_no_candidate = best.is_none();
+        let best = best?;
         best.calls -= 1;
         Some(best.node)
     }
@@ -132,21 +146,40 @@ impl Plan {
     pub(super) fn hopeless(&self) -> Vec<CallId> {
         self.0
             .iter()
-            .filter(|(_, attempts)| attempts.is_refused || attempts.has_no_taker)
+            .filter(|(_, attempts)| attempts.is_hopeless())
             .map(|(id, _)| id.clone())
             .collect()
     }
-}
 
-/// Whether a stopping node goes on running for a call. `regions` are those of the other gateways, running or not, and
-/// `waited` is the time since the node began to stop.
-///
-/// A call that no other gateway may take can only be continued by this node's next process, which should come soon.
-pub(super) fn delays_stop(call: &LocalCall, regions: &[Option<Region>], waited: Duration) -> bool {
-    let may_move = regions
-        .iter()
-        .any(|region| call.residency.allows(region.as_ref()));
-    may_move || (call.mobility == Mobility::Unanswered && waited < ANSWER_TIMEOUT)
+    /// Whether a stopping node goes on running for a call. `regions` are those of the other gateways, running or not,
+    /// and `waited` is the time since the node began to stop.
+    ///
+    /// A call that no other gateway may take can only be continued by this node's next process, which should come soon.
+    pub(super) fn delays_stop(
+        &self,
+        call: &LocalCall,
+        regions: &[Option<Region>],
+        waited: Duration,
+    ) -> bool {
+        if self.needs_reconnection(call) {
+            return false;
+        }
+        let may_move = regions
+            .iter()
+            .any(|region| call.residency.allows(region.as_ref()));
+        may_move || (call.mobility == Mobility::Unanswered && waited < ANSWER_TIMEOUT)
+    }
+
+    /// Whether a call can only move when its peer connects again. The peer does so once this node has stopped.
+    fn needs_reconnection(&self, call: &LocalCall) -> bool {
+        match call.mobility {
+            Mobility::Bound => true,
+            Mobility::Movable => {
+                call.may_reconnect && self.0.get(&call.id).is_some_and(Attempts::is_out_of_reach)
+            }
+            Mobility::Unanswered | Mobility::Busy => false,
+        }
+    }
 }
 
 #[cfg(test)]
@@ -164,6 +197,7 @@ mod tests {
             id: CallId::from_random(number.into()),
             residency: Residency::within(regions.iter().filter_map(|name| region(name))),
             mobility: Mobility::Movable,
+            may_reconnect: false,
         }
     }
 
@@ -252,13 +286,52 @@ mod tests {
 
     #[test]
     fn node_stops_at_once_for_calls_that_only_it_may_continue() {
+        let plan = Plan::default();
         let others = [region("us")];
         let mut bound = call(0, &["eu"]);
-        assert!(delays_stop(&call(1, &[]), &others, ANSWER_TIMEOUT));
-        assert!(!delays_stop(&call(1, &[]), &[], Duration::ZERO));
-        assert!(!delays_stop(&bound, &others, Duration::ZERO));
+        assert!(plan.delays_stop(&call(1, &[]), &others, ANSWER_TIMEOUT));
+        assert!(!plan.delays_stop(&call(1, &[]), &[], Duration::ZERO));
+        assert!(!plan.delays_stop(&bound, &others, Duration::ZERO));
         bound.mobility = Mobility::Unanswered;
-        assert!(delays_stop(&bound, &others, Duration::ZERO));
-        assert!(!delays_stop(&bound, &others, ANSWER_TIMEOUT));
+        assert!(plan.delays_stop(&bound, &others, Duration::ZERO));
+        assert!(!plan.delays_stop(&bound, &others, ANSWER_TIMEOUT));
+    }
+
+    #[test]
+    fn node_stops_at_once_for_a_call_over_websocket() {
+        let mut browser = call(0, &[]);
+        browser.mobility = Mobility::Bound;
+        let plan = Plan::default();
+        assert!(!plan.delays_stop(&browser, &[region("eu")], Duration::ZERO));
+    }
+
+    #[test]
+    fn node_stops_once_no_gateway_reaches_a_peer_that_may_reconnect() {
+        let now = Instant::now();
+        let others = [region("eu")];
+        for (may_reconnect, outcome, count, is_delayed) in [
+            (true, OfferOutcome::Unreachable, 1, false),
+            (true, OfferOutcome::Unreachable, 4, false),
+            (true, OfferOutcome::Refused, 4, true),
+            (true, OfferOutcome::Declined, 4, true),
+            (false, OfferOutcome::Unreachable, 4, true),
+        ] {
+            let mut plan = Plan::default();
+            let calls = [LocalCall {
+                may_reconnect,
+                ..call(0, &[])
+            }];
+            while !plan.due(&calls, now).is_empty() {
+                assert!(plan.delays_stop(&calls[0], &others, Duration::ZERO));
+                if let Some(node) = plan.assign(&calls[0], &mut gateways([9; 4])[..count], now) {
+                    plan.record(&calls[0].id, node, outcome, now);
+                }
+            }
+            assert_eq!(
+                plan.delays_stop(&calls[0], &others, Duration::ZERO),
+                is_delayed,
+                "{may_reconnect} {outcome:?} {count}"
+            );
+        }
     }
 }

@@ -18,7 +18,7 @@ use tokio::time::timeout;
 use tonic::transport::Channel;
 use tonic::{Response, Status};
 
-use super::plan::{Plan, Vacancy, delays_stop};
+use super::plan::{Plan, Vacancy};
 use super::{HandOver, LocalCall, MovableCalls, OfferOutcome, codec};
 use crate::failover::{Replication, to_wire};
 
@@ -110,7 +110,7 @@ impl Offering {
             let calls = self.calls.list().await.unwrap_or_default();
             let offers = self.offer_due(&calls, &mut plan).await;
             if let Goal::Stop { since, deadline } = goal
-                && (Instant::now() >= deadline || !self.delays_stop(&calls, since.elapsed()))
+                && (Instant::now() >= deadline || !self.delays_stop(&calls, &plan, since.elapsed()))
             {
                 return plan.hopeless();
             }
@@ -121,10 +121,12 @@ impl Offering {
         }
     }
 
-    fn delays_stop(&self, calls: &[LocalCall], waited: Duration) -> bool {
+    fn delays_stop(&self, calls: &[LocalCall], plan: &Plan, waited: Duration) -> bool {
         let others = self.other_gateways().into_iter();
         let regions: Vec<_> = others.map(|gateway| gateway.region).collect();
-        calls.iter().any(|call| delays_stop(call, &regions, waited))
+        calls
+            .iter()
+            .any(|call| plan.delays_stop(call, &regions, waited))
     }
 
     /// Offers each call that is due to one gateway, and waits for the outcomes. Returns their number.

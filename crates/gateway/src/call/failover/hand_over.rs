@@ -25,6 +25,7 @@ pub(super) fn handle_order(order: HandOverOrder, cx: &mut CallContext<'_>) {
                 id: call.id.clone(),
                 residency: call.facts.residency.clone(),
                 mobility: mobility(call, cx),
+                may_reconnect: call.peer.flow().transport.is_reliable() && call.side.is_direct(),
             });
             let _ = requester.send(described.collect());
         }
@@ -45,10 +46,6 @@ fn mobility(call: &LiveCall, cx: &CallContext<'_>) -> Mobility {
     if !is_established(call) {
         return Mobility::Unanswered;
     }
-    // Only the client can open a WebSocket (RFC 7118 §5).
-    if call.peer.flow().transport.is_websocket() {
-        return Mobility::Bound;
-    }
     let is_transferring = call.transfer.poll_timeout().is_some();
     // A copy has none of these steps, nor the digits of a PIN, which come before the room. Each is over in seconds.
     let is_busy = call.participant.id().is_none()
@@ -60,6 +57,9 @@ fn mobility(call: &LiveCall, cx: &CallContext<'_>) -> Mobility {
         || cx.fallback_calls.is_dialling(call.slot, cx.calls);
     if is_busy {
         Mobility::Busy
+    } else if call.peer.flow().transport.is_websocket() {
+        // Only the client can open a WebSocket (RFC 7118 §5).
+        Mobility::Bound
     } else {
         Mobility::Movable
     }

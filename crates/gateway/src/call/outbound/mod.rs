@@ -98,6 +98,11 @@ impl Outbound {
         }
     }
 
+    /// Whether the call is answered, and its requests go to the callee without a proxy.
+    pub(super) fn is_direct(&self) -> bool {
+        matches!(&self.stage, Stage::Talking(dialog) if dialog.is_direct())
+    }
+
     pub(super) fn invite(&mut self) -> Option<&mut ForkingUac> {
         match &mut self.stage {
             Stage::Calling(uac) => Some(uac),
