@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
-use tandem_model::{ReasonCode, RoomName, Timestamp};
+use tandem_model::{BRIDGE_ATTRIBUTE, ReasonCode, RoomName, Timestamp};
 use tandem_rtp_io::{LegId, MediaEvent, MediaEvents, NoSession, RelayKeys, RelaySession};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::room_notice::Notice;
@@ -28,6 +28,9 @@ pub(super) const NOTICE_BOUND: usize = 64;
 const RESERVED_NOTICES: usize = 4;
 /// How long a participant stays without a packet from a gateway. Longer than another node needs to take over its call.
 const GATEWAY_TIMEOUT: Duration = Duration::from_secs(12);
+/// How much longer a participant in a bridge stays, because its loss ends the other party. The node that has taken its
+/// call over waits this long for a phone that must reconnect, and enters the room only then.
+const RECONNECTION_TIMEOUT: Duration = Duration::from_secs(30);
 /// Requests to continue one participant that may wait.
 const RESUME_BOUND: usize = 4;
 
@@ -252,7 +255,8 @@ impl RelayedParticipant {
         loop {
             let has_gateway = !self.entry.notices.is_closed();
             let silence = self.silence().unwrap_or_else(|| self.entered_at.elapsed());
-            if silence >= GATEWAY_TIMEOUT {
+            let limit = self.silence_limit(silence);
+            if silence >= limit {
                 // No gateway will take the call out of its bridge, so the room must end the other party.
                 tracing::debug!(participant = %self.handle.participant, "no gateway has continued a caller");
                 return self.rooms.depart(&self.handle, Departure::Lost);
@@ -271,11 +275,26 @@ impl RelayedParticipant {
                 () = self.entry.notices.closed(), if has_gateway => Continue(()),
                 Some(event) = self.events.recv(), if has_gateway => self.forward(event).await,
                 _ = self.room_changes.changed(), if has_gateway => self.send_checkpoint().await,
-                () = sleep(GATEWAY_TIMEOUT - silence) => Continue(()),
+                () = sleep(limit - silence) => Continue(()),
             };
             if flow.is_break() {
                 return;
             }
+        }
+    }
+
+    /// The silence after which the participant is lost, or is examined again.
+    fn silence_limit(&self, silence: Duration) -> Duration {
+        // Reading the attributes takes the lock of the room, so it waits until they matter.
+        let is_in_bridge = || {
+            self.rooms
+                .attributes(&self.handle)
+                .is_some_and(|attributes| attributes.contains_key(BRIDGE_ATTRIBUTE))
+        };
+        if silence >= GATEWAY_TIMEOUT && is_in_bridge() {
+            GATEWAY_TIMEOUT + RECONNECTION_TIMEOUT
+        } else {
+            GATEWAY_TIMEOUT
         }
     }
 

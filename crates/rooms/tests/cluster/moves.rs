@@ -1,5 +1,7 @@
 //! Callers whose gateway or room continues on another node.
 
+use std::time::{Duration, Instant};
+
 use tandem_model::{BRIDGE_ATTRIBUTE, RoomName, Timestamp};
 use tandem_rooms::{RemovalReason, RoomEvent};
 use tandem_rtp_proto::Codec;
@@ -74,7 +76,7 @@ fn younger_room_merges_into_the_older_one() {
 }
 
 #[test]
-fn lost_call_ends_its_bridge() {
+fn lost_call_ends_its_bridge_after_the_wait_for_its_phone() {
     let mut nodes = nodes(2);
     let name = room_owned_by(&nodes[0], "bridged");
     let [mut partner, mut lost] =
@@ -89,10 +91,13 @@ fn lost_call_ends_its_bridge() {
             phone.joined()
         });
     hear_each_other([&mut lost, &mut partner], [440.0, 1000.0]);
+    let lost_at = Instant::now();
     nodes[1].kill();
     wait_until("the partner is hung up", || {
         partner
             .sink
             .has(|event| event == RoomEvent::Removed(RemovalReason::BridgeEnded))
     });
+    // The next gateway of a call waits this long for a phone that must reconnect.
+    assert!(lost_at.elapsed() > Duration::from_secs(30));
 }
