@@ -27,7 +27,7 @@ pub enum MoveError {
     /// This node has no such call.
     #[error("unknown call")]
     UnknownCall,
-    /// The call is not answered yet, or its participant is not in a room yet.
+    /// The call is not answered yet, is not in a room yet, or is on its way to another gateway.
     #[error("can't move non established call")]
     NotEstablished,
     /// The call has ended.

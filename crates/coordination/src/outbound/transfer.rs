@@ -36,7 +36,7 @@ pub enum TransferError {
     /// This node has no such call.
     #[error("unknown call")]
     UnknownCall,
-    /// Another transfer of the call is in progress.
+    /// Another transfer of the call is in progress, or its hand-over to another gateway.
     #[error("call already being transferred elsewhere")]
     Elsewhere,
     /// The call is not answered yet.

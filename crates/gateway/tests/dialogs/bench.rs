@@ -8,13 +8,15 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use tandem_call_log::{CallFilter, CallRecord};
 use tandem_control_plane::{Config, ControlPlane, ControlPlaneOwner, Vault};
+use tandem_coordination::failover::MovableCalls as _;
 use tandem_coordination::{Coordination, CoordinationOwner};
 use tandem_gateway::{
-    AnswerPolicy, EdgeConfig, Gateway, GatewayCommand, GatewayConfig, MediaEventForwarder, Services,
+    AnswerPolicy, EdgeConfig, Gateway, GatewayCommand, GatewayConfig, MediaEventForwarder, Mover,
+    Services,
 };
 use tandem_model::{
-    AllowedAddress, Auth, DispatchRuleSpec, InboundTrunkSpec, MediaEncryption, Pin, RoomName,
-    RoomOptions, RuleAttributes, RuleKind, RuleScope,
+    AllowedAddress, Auth, CallId, DispatchRuleSpec, InboundTrunkSpec, MediaEncryption, Pin,
+    RoomName, RoomOptions, RuleAttributes, RuleKind, RuleScope,
 };
 use tandem_provisioning::{Actor, Command, Envelope};
 use tandem_rooms::{ParticipantInfo, RoomDefaults, Rooms};
@@ -232,6 +234,27 @@ impl Bench {
             allowed_addresses: vec![network],
             ..InboundTrunkSpec::default()
         })));
+    }
+
+    /// Runs `work` while the only call is on offer to another gateway, which then does not take it.
+    pub(crate) fn during_hand_over(&self, work: impl FnOnce()) {
+        let sip = self.owners.sip.as_ref().expect("the gateway runs");
+        let mover = Mover::new(self.commands.clone(), sip.locals());
+        let participant = self.participant();
+        let call = CallId::try_new(&participant.attributes["sip.callID"]).expect("an id");
+        until("the call can move", || {
+            self.owners
+                .runtime
+                .block_on(mover.freeze(&call))
+                .then_some(())
+        });
+        work();
+        mover.keep(&call);
+        // The reply shows that the gateway has handled the order before it.
+        self.owners
+            .runtime
+            .block_on(mover.list())
+            .expect("the gateway runs");
     }
 
     /// Ends all calls, as a node does at shutdown.

@@ -37,6 +37,23 @@ fn replaced_call_keeps_participant() {
 }
 
 #[test]
+fn replaces_waits_for_the_end_of_a_hand_over() {
+    let bench = Bench::new();
+    bench.list_network("127.0.0.1");
+    let mut first = ScriptedDialog::new(&bench);
+    first.call("");
+    let replaces = format!("{}\r\n", first.replaces());
+    bench.during_hand_over(|| {
+        let refusal = ScriptedDialog::new(&bench).ask("INVITE", 1, &replaces, SDP);
+        assert_eq!(refusal.status(), 500);
+        assert_eq!(field(&refusal, "Retry-After"), "1");
+    });
+    let mut second = ScriptedDialog::new(&bench);
+    second.call(&replaces);
+    assert_eq!(first.expect_bye(), "SIP;cause=200;text=\"replaced\"");
+}
+
+#[test]
 fn replaces_without_offer() {
     let bench = Bench::new();
     bench.list_network("127.0.0.1");

@@ -18,7 +18,8 @@ pub(crate) fn on_request(
     request: MoveRequest,
     cx: &mut CallContext<'_>,
 ) -> Result<(), MoveError> {
-    if !call.is_answered() {
+    // The gateway that is taking a frozen call would put it back into the room of its copy.
+    if !call.is_answered() || call.failover.is_frozen() {
         return Err(MoveError::NotEstablished);
     }
     // The room's node would refuse the call too, but only after it has left its old room, and so end it.

@@ -19,6 +19,13 @@ use crate::toll;
 
 /// Begins the transfer that an API client has requested, or reports why it cannot.
 pub(super) fn handle_order(call: &mut LiveCall, order: TransferOrder, cx: &mut CallContext<'_>) {
+    // The gateway that is taking the call would know nothing of the transfer.
+    if call.failover.is_frozen() {
+        tracing::debug!(call = %call.id, "a transfer is refused during a hand-over");
+        // The requester may have disconnected.
+        let _ = order.requester.send(Err(TransferError::Elsewhere));
+        return;
+    }
     let Some(order) = ringing::transfer::take_order(call.profile(), &call.media, order, cx) else {
         return;
     };

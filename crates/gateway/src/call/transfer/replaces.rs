@@ -127,6 +127,8 @@ fn replaces_target(replaces: &Replaces, cx: &CallContext<'_>) -> (Option<Slot>, 
     let target = match (&call.side, call.is_answered()) {
         (Side::Inbound(_), false) => ReplacesTarget::RingingInbound,
         (Side::Outbound(_), false) => ReplacesTarget::RingingOutbound,
+        // The gateway that is taking the call has the old dialog, and the new peer would be dropped without a BYE.
+        (_, true) if call.failover.is_frozen() => ReplacesTarget::Unconfirmed,
         (_, true) if cx.calls.awaits_first_ack(&call.side) => ReplacesTarget::Unconfirmed,
         (_, true) => ReplacesTarget::Confirmed,
     };
