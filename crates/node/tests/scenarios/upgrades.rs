@@ -1,15 +1,15 @@
 //! Calls at a node that stops or is drained.
 
-use serde_json::Value;
+use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::{Message, Method};
-use tandem_test_kit::{Phone, until};
+use tandem_test_kit::{Phone, SipSocket, response, until};
 
 use crate::cluster::{Cluster, create_rule_everywhere};
 use crate::failover::{expect_copies, expect_echo};
 use crate::receiver::Receiver;
 use crate::support::Node;
-use crate::{direct, reason};
+use crate::{direct, reason, waiting};
 
 fn is_request(method: Method<'static>) -> impl Fn(&Message) -> bool {
     move |message| message.is_request() && message.method() == method
@@ -45,6 +45,49 @@ fn single_node_continues_calls_on_their_ports() {
     anna.bye();
     let end = next_end(&receiver);
     assert_eq!(end["call"]["reason"], "caller-hangup", "{end}");
+}
+
+#[test]
+fn caller_and_fallback_number_end_together_after_a_restart() {
+    let data = tempfile::tempdir().expect("a folder");
+    let mut node = Node::start(data.path(), &[]);
+    let callee = SipSocket::localhost();
+    let trunk =
+        json!({"trunk": {"address": callee.address().to_string(), "numbers": ["+4930111"]}});
+    let trunk = node.sip_api("CreateSIPOutboundTrunk", &trunk);
+    let policy = [
+        ("timeout", "1s"),
+        ("fallback", "number:+4930222"),
+        ("trunk", trunk["sip_trunk_id"].as_str().expect("an id")),
+    ];
+    node.sip_api("CreateSIPDispatchRule", &waiting::rule(&policy));
+    let mut anna = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
+    anna.invite(1, "");
+    answer_invite(&callee, ";tag=b", &node);
+    anna.answered(1);
+
+    node.signal("TERM");
+    node.wait();
+    node = Node::start(data.path(), &[]);
+    answer_invite(&callee, "", &node);
+    anna.follow_reinvite();
+    anna.bye();
+    let bye = callee.expect("BYE", is_request(Method::Bye));
+    assert!(reason(&bye).contains("other-party-hangup"));
+}
+
+/// Answers the next INVITE, and waits for its ACK. `tag` is appended to To.
+fn answer_invite(callee: &SipSocket, tag: &str, node: &Node) {
+    const SDP: &str = "v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio 9 RTP/AVP 0\r\n";
+    let invite = callee.expect("an INVITE", is_request(Method::Invite));
+    let lines = format!(
+        "Contact: <sip:{}>\r\nContent-Type: application/sdp\r\n",
+        callee.address()
+    );
+    let head = response(&invite, "200 OK", tag, &lines)
+        .replace("Length: 0", &format!("Length: {}", SDP.len()));
+    callee.send(head + SDP, node.sip);
+    callee.expect("ACK", is_request(Method::Ack));
 }
 
 #[test]

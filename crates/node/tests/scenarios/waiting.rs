@@ -21,7 +21,7 @@ use crate::support::{Node, TANDEM, post};
 const VOICE: f32 = 2500.0;
 
 /// A rule for the number 100 whose agent has no worker.
-fn rule(wait: &[(&str, &str)]) -> Value {
+pub(crate) fn rule(wait: &[(&str, &str)]) -> Value {
     let attributes: Value = wait
         .iter()
         .map(|(key, value)| (format!("tandem.wait.{key}"), *value))

@@ -147,6 +147,10 @@ fn leave(call: &mut LiveCall, cx: &mut CallContext<'_>) -> bool {
     if call.closing.is_some() || !is_established(call) {
         return false;
     }
+    // A copy does not have the pair of a caller and its fallback number, but it has their bridge.
+    if !cx.fallback_calls.is_dialling(call.slot, cx.calls) {
+        fallback_call::convert_to_bridge(call, cx);
+    }
     // A call in the middle of a take-over cannot be saved, but still has the copy that it came with.
     save::save_now(call, cx);
     if !cx.services.coordination.copies().is_copied(&call.id) || call.failover.is_saved_as_ringing()
