@@ -39,6 +39,8 @@ pub enum Standing {
 #[derive(Default)]
 pub(crate) struct Fence {
     questions: BTreeMap<NodeId, Question>,
+    /// Crashed nodes whose calls this process has taken over since the last questions were sent.
+    replaced: BTreeSet<NodeId>,
     /// Increases with each reason to ask. An answer counts only for the rounds that began before its question was sent.
     round: u64,
     /// The round that the lease waits for.
@@ -59,10 +61,30 @@ struct Question {
     finished_round: u64,
     pending: Option<Pending>,
     next_at: Instant,
-    has_failed: bool,
+    /// `None` unless the last question has failed.
+    miss: Option<Miss>,
+    /// Whether the node has calls of this process on its disk, and so can take them back after a restart.
+    is_former_owner: bool,
+    /// Whether the failure detector has last found the node dead.
+    is_dead: bool,
+}
+
+/// How a question has failed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Miss {
+    Refused,
+    TimedOut,
+}
+
+impl Question {
+    /// A dead node carries no call, but only a refused connection shows that it is still dead.
+    fn may_run(&self) -> bool {
+        !self.is_dead || self.miss == Some(Miss::TimedOut)
+    }
 }
 
 struct Pending {
+    sent_at: Instant,
     round: u64,
     epochs: BTreeMap<CallId, u32>,
 }
@@ -90,11 +112,18 @@ impl Fence {
             finished_round: self.round,
             pending: None,
             next_at: now,
-            has_failed: false,
+            miss: None,
+            is_former_owner: false,
+            is_dead: false,
         });
         self.round += 1;
         question.version = version;
         question.wanted_round = self.round;
+    }
+
+    /// Asks a crashed node whose call this process has taken over, until its next process answers.
+    pub(crate) fn doubt_former_owner(&mut self, node: NodeId) {
+        self.replaced.insert(node);
     }
 
     /// Whether this process has not run for longer than a lease lasts. Each call of `advance` must follow one of this.
@@ -121,12 +150,20 @@ impl Fence {
         now: Instant,
         outputs: &mut Outputs,
     ) {
+        for node in std::mem::take(&mut self.replaced) {
+            self.doubt(node, own.version(), now);
+            if let Some(question) = self.questions.get_mut(&node) {
+                question.is_former_owner = true;
+            }
+        }
         // The calls of a dead or removed node go to its own standby, which tells this process.
         self.questions.retain(|node, question| {
-            let matters = members.may_run(*node) && !own.is_empty();
+            let may_restart = question.is_former_owner && members.get(*node).is_some();
+            let matters = (members.may_run(*node) || may_restart) && !own.is_empty();
             question.pending.is_some() || (matters && now < question.since + MAX_DOUBT)
         });
         for (&node, question) in &mut self.questions {
+            question.is_dead = !members.may_run(node);
             if question.pending.is_some() || now < question.next_at {
                 continue;
             }
@@ -136,6 +173,7 @@ impl Fence {
                 .map(|(id, call)| (id.clone(), call.copy.epoch))
                 .collect();
             question.pending = Some(Pending {
+                sent_at: now,
                 round: question.wanted_round,
                 epochs: epochs.iter().cloned().collect(),
             });
@@ -194,7 +232,13 @@ impl Fence {
             return BTreeMap::new();
         };
         question.finished_round = pending.round;
-        question.has_failed = !is_answered;
+        question.miss = if is_answered {
+            None
+        } else if now < pending.sent_at + QUESTION_TIMEOUT {
+            Some(Miss::Refused)
+        } else {
+            Some(Miss::TimedOut)
+        };
         let pause = if is_answered {
             QUESTION_PAUSE
         } else {
@@ -210,7 +254,8 @@ impl Fence {
     }
 
     pub(crate) fn standing(&self, call: &OwnCall) -> Standing {
-        let mut questions = self.questions.values();
+        let questions = self.questions.values();
+        let mut questions = questions.filter(|question| question.may_run());
         if call.state == State::Superseded {
             Standing::Moved
         } else if self.is_asking(call.awaited_round) {
@@ -224,7 +269,8 @@ impl Fence {
 
     /// A node that has already failed to answer delays nothing, because a far region must not stall calls.
     fn is_asking(&self, round: u64) -> bool {
-        let mut questions = self.questions.values();
-        questions.any(|question| !question.has_failed && question.finished_round < round)
+        let questions = self.questions.values();
+        let mut questions = questions.filter(|question| !question.is_dead);
+        questions.any(|question| question.miss.is_none() && question.finished_round < round)
     }
 }

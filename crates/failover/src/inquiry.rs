@@ -25,11 +25,14 @@ pub(crate) struct Inquiry {
     answers: BTreeMap<NodeId, Answer>,
     /// The nodes that must have answered, or have failed to, before any call is taken over.
     awaited: BTreeSet<NodeId>,
+    /// When the request to the owner times out. One that fails earlier was refused. `None` if the owner is not asked.
+    owner_deadline: Option<Instant>,
 }
 
 enum Answer {
     Pending,
-    Missing,
+    /// The request has failed at this instant.
+    Missing(Instant),
     Given(Report),
 }
 
@@ -63,6 +66,8 @@ pub(crate) enum OwnerState {
     Silent,
     /// The process has ended. The node may restart, and find the calls on its disk.
     Dead,
+    /// The process has ended, but its machine no longer refuses connections. The node may have restarted unnoticed.
+    OutOfReach,
     /// The node has restarted and has answered, or was removed from the cluster.
     Gone,
 }
@@ -117,11 +122,13 @@ impl Inquiry {
         let pending = requests
             .iter()
             .map(|request| (request.node, Answer::Pending));
+        let to_owner = requests.iter().find(|request| request.node == owner);
         let inquiry = Self {
             number,
             began_at: now,
             answers: pending.collect(),
             awaited,
+            owner_deadline: to_owner.map(|request| now + request.timeout),
         };
         (inquiry, requests)
     }
@@ -135,12 +142,12 @@ impl Inquiry {
     }
 
     pub(crate) fn has_missed(&self, node: NodeId) -> bool {
-        matches!(self.answers.get(&node), Some(Answer::Missing))
+        matches!(self.answers.get(&node), Some(Answer::Missing(_)))
     }
 
-    pub(crate) fn handle_reply(&mut self, node: NodeId, report: Option<Report>) {
+    pub(crate) fn handle_reply(&mut self, node: NodeId, report: Option<Report>, now: Instant) {
         self.answers
-            .insert(node, report.map_or(Answer::Missing, Answer::Given));
+            .insert(node, report.map_or(Answer::Missing(now), Answer::Given));
     }
 
     /// `None` while the answers do not suffice.
@@ -185,10 +192,12 @@ impl Inquiry {
         }
         let owner = if is_owner_silent {
             OwnerState::Silent
-        } else if self.has_missed(owner) && members.get(owner).is_some() {
-            OwnerState::Dead
-        } else {
+        } else if !self.has_missed(owner) || members.get(owner).is_none() {
             OwnerState::Gone
+        } else if self.has_timed_out(owner) {
+            OwnerState::OutOfReach
+        } else {
+            OwnerState::Dead
         };
         let is_cut_off = !has_witness && self.is_alone(members);
         let claimed = self.reports().flat_map(|(_, report)| &report.claimed);
@@ -230,6 +239,14 @@ impl Inquiry {
         asked.clone().any(|node| members.may_run(node)) && !asked.any(|node| members.is_alive(node))
     }
 
+    fn has_timed_out(&self, owner: NodeId) -> bool {
+        let Some(Answer::Missing(failed_at)) = self.answers.get(&owner) else {
+            return false;
+        };
+        self.owner_deadline
+            .is_some_and(|deadline| *failed_at >= deadline)
+    }
+
     fn is_pending(&self, node: NodeId) -> bool {
         matches!(self.answers.get(&node), Some(Answer::Pending))
     }
@@ -239,7 +256,7 @@ impl Inquiry {
             .iter()
             .filter_map(|(node, answer)| match answer {
                 Answer::Given(report) => Some((*node, report)),
-                Answer::Pending | Answer::Missing => None,
+                Answer::Pending | Answer::Missing(_) => None,
             })
     }
 }
@@ -347,13 +364,13 @@ mod tests {
             .expect("stored");
         let replica = held.get(OWNER).expect("a replica");
         let (mut inquiry, _) = Inquiry::begin(1, own, replica, &members, &config, began);
-        inquiry.handle_reply(OWNER.node, None);
+        inquiry.handle_reply(OWNER.node, None, began);
         for &(node, is_alive) in answers {
             let report = Report {
                 is_alive,
                 ..Report::default()
             };
-            inquiry.handle_reply(node, Some(report));
+            inquiry.handle_reply(node, Some(report), began);
         }
         inquiry.conclude(replica, &members, &config, began + config.silence_timeout)
     }

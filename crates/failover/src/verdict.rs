@@ -37,10 +37,9 @@ impl Case<'_> {
         if self.failure.claimed.contains(id) {
             return Verdict::Wait;
         }
-        let is_contested = self.may_go_on_elsewhere(id, copy) && !self.is_given_up(id);
         let setback = self.replica.setback(id);
         let can_begin = copy.has_facts() && setback.is_none() && !self.is_too_old();
-        if is_contested {
+        if self.is_contested(id, copy) {
             return if can_begin {
                 Verdict::Contest
             } else {
@@ -58,26 +57,32 @@ impl Case<'_> {
         Verdict::Lose
     }
 
-    /// Whether a silent node may carry the call: its owner, a standby that comes before this one, or any if this
-    /// node hears none.
+    /// Whether a failed re-INVITE must leave the call to another process.
+    pub(crate) fn is_contested(&self, id: &CallId, copy: &CallCopy) -> bool {
+        self.may_go_on_elsewhere(id, copy) && !self.is_given_up(id)
+    }
+
+    /// Whether a silent node may carry or end the call: its owner, that owner's next process, another standby, or any
+    /// node if this one hears none.
+    ///
+    /// A standby behind this one counts too, because it has acted if it could not reach this one.
     fn may_go_on_elsewhere(&self, id: &CallId, copy: &CallCopy) -> bool {
         let is_unable = self.replica.is_unable(id, copy);
-        let comes_before = |node: &NodeId| {
+        let may_act = |node: &NodeId| {
             let region = self
                 .members
                 .get(*node)
                 .and_then(|member| member.region.as_ref());
             let is_able = copy.saved.residency.allows(region);
             let is_ahead = self.replica.ahead().contains(node);
-            if is_unable {
-                is_able || is_ahead
-            } else {
-                is_able && is_ahead
-            }
+            is_able || (is_unable && is_ahead)
         };
+        // Bounded, because a machine that is taken away after its process has ended stays out of reach for good.
+        let may_have_restarted = self.failure.owner == OwnerState::OutOfReach && !self.is_too_old();
         self.failure.owner == OwnerState::Silent
+            || may_have_restarted
             || self.failure.is_cut_off
-            || self.failure.silent.iter().any(comes_before)
+            || self.failure.silent.iter().any(may_act)
     }
 
     /// Whether the call counts as lost although a silent node may carry it.
@@ -102,7 +107,7 @@ impl Case<'_> {
 mod tests {
     use std::collections::BTreeSet;
 
-    use super::OwnerState::{Dead, Gone, Silent};
+    use super::OwnerState::{Dead, Gone, OutOfReach, Silent};
     use super::Setback::{Refused, Unanswered};
     use super::Verdict::{Contest, Lose, TakeOver, Wait};
     use super::*;
@@ -172,6 +177,13 @@ mod tests {
     fn refused_call_stays_until_its_owner_is_given_up() {
         assert_eq!(verdict(FAR, Silent, Some(Refused), 40), Wait);
         assert_eq!(verdict(FAR, Silent, Some(Refused), 100), TakeOver);
+    }
+
+    #[test]
+    fn owner_out_of_reach_may_have_restarted() {
+        assert_eq!(verdict(NEAR, OutOfReach, None, 2), Contest);
+        assert_eq!(verdict(NEAR, OutOfReach, Some(Refused), 40), Wait);
+        assert_eq!(verdict(FAR, OutOfReach, Some(Unanswered), 100), Lose);
     }
 
     #[test]

@@ -192,7 +192,7 @@ impl Protocol {
                 let epochs = self.fence.handle_reply(node, is_answered, now);
                 self.apply_report(&epochs, reply.unwrap_or_default());
             }
-            Topic::Inquiry { number } => self.handle_testimony(number, node, reply),
+            Topic::Inquiry { number } => self.handle_testimony(number, node, reply, now),
         }
         // At once, because a call may ask for its standing before the next `advance`.
         self.doubt_missed_standbys(now);

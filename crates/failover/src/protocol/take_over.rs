@@ -43,6 +43,9 @@ impl Protocol {
             return;
         };
         self.own.change(id, |call| call.state = State::Carried);
+        if !attempt.is_planned && self.members.has_ended(attempt.former) {
+            self.fence.doubt_former_owner(attempt.former.node);
+        }
         if let Some(copy) = self.own.get(id).map(|call| call.copy.clone()) {
             self.announce(id, &copy, NoticeKind::Moved, attempt.former.node);
         }
@@ -167,12 +170,18 @@ impl Protocol {
         }
     }
 
-    pub(super) fn handle_testimony(&mut self, number: u64, node: NodeId, report: Option<Report>) {
+    pub(super) fn handle_testimony(
+        &mut self,
+        number: u64,
+        node: NodeId,
+        report: Option<Report>,
+        now: Instant,
+    ) {
         let Some((owner, inquiry)) = self.watchdog.inquiry(number) else {
             return;
         };
         let superseded = report.as_ref().map(|report| report.superseded.clone());
-        inquiry.handle_reply(node, report);
+        inquiry.handle_reply(node, report, now);
         for id in &superseded.unwrap_or_default() {
             if let Some(replica) = self.held.get_mut(owner) {
                 replica.remove(id);
@@ -226,6 +235,14 @@ impl Protocol {
             .map(|(id, copy)| (id.clone(), case.verdict(id, copy)))
             .filter(|(_, verdict)| *verdict != Verdict::Wait)
             .collect();
+        let copies = replica.copies().iter();
+        let contested: Vec<_> = copies
+            .filter(|(id, copy)| case.is_contested(id, copy))
+            .map(|(id, _)| id.clone())
+            .collect();
+        for id in &contested {
+            self.reopen_contest(owner, id);
+        }
         let mut calls = 0;
         for (id, verdict) in verdicts {
             calls += usize::from(self.carry_out(owner, &id, verdict));
@@ -283,6 +300,23 @@ impl Protocol {
         let orphan = self.begin_attempt(id, copy, epochs, attempt);
         self.outputs.push_back(Output::Resume(orphan));
         true
+    }
+
+    /// Keeps a running attempt from ending its call, because a node that may continue it has gone out of reach.
+    fn reopen_contest(&mut self, owner: Process, id: &CallId) {
+        // An attempt that a standby may have stays final. That standby calls all earlier copies obsolete, so none might
+        // be left to report the end after the call was given back.
+        if !self.standbys.is_idle() {
+            return;
+        }
+        let Some(mut attempt) = self.own.get(id).and_then(OwnCall::attempt) else {
+            return;
+        };
+        if attempt.former == owner && !attempt.is_contested {
+            attempt.is_contested = true;
+            self.own
+                .change(id, |call| call.state = State::Trying(attempt));
+        }
     }
 
     fn end_contest(&mut self, owner: Process, id: &CallId) {

@@ -26,8 +26,6 @@ pub(crate) struct Call {
     pub(crate) is_over: bool,
     /// The processes that have reported the end.
     pub(crate) reporters: Vec<Process>,
-    /// Whether a standby of a crashed owner has ended the call while messages between nodes were being lost.
-    pub(crate) is_ended_unheard: bool,
     /// The processes that have had the call.
     pub(crate) carriers: BTreeSet<Process>,
 }

@@ -1,6 +1,6 @@
 //! A model of the gateway: it carries calls, sends re-INVITEs, and follows the outputs of the protocol.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use tandem_failover::{Advice, End, Orphan, Process, Protocol, Saved, Standing};
@@ -32,7 +32,6 @@ pub(crate) struct Context<'a> {
     pub(crate) protocol: &'a mut Protocol,
     pub(crate) calls: &'a mut Calls,
     pub(crate) network: &'a Network,
-    pub(crate) running: &'a BTreeSet<Process>,
     pub(crate) now: Instant,
 }
 
@@ -160,9 +159,6 @@ impl Gateway {
             cx.protocol.give_back(id);
             self.calls.remove(id);
         } else {
-            let peer = cx.calls.get(id);
-            let has_crashed = !cx.running.contains(&peer.follows);
-            peer.is_ended_unheard |= has_crashed && !cx.network.is_healthy();
             self.hang_up(id, cx);
         }
     }

@@ -46,6 +46,13 @@ fn world_with_calls() -> World {
     world
 }
 
+fn run_seed(seed: u64) {
+    let layout = LAYOUTS[usize::try_from(seed).expect("a small seed") % LAYOUTS.len()];
+    let mut world = World::new(seed, layout);
+    faults::run_schedule(&mut world);
+    world.heal_and_check();
+}
+
 #[test]
 fn random_faults() {
     let seeds = match setting("SIM_SEED") {
@@ -53,11 +60,18 @@ fn random_faults() {
         None => 0..setting("SIM_SEEDS").unwrap_or(SEEDS),
     };
     for seed in seeds {
-        let layout = LAYOUTS[usize::try_from(seed).expect("a small seed") % LAYOUTS.len()];
-        let mut world = World::new(seed, layout);
-        faults::run_schedule(&mut world);
-        world.heal_and_check();
+        run_seed(seed);
     }
+}
+
+#[test]
+fn standby_ends_no_call_that_a_silent_one_behind_it_continues() {
+    run_seed(216);
+}
+
+#[test]
+fn isolated_standby_ends_no_call_that_its_restarted_owner_continues() {
+    run_seed(273);
 }
 
 #[test]

@@ -56,10 +56,6 @@ impl Network {
         self.loss = 0.0;
     }
 
-    pub(crate) fn is_healthy(&self) -> bool {
-        self.cuts.is_empty() && self.loss == 0.0
-    }
-
     pub(crate) fn connects(&self, one: NodeId, other: NodeId) -> bool {
         !self.cuts.contains(&[one, other]) && !self.cuts.contains(&[other, one])
     }

@@ -34,8 +34,6 @@ pub(crate) struct World {
     began_at: Instant,
     now: Instant,
     hosts: BTreeMap<NodeId, Host>,
-    /// Those that have started and not stopped.
-    processes: BTreeSet<Process>,
     /// By their time, and then in the order in which they were scheduled.
     events: BTreeMap<(Instant, u64), (Process, Event)>,
     /// Numbers events, requests and incarnations.
@@ -105,7 +103,6 @@ impl World {
             began_at: now,
             now,
             hosts: layout.iter().map(|node| (*node, Host::default())).collect(),
-            processes: BTreeSet::new(),
             events: BTreeMap::new(),
             serial: 0,
             removed_calls: BTreeSet::new(),
@@ -154,14 +151,12 @@ impl World {
         recovered.age = host.stopped_at.map_or(Duration::ZERO, |at| self.now - at);
         node.protocol.recover(recovered, self.now);
         host.node = Some(node);
-        self.processes.insert(process);
         self.schedule(Duration::ZERO, process, Event::Tick);
     }
 
     pub(crate) fn stop(&mut self, id: NodeId, refuses_connections: bool) {
         let host = self.hosts.get_mut(&id).expect("a member");
-        if let Some(node) = host.node.take() {
-            self.processes.remove(&node.process);
+        if host.node.take().is_some() {
             host.refuses_connections = refuses_connections;
             host.stopped_at = Some(self.now);
         }
@@ -201,7 +196,6 @@ impl World {
             sequence: 1,
             is_over: false,
             reporters: Vec::new(),
-            is_ended_unheard: false,
             carriers: BTreeSet::new(),
         });
         self.trace(format_args!(
@@ -293,7 +287,7 @@ impl World {
                 "no end: {context}"
             );
             assert!(
-                call.reporters.len() <= 1 || call.is_ended_unheard || self.has_lost_witness(call),
+                call.reporters.len() <= 1 || self.has_lost_witness(call),
                 "several ends: {context}"
             );
         }
@@ -616,7 +610,6 @@ impl World {
             protocol: &mut node.protocol,
             calls: &mut self.calls,
             network: &self.network,
-            running: &self.processes,
             now: self.now,
         };
         work(&mut node.gateway, &mut cx);
