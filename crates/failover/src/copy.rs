@@ -30,7 +30,7 @@ pub struct Saved {
 pub struct CallCopy {
     /// 0 until the first take-over.
     pub epoch: u32,
-    /// The epoch in which the state was saved.
+    /// The last epoch in which a process has carried the call and saved its state.
     pub saved_epoch: u32,
     /// The state.
     pub saved: Saved,
@@ -43,6 +43,11 @@ impl CallCopy {
     #[must_use]
     pub fn has_facts(&self) -> bool {
         !self.saved.facts.is_empty()
+    }
+
+    /// Whether a process has carried the call after this epoch. An attempt is copied too, but may still be given back.
+    pub(crate) fn supersedes(&self, epoch: u32) -> bool {
+        self.saved_epoch > epoch
     }
 
     /// The part of the copy that a node of this region may have.

@@ -10,7 +10,7 @@ use tandem_model::CallId;
 
 use crate::output::Outputs;
 use crate::own::{OwnCall, OwnCalls, State};
-use crate::{Members, NodeId, Outgoing, Output, Process, Request, Survey, Topic};
+use crate::{Config, Members, NodeId, Outgoing, Output, Process, Request, Survey, Topic};
 
 /// How long a node may take to answer. After a pause, the connection to another continent must be opened again.
 const QUESTION_TIMEOUT: Duration = Duration::from_secs(2);
@@ -67,6 +67,12 @@ struct Question {
     is_former_owner: bool,
     /// Whether the failure detector has last found the node dead.
     is_dead: bool,
+    /// The earliest instant at which the node can have taken over a call.
+    acts_from: Instant,
+    /// The last instant at which the node may have been running.
+    may_run_at: Instant,
+    /// Whether the node may have taken over calls before it died, and would still continue them after a restart.
+    may_resume: bool,
 }
 
 /// How a question has failed.
@@ -81,6 +87,15 @@ impl Question {
     fn may_run(&self) -> bool {
         !self.is_dead || self.miss == Some(Miss::TimedOut)
     }
+
+    fn follow_health(&mut self, is_dead: bool, config: &Config, now: Instant) {
+        self.is_dead = is_dead;
+        if self.may_run() {
+            self.may_run_at = now;
+        }
+        let resumes_until = self.may_run_at + config.silence_timeout + config.max_outage;
+        self.may_resume = self.may_run_at >= self.acts_from && now <= resumes_until;
+    }
 }
 
 struct Pending {
@@ -93,7 +108,7 @@ impl Fence {
     /// Asks these nodes, and all with open questions. Returns the round to wait for.
     pub(crate) fn ask(&mut self, nodes: BTreeSet<NodeId>, version: u64, now: Instant) -> u64 {
         for node in nodes {
-            self.doubt(node, version, now);
+            self.doubt(node, version, now, now);
         }
         self.round += 1;
         for question in self.questions.values_mut() {
@@ -103,8 +118,8 @@ impl Fence {
         self.round
     }
 
-    /// Asks a node until it answers.
-    pub(crate) fn doubt(&mut self, node: NodeId, version: u64, now: Instant) {
+    /// Asks a node until it answers. It can have taken over calls from `acts_from` on.
+    pub(crate) fn doubt(&mut self, node: NodeId, version: u64, acts_from: Instant, now: Instant) {
         let question = self.questions.entry(node).or_insert(Question {
             since: now,
             version,
@@ -115,7 +130,11 @@ impl Fence {
             miss: None,
             is_former_owner: false,
             is_dead: false,
+            acts_from,
+            may_run_at: now,
+            may_resume: false,
         });
+        question.acts_from = question.acts_from.min(acts_from);
         self.round += 1;
         question.version = version;
         question.wanted_round = self.round;
@@ -141,29 +160,38 @@ impl Fence {
         self.renews_at = None;
     }
 
+    /// Drops the questions to nodes that can no longer have a call.
+    pub(crate) fn follow_members(
+        &mut self,
+        own: &OwnCalls,
+        members: &Members,
+        config: &Config,
+        now: Instant,
+    ) {
+        for node in std::mem::take(&mut self.replaced) {
+            self.doubt(node, own.version(), now + config.silence_timeout, now);
+            if let Some(question) = self.questions.get_mut(&node) {
+                question.is_former_owner = true;
+            }
+        }
+        // The calls of a removed node go to its own standby, which tells this process.
+        self.questions.retain(|node, question| {
+            question.follow_health(!members.may_run(*node), config, now);
+            let may_return = !question.is_dead || question.is_former_owner || question.may_resume;
+            let matters = may_return && members.get(*node).is_some() && !own.is_empty();
+            question.pending.is_some() || (matters && now < question.since + MAX_DOUBT)
+        });
+    }
+
     /// Sends the questions that are due.
     pub(crate) fn send_questions(
         &mut self,
         owner: Process,
         own: &OwnCalls,
-        members: &Members,
         now: Instant,
         outputs: &mut Outputs,
     ) {
-        for node in std::mem::take(&mut self.replaced) {
-            self.doubt(node, own.version(), now);
-            if let Some(question) = self.questions.get_mut(&node) {
-                question.is_former_owner = true;
-            }
-        }
-        // The calls of a dead or removed node go to its own standby, which tells this process.
-        self.questions.retain(|node, question| {
-            let may_restart = question.is_former_owner && members.get(*node).is_some();
-            let matters = (members.may_run(*node) || may_restart) && !own.is_empty();
-            question.pending.is_some() || (matters && now < question.since + MAX_DOUBT)
-        });
         for (&node, question) in &mut self.questions {
-            question.is_dead = !members.may_run(node);
             if question.pending.is_some() || now < question.next_at {
                 continue;
             }
@@ -255,7 +283,7 @@ impl Fence {
 
     pub(crate) fn standing(&self, call: &OwnCall) -> Standing {
         let questions = self.questions.values();
-        let mut questions = questions.filter(|question| question.may_run());
+        let mut questions = questions.filter(|question| question.may_run() || question.may_resume);
         if call.state == State::Superseded {
             Standing::Moved
         } else if self.is_asking(call.awaited_round) {

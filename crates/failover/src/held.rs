@@ -26,6 +26,8 @@ pub(crate) struct Replica {
     heard_at: Instant,
     /// How long the owner had been gone before `heard_at`, when this process began.
     earlier_outage: Duration,
+    /// Whether an inquiry has found the owner failed since `heard_at`.
+    has_failed: bool,
     /// The calls whose take-over has failed while their owner was silent.
     setbacks: BTreeMap<CallId, Setback>,
 }
@@ -167,6 +169,7 @@ impl Replica {
             refresh_interval: Duration::ZERO,
             heard_at: now,
             earlier_outage: Duration::ZERO,
+            has_failed: false,
             setbacks: BTreeMap::new(),
         }
     }
@@ -200,6 +203,13 @@ impl Replica {
         &self.contents.line
     }
 
+    /// Adds a node that has turned out to have copies too. A former standby does not know its successors otherwise.
+    pub(crate) fn add_to_line(&mut self, node: NodeId) {
+        if node != self.owner().node && !self.contents.line.contains(&node) {
+            self.contents.line.push(node);
+        }
+    }
+
     /// The standbys that take over before this node.
     pub(crate) fn ahead(&self) -> &[NodeId] {
         &self.contents.line[..self.rank]
@@ -230,9 +240,18 @@ impl Replica {
         }
     }
 
+    pub(crate) fn has_failed(&self) -> bool {
+        self.has_failed
+    }
+
+    pub(crate) fn note_failure(&mut self) {
+        self.has_failed = true;
+    }
+
     /// Ends the outage. After the next one, every call is tried again.
     pub(crate) fn hear_owner(&mut self, now: Instant) {
         self.heard_at = now;
+        self.has_failed = false;
         self.setbacks.clear();
     }
 

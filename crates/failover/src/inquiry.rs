@@ -58,6 +58,8 @@ pub(crate) struct Failure {
     pub(crate) has_witness: bool,
     /// Whether none has, although some may be running. The peers may then be out of reach too.
     pub(crate) is_cut_off: bool,
+    /// Whether a node that may have copies has yet to answer. That delays no re-INVITE, but every end.
+    pub(crate) is_provisional: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -84,8 +86,9 @@ impl Inquiry {
     ) -> (Self, Vec<Outgoing>) {
         let owner = replica.owner().node;
         let mut survey = survey(own, replica);
-        // In time, only the standbys ahead can have acted. After a delay, such as a pause of this node, all can.
-        let is_late = replica.outage(now) > config.silence_timeout;
+        // The first re-INVITEs wait only for the standbys ahead. After them, or after a delay such as a pause of this
+        // node, all can have acted.
+        let is_late = replica.has_failed() || replica.outage(now) > config.silence_timeout;
         let rivals = if is_late {
             replica.line()
         } else {
@@ -165,7 +168,7 @@ impl Inquiry {
             return None;
         }
         let owner = replica.owner().node;
-        let unanswered = self.awaited.iter().copied();
+        let unanswered = self.awaited.iter().chain(replica.line()).copied();
         let unanswered = unanswered.filter(|node| self.has_missed(*node) && members.may_run(*node));
         let mut silent: BTreeSet<NodeId> = unanswered.collect();
         let mut heard = self.reports().flat_map(|(_, report)| &report.heard);
@@ -207,7 +210,17 @@ impl Inquiry {
             claimed: claimed.cloned().collect(),
             has_witness,
             is_cut_off,
+            is_provisional: self.is_provisional(replica, members),
         }))
+    }
+
+    /// A witness counts too, because it may be a standby that this node does not know of.
+    fn is_provisional(&self, replica: &Replica, members: &Members) -> bool {
+        let is_open = |node: NodeId| self.is_pending(node) || !self.answers.contains_key(&node);
+        let mut line = replica.line().iter().copied();
+        let mut asked = self.answers.keys().copied();
+        line.any(|node| members.may_run(node) && is_open(node))
+            || asked.any(|node| members.is_alive(node) && is_open(node))
     }
 
     /// Whether a suitable node has failed to reach the owner too, or the cluster has none.
@@ -299,7 +312,7 @@ fn request(number: u64, node: NodeId, survey: &Survey, members: &Members) -> Opt
 }
 
 /// At most six nodes, however large the cluster is.
-fn witnesses(owner: NodeId, members: &Members) -> BTreeSet<NodeId> {
+pub(crate) fn witnesses(owner: NodeId, members: &Members) -> BTreeSet<NodeId> {
     let mut candidates: Vec<NodeId> = candidates(owner, members).collect();
     // Within this region, the nodes that follow the owner come first: one of them is its present standby.
     candidates.sort_by_key(|node| {

@@ -152,7 +152,10 @@ impl OwnCalls {
         let was_copied = before.as_ref().is_some_and(OwnCall::is_copied);
         let mut call = before.unwrap_or_default();
         call.copy.saved = saved;
-        call.copy.saved_epoch = call.copy.epoch;
+        // An attempt may still be given back, so its copies must not make the earlier ones obsolete.
+        if call.attempt().is_none() {
+            call.copy.saved_epoch = call.copy.epoch;
+        }
         self.put(id, call, was_copied);
         true
     }

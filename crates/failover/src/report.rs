@@ -56,10 +56,13 @@ impl Knowledge<'_> {
 
     /// Only an accepted re-INVITE supersedes an owner, so a standby that is cut off takes nothing away.
     fn answer_owner(&self, id: &CallId, epoch: u32) -> Answer {
+        let copy = self.held.latest(id).map(|(_, copy)| copy);
         match self.fates.after(id, epoch) {
             Some(fate) if fate.kind == NoticeKind::Lost => Answer::Lost,
             Some(_) => Answer::Superseded,
-            None if self.own.get(id).is_some() || self.held.latest(id).is_some() => Answer::Claimed,
+            // A restarted node has forgotten its take-overs, but has their calls on its disk.
+            None if copy.is_some_and(|copy| copy.supersedes(epoch)) => Answer::Superseded,
+            None if self.own.get(id).is_some() || copy.is_some() => Answer::Claimed,
             None => Answer::Unknown,
         }
     }
@@ -90,7 +93,8 @@ impl Knowledge<'_> {
             return Answer::Superseded;
         }
         match self.held.latest(id) {
-            Some((_, copy)) if copy.epoch > epoch => Answer::Superseded,
+            Some((_, copy)) if copy.supersedes(epoch) => Answer::Superseded,
+            Some((_, copy)) if copy.epoch > epoch => Answer::Claimed,
             Some((replica, copy)) if copy.epoch == epoch => {
                 // The order is total, so that two standbys never wait for each other.
                 let here = (

@@ -39,8 +39,14 @@ pub(crate) struct Standbys {
     /// The version at which a feed was last closed.
     closed_at: u64,
     failures: BTreeMap<NodeId, Failure>,
-    /// Nodes that may have taken over calls, because they have not heard this process for a while.
-    missed: Vec<NodeId>,
+    missed: Vec<Missed>,
+}
+
+/// A node that may take over calls, because it has not heard this process for a while, or no longer will.
+pub(crate) struct Missed {
+    pub(crate) node: NodeId,
+    /// The node has heard this process at this instant or later.
+    pub(crate) heard_at: Instant,
 }
 
 /// One term of a standby.
@@ -114,7 +120,8 @@ impl Standbys {
         };
         let before = feed.stored.replace(sent).unwrap_or(sent);
         if now >= before.at + gap_limit {
-            self.missed.push(node);
+            let heard_at = before.at;
+            self.missed.push(Missed { node, heard_at });
         }
         if sent.is_complete {
             feed.complete_version = sent.version;
@@ -175,7 +182,7 @@ impl Standbys {
         overdue.map(|(node, _)| *node).collect()
     }
 
-    pub(crate) fn take_missed(&mut self) -> Vec<NodeId> {
+    pub(crate) fn take_missed(&mut self) -> Vec<Missed> {
         std::mem::take(&mut self.missed)
     }
 
@@ -230,11 +237,14 @@ impl Standbys {
     }
 
     fn dismiss(&mut self, node: NodeId, own: &mut OwnCalls) {
-        self.feeds.remove(&node);
+        let Some(feed) = self.feeds.remove(&node) else {
+            return;
+        };
         own.restart(Place::Standby(node));
         self.former.insert(node, false);
         self.closed_at = own.next_version();
-        self.missed.push(node);
+        let heard_at = feed.stored.map_or(feed.sent_at, |sent| sent.at);
+        self.missed.push(Missed { node, heard_at });
     }
 
     fn open_feeds(&mut self, own: &mut OwnCalls, now: Instant, outputs: &mut Outputs) {

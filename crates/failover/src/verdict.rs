@@ -59,7 +59,7 @@ impl Case<'_> {
 
     /// Whether a failed re-INVITE must leave the call to another process.
     pub(crate) fn is_contested(&self, id: &CallId, copy: &CallCopy) -> bool {
-        self.may_go_on_elsewhere(id, copy) && !self.is_given_up(id)
+        self.failure.is_provisional || (self.may_go_on_elsewhere(id, copy) && !self.is_given_up(id))
     }
 
     /// Whether a silent node may carry or end the call: its owner, that owner's next process, another standby, or any
@@ -149,6 +149,7 @@ mod tests {
                 claimed: BTreeSet::new(),
                 has_witness: true,
                 is_cut_off: false,
+                is_provisional: false,
             },
             members: &members(own, &[11, 35]),
             config: &Config::default(),

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_consensus::NodeId;
-use tandem_failover::{Decision, Orphan, Outgoing, Output, Report, Topic};
+use tandem_failover::{Decision, Orphan, Outgoing, Output, Report, Request, Survey, Topic};
 use tandem_telemetry::instruments;
 use tokio::sync::watch;
 use tokio::task::{JoinError, JoinSet};
@@ -20,6 +20,9 @@ use crate::nodes::CloseWatch;
 const MEMBERS_INTERVAL: Duration = Duration::from_millis(250);
 /// How long the last changes and notices may take at shutdown.
 const FLUSH_TIMEOUT: Duration = Duration::from_secs(2);
+/// How often the connections to witnesses are used, so that they are open when an owner falls silent. Also the time limit
+/// of each such request.
+const GREETING_INTERVAL: Duration = Duration::from_secs(2);
 /// Re-INVITEs are sent in bursts of this size, which fit into the socket buffer of a peer.
 const BURST: usize = 50;
 /// The pause between two bursts: 5,000 calls a second.
@@ -33,8 +36,11 @@ pub(super) struct Driver {
     requests: JoinSet<Reply>,
     /// A task for each failed owner, which passes its calls to the gateway.
     resuming: JoinSet<()>,
+    /// The requests that keep the connections to witnesses open.
+    greetings: JoinSet<()>,
     close_watches: BTreeMap<NodeId, CloseWatch>,
     reads_members_at: Instant,
+    greets_at: Instant,
 }
 
 struct Reply {
@@ -50,8 +56,10 @@ impl Driver {
             gateway,
             requests: JoinSet::new(),
             resuming: JoinSet::new(),
+            greetings: JoinSet::new(),
             close_watches: BTreeMap::new(),
             reads_members_at: Instant::now(),
+            greets_at: Instant::now(),
         }
     }
 
@@ -112,6 +120,10 @@ impl Driver {
         }
         self.carry_out(outputs);
         self.watch_closely(&watched);
+        if held_calls > 0 && now >= self.greets_at {
+            self.greets_at = now + GREETING_INTERVAL;
+            self.greet_witnesses();
+        }
         if self.replication.plane().cluster().is_some() {
             instruments::failover_protected("standby", protection.has_standby);
             instruments::failover_protected("other-region", protection.has_far_standby);
@@ -188,6 +200,21 @@ impl Driver {
                 protocol.handle_reply(node, topic, report, Instant::now());
             }
             Err(error) => tracing::error!(%error, "a request of failover has panicked"),
+        }
+    }
+
+    /// Sends each witness an empty survey. A handshake with another continent would delay a take-over by half a second.
+    fn greet_witnesses(&mut self) {
+        while self.greetings.try_join_next().is_some() {}
+        let witnesses = self.replication.copies().protocol().witnesses();
+        for node in witnesses {
+            let plane = self.replication.plane().clone();
+            self.greetings.spawn(async move {
+                let request = Request::Survey(Survey::default());
+                if let Err(status) = client::send(&plane, node, request, GREETING_INTERVAL).await {
+                    tracing::debug!(node, code = ?status.code(), "a witness cannot be reached");
+                }
+            });
         }
     }
 

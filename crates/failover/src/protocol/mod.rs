@@ -10,6 +10,7 @@ use tandem_model::CallId;
 use crate::fates::Fates;
 use crate::fence::Fence;
 use crate::held::HeldCopies;
+use crate::inquiry::witnesses;
 use crate::leftovers::Leftovers;
 use crate::members::{MAX_PROBE_TIMEOUT, MIN_PROBE_TIMEOUT};
 use crate::notices::Notices;
@@ -132,7 +133,10 @@ impl Protocol {
                 batch,
             } => self.store(term, refresh_interval, batch, now)?,
             Request::Release { owner, term } => self.held.release(owner, term),
-            Request::Survey(survey) => return Ok(self.report(&survey)),
+            Request::Survey(survey) => {
+                self.note_rival(&survey);
+                return Ok(self.report(&survey));
+            }
             Request::Tell { from, notices } => {
                 for notice in &notices {
                     self.handle_notice(from, notice);
@@ -213,6 +217,16 @@ impl Protocol {
         watched
     }
 
+    /// The running members that this process would ask if an owner of its copies fell silent: at most six for each owner.
+    #[must_use]
+    pub fn witnesses(&self) -> BTreeSet<NodeId> {
+        let replicas = self.held.replicas();
+        replicas
+            .flat_map(|replica| witnesses(replica.owner().node, &self.members))
+            .filter(|node| self.members.is_alive(*node))
+            .collect()
+    }
+
     /// Begins no further take-over, because this process is about to end. It drops its copies of other nodes' calls.
     pub fn stop_taking_over(&mut self) {
         self.takes_over = false;
@@ -266,6 +280,16 @@ impl Protocol {
         Ok(())
     }
 
+    /// The requester may act on this node's answer, so this node must not end a call without asking it in turn.
+    fn note_rival(&mut self, survey: &Survey) {
+        if let Some(asker) = &survey.asker
+            && self.members.get(asker.node).is_some()
+            && let Some(replica) = self.held.get_mut(survey.owner)
+        {
+            replica.add_to_line(asker.node);
+        }
+    }
+
     fn report(&self, survey: &Survey) -> Report {
         let knowledge = Knowledge {
             process: self.process,
@@ -285,16 +309,21 @@ impl Protocol {
             let overdue = self.standbys.overdue(self.config.silence_timeout, now);
             let round = self.fence.ask(overdue, self.own.version(), now);
             self.fence.withhold_lease(round);
+            self.reopen_contests();
         }
+        self.fence
+            .follow_members(&self.own, &self.members, &self.config, now);
         let outputs = &mut self.outputs;
         self.fence
-            .send_questions(self.process, &self.own, &self.members, now, outputs);
+            .send_questions(self.process, &self.own, now, outputs);
         self.fence.renew(&self.own, lease, now, outputs);
     }
 
     fn doubt_missed_standbys(&mut self, now: Instant) {
-        for node in self.standbys.take_missed() {
-            self.fence.doubt(node, self.own.version(), now);
+        for missed in self.standbys.take_missed() {
+            let acts_from = missed.heard_at + self.config.silence_timeout;
+            self.fence
+                .doubt(missed.node, self.own.version(), acts_from, now);
         }
     }
 }

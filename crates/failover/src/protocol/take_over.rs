@@ -220,9 +220,10 @@ impl Protocol {
     }
 
     fn replace_owner(&mut self, owner: Process, failure: &Failure, now: Instant) {
-        let Some(replica) = self.held.get(owner) else {
+        let Some(replica) = self.held.get_mut(owner) else {
             return;
         };
+        replica.note_failure();
         let case = Case {
             replica,
             failure,
@@ -263,12 +264,12 @@ impl Protocol {
             return false;
         };
         // This process may stand by for two owners of one call.
-        if self
-            .held
-            .latest(id)
-            .is_some_and(|(_, latest)| latest.epoch > copy.epoch)
+        if let Some((_, latest)) = self.held.latest(id)
+            && latest.epoch > copy.epoch
         {
-            self.held.drop_before(id, copy.epoch.saturating_add(1));
+            if latest.supersedes(copy.epoch) {
+                self.held.drop_before(id, copy.epoch.saturating_add(1));
+            }
             return false;
         }
         // Each standby skips the epochs of those ahead of it, which may have sent re-INVITEs before they failed.
@@ -302,13 +303,20 @@ impl Protocol {
         true
     }
 
+    /// Keeps all running attempts from ending their calls, because the findings from before a pause are out of date.
+    pub(super) fn reopen_contests(&mut self) {
+        let mut copies = Vec::new();
+        for replica in self.held.replicas().filter(|replica| replica.has_failed()) {
+            let ids = replica.copies().keys();
+            copies.extend(ids.map(|id| (replica.owner(), id.clone())));
+        }
+        for (owner, id) in copies {
+            self.reopen_contest(owner, &id);
+        }
+    }
+
     /// Keeps a running attempt from ending its call, because a node that may continue it has gone out of reach.
     fn reopen_contest(&mut self, owner: Process, id: &CallId) {
-        // An attempt that a standby may have stays final. That standby calls all earlier copies obsolete, so none might
-        // be left to report the end after the call was given back.
-        if !self.standbys.is_idle() {
-            return;
-        }
         let Some(mut attempt) = self.own.get(id).and_then(OwnCall::attempt) else {
             return;
         };

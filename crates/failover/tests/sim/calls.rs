@@ -26,8 +26,8 @@ pub(crate) struct Call {
     pub(crate) is_over: bool,
     /// The processes that have reported the end.
     pub(crate) reporters: Vec<Process>,
-    /// The processes that have had the call.
-    pub(crate) carriers: BTreeSet<Process>,
+    /// Those that were cut off from a node when it tried the call, after their report.
+    pub(crate) unheard_reporters: BTreeSet<Process>,
 }
 
 impl Call {

@@ -56,6 +56,12 @@ impl Gateway {
         self.calls.contains_key(id)
     }
 
+    /// Whether the peer of a call has accepted this gateway.
+    pub(crate) fn carries(&self, id: &CallId) -> bool {
+        let call = self.calls.get(id);
+        call.is_some_and(|call| call.tries_until.is_none())
+    }
+
     pub(crate) fn answer(&mut self, id: &CallId, cx: &mut Context<'_>) {
         self.add(id, 1, None, cx);
         cx.protocol.save(id, saved(1, &cx.calls.get(id).residency));
@@ -126,7 +132,6 @@ impl Gateway {
             "{id} is at {:?}",
             self.process
         );
-        peer.carriers.insert(self.process);
         let call = LiveCall {
             sequence,
             tries_until,

@@ -59,9 +59,9 @@ fn random_faults() {
         Some(seed) => seed..seed + 1,
         None => 0..setting("SIM_SEEDS").unwrap_or(SEEDS),
     };
-    for seed in seeds {
-        run_seed(seed);
-    }
+    let has_failed = |seed: &u64| std::panic::catch_unwind(|| run_seed(*seed)).is_err();
+    let failed: Vec<u64> = seeds.filter(has_failed).collect();
+    assert!(failed.is_empty(), "these seeds have failed: {failed:?}");
 }
 
 #[test]
@@ -72,6 +72,38 @@ fn standby_ends_no_call_that_a_silent_one_behind_it_continues() {
 #[test]
 fn isolated_standby_ends_no_call_that_its_restarted_owner_continues() {
     run_seed(273);
+}
+
+#[test]
+fn two_standbys_that_both_count_as_first_report_one_end() {
+    for seed in [25, 174, 874] {
+        run_seed(seed);
+    }
+}
+
+#[test]
+fn owner_ends_no_call_that_a_crashed_standby_has_on_its_disk() {
+    for seed in [718, 973] {
+        run_seed(seed);
+    }
+}
+
+#[test]
+fn cut_or_pause_during_an_attempt_ends_no_call() {
+    for seed in [901, 702] {
+        run_seed(seed);
+    }
+}
+
+#[test]
+fn refused_call_of_a_crashed_owner_ends_soon() {
+    let mut world = World::new(1, PAIRS);
+    world.start_call(31, &[], calls::Manner::Refuses);
+    world.run_for(seconds(2));
+    Fault::Kill(31).inject(&mut world);
+    world.run_for(seconds(2));
+    assert_eq!(world.calls.ends(), [1]);
+    world.heal_and_check();
 }
 
 #[test]

@@ -38,8 +38,8 @@ pub(crate) struct World {
     events: BTreeMap<(Instant, u64), (Process, Event)>,
     /// Numbers events, requests and incarnations.
     serial: u64,
-    /// The calls that were on the disk of a removed node.
-    removed_calls: BTreeSet<CallId>,
+    /// The calls whose last copy was destroyed by a fault, so that no node knows of them.
+    erased_calls: BTreeSet<CallId>,
 }
 
 #[derive(Default)]
@@ -105,7 +105,7 @@ impl World {
             hosts: layout.iter().map(|node| (*node, Host::default())).collect(),
             events: BTreeMap::new(),
             serial: 0,
-            removed_calls: BTreeSet::new(),
+            erased_calls: BTreeSet::new(),
         };
         for &node in layout {
             world.start(node);
@@ -155,11 +155,13 @@ impl World {
     }
 
     pub(crate) fn stop(&mut self, id: NodeId, refuses_connections: bool) {
+        let known = self.known_calls();
         let host = self.hosts.get_mut(&id).expect("a member");
         if host.node.take().is_some() {
             host.refuses_connections = refuses_connections;
             host.stopped_at = Some(self.now);
         }
+        self.note_erased(&known);
     }
 
     pub(crate) fn pause(&mut self, id: NodeId, duration: Duration) {
@@ -174,9 +176,9 @@ impl World {
         if self.running(id).is_some() || self.hosts.len() == 1 {
             return;
         }
-        let host = self.hosts.remove(&id).expect("a member");
-        self.removed_calls
-            .extend(host.disk.copies().keys().cloned());
+        let known = self.known_calls();
+        self.hosts.remove(&id);
+        self.note_erased(&known);
         for node in self
             .hosts
             .values_mut()
@@ -196,7 +198,7 @@ impl World {
             sequence: 1,
             is_over: false,
             reporters: Vec::new(),
-            carriers: BTreeSet::new(),
+            unheard_reporters: BTreeSet::new(),
         });
         self.trace(format_args!(
             "{id} starts at {node}, within {regions:?}: {manner:?}"
@@ -271,7 +273,7 @@ impl World {
                     "the peer is elsewhere: {context}"
                 );
                 assert!(
-                    call.reporters.is_empty() || self.has_lost_witness(call),
+                    self.are_unheard(call, &call.reporters),
                     "a false end: {context}"
                 );
             }
@@ -280,29 +282,54 @@ impl World {
         self.run_for(Duration::from_secs(3));
         for (id, call) in self.calls.iter() {
             let context = format!("seed {seed}, {id}: {call:?}");
-            // A removal takes a disk away, and a crash of the standbys their memory.
-            let may_be_lost = self.removed_calls.contains(id);
             assert!(
-                !call.reporters.is_empty() || may_be_lost,
+                !call.reporters.is_empty() || self.erased_calls.contains(id),
                 "no end: {context}"
             );
-            assert!(
-                call.reporters.len() <= 1 || self.has_lost_witness(call),
-                "several ends: {context}"
-            );
+            let earlier = &call.reporters[..call.reporters.len().saturating_sub(1)];
+            assert!(self.are_unheard(call, earlier), "several ends: {context}");
         }
         assert!(self.is_idle(), "seed {seed}: copies or requests remain");
     }
 
-    /// Whether the knowledge of a call's end can have died with a process: the one that reported it, or the second of two
-    /// that had the call. The end may then be reported again, under the same id.
-    fn has_lost_witness(&self, call: &Call) -> bool {
-        let has_failed = |process: &&Process| {
-            self.running(process.node)
-                .is_none_or(|node| node.process != **process)
+    /// Whether the news of these reports of an end can have been lost: each reporter has failed, or was cut off from a node
+    /// that then tried the call.
+    fn are_unheard(&self, call: &Call, reporters: &[Process]) -> bool {
+        reporters.iter().all(|process| {
+            let node = self.running(process.node);
+            let has_failed = node.is_none_or(|node| node.process != *process);
+            has_failed || call.unheard_reporters.contains(process)
+        })
+    }
+
+    /// The calls that are on a disk, or in the memory of a process. An owner that its peer has left does not count.
+    fn known_calls(&mut self) -> BTreeSet<CallId> {
+        // No epoch is later than this one, so a node claims exactly the calls that it has.
+        let ids = self.calls.ids().into_iter();
+        let survey = Survey {
+            epochs: ids.map(|id| (id, u32::MAX)).collect(),
+            ..Survey::default()
         };
-        let failed_reporters = call.reporters.iter().filter(has_failed).count();
-        failed_reporters > 0 || call.carriers.iter().filter(has_failed).count() > 1
+        let mut known = BTreeSet::new();
+        for host in self.hosts.values_mut() {
+            let mut here: BTreeSet<CallId> = host.disk.copies().keys().cloned().collect();
+            if let Some(node) = &mut host.node {
+                let request = Request::Survey(survey.clone());
+                let report = node.protocol.handle_request(request, self.now);
+                here.extend(report.expect("a report").claimed);
+                here.retain(|id| {
+                    !node.gateway.carries(id) || self.calls.get(id).follows == node.process
+                });
+            }
+            known.extend(here);
+        }
+        known
+    }
+
+    fn note_erased(&mut self, known_before: &BTreeSet<CallId>) {
+        let known = self.known_calls();
+        self.erased_calls
+            .extend(known_before.difference(&known).cloned());
     }
 
     pub(crate) fn carriers_of_calls(&self) -> Vec<Vec<NodeId>> {
@@ -436,6 +463,10 @@ impl World {
                     "{id} tries {}, {} epochs on",
                     orphan.id, orphan.take_overs
                 ));
+                let call = self.calls.get(&orphan.id);
+                let reporters = call.reporters.iter();
+                let cut_off = reporters.filter(|other| !self.network.connects(id, other.node));
+                call.unheard_reporters.extend(cut_off);
                 self.with_gateway(id, |gateway, cx| gateway.resume(&orphan, cx));
             }
             Output::ReportLost(call) => {

@@ -20,6 +20,8 @@ use crate::sip::headers;
 /// How long the ringing calls of a silent node wait for its return. A paused node must lose no call, and a few more
 /// seconds of ringing do no harm.
 const SILENCE_DELAY: Duration = Duration::from_secs(6);
+/// How often they check whether the wait is over early, because the node has returned or is known to have ended.
+const CHECK_INTERVAL: Duration = Duration::from_millis(100);
 /// How long a callee has for its responses to a CANCEL, before it gets ACK and BYE.
 const CANCEL_DELAY: Duration = Duration::from_secs(1);
 
@@ -28,14 +30,20 @@ const CANCEL_DELAY: Duration = Duration::from_secs(1);
 #[derive(Default)]
 pub(super) struct Unanswered {
     waiting: VecDeque<(Instant, RingingCall)>,
+    /// `None` while no call waits.
+    checks_at: Option<Instant>,
     cancelled: VecDeque<(Instant, ClientTx, PendingInvite)>,
 }
 
 impl Unanswered {
     pub(super) fn poll_timeout(&self) -> Option<Instant> {
-        let waiting = self.waiting.front().map(|(at, _)| *at);
         let cancelled = self.cancelled.front().map(|(at, ..)| *at);
-        waiting.into_iter().chain(cancelled).min()
+        self.checks_at.into_iter().chain(cancelled).min()
+    }
+
+    fn wait(&mut self, call: RingingCall, deadline: Instant, now: Instant) {
+        self.waiting.push_back((deadline, call));
+        self.checks_at.get_or_insert(now + CHECK_INTERVAL);
     }
 
     /// Ends a call now, or later if its process may return.
@@ -48,8 +56,7 @@ impl Unanswered {
     ) {
         let replication = services.coordination.replication();
         if replication.is_contested(&call.record.id) {
-            let at = now + SILENCE_DELAY;
-            self.waiting.push_back((at, call));
+            self.wait(call, now + SILENCE_DELAY, now);
         } else {
             self.end(call, services, endpoint, now);
         }
@@ -61,17 +68,26 @@ impl Unanswered {
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
-        while let Some((_, call)) = self.waiting.pop_front_if(|(at, _)| now >= *at) {
-            let coordination = &services.coordination;
-            if coordination.replication().is_rival_back(&call.record.id) {
-                coordination.copies().give_back(&call.record.id);
-            } else {
-                self.end(call, services, endpoint, now);
-            }
+        if self.checks_at.take_if(|at| now >= *at).is_some() {
+            self.check_waiting(services, endpoint, now);
         }
         let cancelled = &mut self.cancelled;
         while let Some((_, tx, invite)) = cancelled.pop_front_if(|(at, ..)| now >= *at) {
             endpoint.hang_up_inherited(tx, invite, now);
+        }
+    }
+
+    fn check_waiting(&mut self, services: &Services, endpoint: &mut Endpoint, now: Instant) {
+        let coordination = &services.coordination;
+        for (deadline, call) in std::mem::take(&mut self.waiting) {
+            let id = &call.record.id;
+            if coordination.replication().is_rival_back(id) {
+                coordination.copies().give_back(id);
+            } else if now < deadline && coordination.replication().is_contested(id) {
+                self.wait(call, deadline, now);
+            } else {
+                self.end(call, services, endpoint, now);
+            }
         }
     }
 
