@@ -152,8 +152,12 @@ impl Fence {
     }
 
     /// Gives no further lease until a round has finished.
-    pub(crate) fn withhold_lease(&mut self, round: u64) {
+    pub(crate) fn withhold_lease(&mut self, round: u64, now: Instant) {
         self.pause_round = round;
+        // A node that was dead before the pause may have restarted during it.
+        for question in self.questions.values_mut() {
+            question.may_run_at = now;
+        }
     }
 
     pub(crate) fn renew_soon(&mut self) {

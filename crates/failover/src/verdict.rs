@@ -59,7 +59,18 @@ impl Case<'_> {
 
     /// Whether a failed re-INVITE must leave the call to another process.
     pub(crate) fn is_contested(&self, id: &CallId, copy: &CallCopy) -> bool {
-        self.failure.is_provisional || (self.may_go_on_elsewhere(id, copy) && !self.is_given_up(id))
+        self.failure.is_provisional
+            || self.has_second_chance(id, copy)
+            || (self.may_go_on_elsewhere(id, copy) && !self.is_given_up(id))
+    }
+
+    /// Whether the owner's node has restarted, and gets its turn if the first attempt fails. It may be the only node that
+    /// reaches the peer.
+    fn has_second_chance(&self, id: &CallId, copy: &CallCopy) -> bool {
+        let is_first = copy.has_facts() && self.replica.setback(id).is_none();
+        let is_back = self.failure.owner == OwnerState::Gone
+            && self.members.is_alive(self.replica.owner().node);
+        is_first && is_back && !self.is_too_old()
     }
 
     /// Whether a silent node may carry or end the call: its owner, that owner's next process, another standby, or any
@@ -185,6 +196,12 @@ mod tests {
         assert_eq!(verdict(NEAR, OutOfReach, None, 2), Contest);
         assert_eq!(verdict(NEAR, OutOfReach, Some(Refused), 40), Wait);
         assert_eq!(verdict(FAR, OutOfReach, Some(Unanswered), 100), Lose);
+    }
+
+    #[test]
+    fn restarted_owner_gets_its_turn_after_the_first_attempt() {
+        assert_eq!(verdict(NEAR, Gone, None, 2), Contest);
+        assert_eq!(verdict(NEAR, Gone, Some(Refused), 3), TakeOver);
     }
 
     #[test]

@@ -308,7 +308,7 @@ impl Protocol {
         if self.fence.notice_pause(lease, now) {
             let overdue = self.standbys.overdue(self.config.silence_timeout, now);
             let round = self.fence.ask(overdue, self.own.version(), now);
-            self.fence.withhold_lease(round);
+            self.fence.withhold_lease(round, now);
             self.reopen_contests();
         }
         self.fence

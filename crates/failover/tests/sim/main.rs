@@ -89,10 +89,15 @@ fn owner_ends_no_call_that_a_crashed_standby_has_on_its_disk() {
 }
 
 #[test]
-fn cut_or_pause_during_an_attempt_ends_no_call() {
-    for seed in [901, 702] {
+fn cut_during_an_attempt_ends_no_call() {
+    for seed in [901, 908] {
         run_seed(seed);
     }
+}
+
+#[test]
+fn paused_node_ends_no_call_that_its_restarted_owner_took_back() {
+    run_seed(702);
 }
 
 #[test]
