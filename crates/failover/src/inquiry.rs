@@ -25,6 +25,8 @@ pub(crate) struct Inquiry {
     answers: BTreeMap<NodeId, Answer>,
     /// The nodes that must have answered, or have failed to, before any call is taken over.
     awaited: BTreeSet<NodeId>,
+    /// The calls that this node has said it can only report as lost.
+    unable: BTreeSet<CallId>,
     /// When the request to the owner times out. One that fails earlier was refused. `None` if the owner is not asked.
     owner_deadline: Option<Instant>,
 }
@@ -52,7 +54,7 @@ pub(crate) struct Failure {
     pub(crate) owner: OwnerState,
     /// The other standbys that may be running, and that no node reaches.
     pub(crate) silent: BTreeSet<NodeId>,
-    /// The calls that other nodes take care of.
+    /// The calls that other nodes take care of, or may.
     pub(crate) claimed: BTreeSet<CallId>,
     /// Whether another node has answered, so that this one is not cut off from all.
     pub(crate) has_witness: bool,
@@ -131,6 +133,7 @@ impl Inquiry {
             began_at: now,
             answers: pending.collect(),
             awaited,
+            unable: unable_calls(replica),
             owner_deadline: to_owner.map(|request| now + request.timeout),
         };
         (inquiry, requests)
@@ -203,15 +206,24 @@ impl Inquiry {
             OwnerState::Dead
         };
         let is_cut_off = !has_witness && self.is_alone(members);
-        let claimed = self.reports().flat_map(|(_, report)| &report.claimed);
         Some(Finding::Failed(Failure {
             owner,
             silent,
-            claimed: claimed.cloned().collect(),
+            claimed: self.claimed(replica),
             has_witness,
             is_cut_off,
             is_provisional: self.is_provisional(replica, members),
         }))
+    }
+
+    /// A call whose attempt has failed during this inquiry counts too. The others have left it to this node, but take their
+    /// turn as soon as they learn of the failure.
+    fn claimed(&self, replica: &Replica) -> BTreeSet<CallId> {
+        let mut claimed = &unable_calls(replica) - &self.unable;
+        for (_, report) in self.reports() {
+            claimed.extend(report.claimed.iter().cloned());
+        }
+        claimed
     }
 
     /// A witness counts too, because it may be a standby that this node does not know of.
@@ -276,9 +288,6 @@ impl Inquiry {
 
 fn survey(own: NodeId, replica: &Replica) -> Survey {
     let copies = replica.copies().iter();
-    let unable = copies
-        .clone()
-        .filter(|(id, copy)| replica.is_unable(id, copy));
     Survey {
         owner: replica.owner(),
         epochs: copies.map(|(id, copy)| (id.clone(), copy.epoch)).collect(),
@@ -287,10 +296,18 @@ fn survey(own: NodeId, replica: &Replica) -> Survey {
             rank: replica.rank(),
             term: replica.term(),
             version: replica.version(),
-            unable: unable.map(|(id, _)| id.clone()).collect(),
+            unable: unable_calls(replica),
         }),
         probes: Vec::new(),
     }
+}
+
+fn unable_calls(replica: &Replica) -> BTreeSet<CallId> {
+    let copies = replica.copies().iter();
+    copies
+        .filter(|(id, copy)| replica.is_unable(id, copy))
+        .map(|(id, _)| id.clone())
+        .collect()
 }
 
 /// `None` unless the node is another member.

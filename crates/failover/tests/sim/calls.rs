@@ -26,7 +26,7 @@ pub(crate) struct Call {
     pub(crate) is_over: bool,
     /// The processes that have reported the end.
     pub(crate) reporters: Vec<Process>,
-    /// Those that were cut off from a node when it tried the call, after their report.
+    /// Those that were out of reach for a node when it tried the call, after their report.
     pub(crate) unheard_reporters: BTreeSet<Process>,
 }
 

@@ -101,6 +101,13 @@ fn paused_node_ends_no_call_that_its_restarted_owner_took_back() {
 }
 
 #[test]
+fn failed_attempt_leaves_the_next_node_its_turn() {
+    for seed in [359, 1771, 1985] {
+        run_seed(seed);
+    }
+}
+
+#[test]
 fn refused_call_of_a_crashed_owner_ends_soon() {
     let mut world = World::new(1, PAIRS);
     world.start_call(31, &[], calls::Manner::Refuses);

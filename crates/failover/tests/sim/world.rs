@@ -292,14 +292,23 @@ impl World {
         assert!(self.is_idle(), "seed {seed}: copies or requests remain");
     }
 
-    /// Whether the news of these reports of an end can have been lost: each reporter has failed, or was cut off from a node
-    /// that then tried the call.
+    /// Whether the news of these reports of an end can have been lost: each reporter has failed, or was out of reach for a
+    /// node that then tried the call.
     fn are_unheard(&self, call: &Call, reporters: &[Process]) -> bool {
         reporters.iter().all(|process| {
             let node = self.running(process.node);
             let has_failed = node.is_none_or(|node| node.process != *process);
             has_failed || call.unheard_reporters.contains(process)
         })
+    }
+
+    /// Notes the reporters of a call's end that a node cannot ask as it tries the call.
+    fn note_unheard(&mut self, node: NodeId, id: &CallId) {
+        for reporter in self.calls.get(id).reporters.clone() {
+            if !self.network.connects(node, reporter.node) || !self.is_awake(reporter.node) {
+                self.calls.get(id).unheard_reporters.insert(reporter);
+            }
+        }
     }
 
     /// The calls that are on a disk, or in the memory of a process. An owner that its peer has left does not count.
@@ -463,10 +472,7 @@ impl World {
                     "{id} tries {}, {} epochs on",
                     orphan.id, orphan.take_overs
                 ));
-                let call = self.calls.get(&orphan.id);
-                let reporters = call.reporters.iter();
-                let cut_off = reporters.filter(|other| !self.network.connects(id, other.node));
-                call.unheard_reporters.extend(cut_off);
+                self.note_unheard(id, &orphan.id);
                 self.with_gateway(id, |gateway, cx| gateway.resume(&orphan, cx));
             }
             Output::ReportLost(call) => {
