@@ -141,7 +141,12 @@ impl Cursor {
 
     /// Reduces the calls of all nodes to one page. Returns the token of the next page, which is empty after the last.
     fn cut_page(mut self, calls: &mut Vec<wire::Call>, limit: usize) -> String {
-        calls.sort_by_cached_key(|call| Reverse(Position::of(call)));
+        // After a partition two nodes may have a record of one call. The node that has not lost it knows more.
+        let is_lost = |call: &wire::Call| call.reason == ReasonCode::NodeLost.code();
+        calls.sort_by_cached_key(|call| (Reverse(Position::of(call)), is_lost(call)));
+        calls.dedup_by(|one, other| {
+            one.call_id == other.call_id && one.started_at == other.started_at
+        });
         if calls.len() <= limit {
             return String::new();
         }
@@ -221,4 +226,31 @@ fn time(time: WireTimestamp) -> Timestamp {
 fn invalid(field: &'static str, value: &str, expected: &str) -> ApiError {
     ApiError::invalid(format!("{field}: {value:?} is unknown: write {expected}"))
         .with("field", field)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn call_with_records_at_two_nodes_is_listed_once() {
+        let record = |id: &str, reason: &str| wire::Call {
+            call_id: id.to_owned(),
+            reason: reason.to_owned(),
+            ..wire::Call::default()
+        };
+        let mut calls = vec![
+            record("SCL_2", "node-lost"),
+            record("SCL_1", "node-lost"),
+            record("SCL_2", "caller-hangup"),
+        ];
+        assert_eq!(Cursor::default().cut_page(&mut calls, 2), "");
+        assert_eq!(
+            calls,
+            [
+                record("SCL_2", "caller-hangup"),
+                record("SCL_1", "node-lost")
+            ]
+        );
+    }
 }
