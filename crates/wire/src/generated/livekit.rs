@@ -1885,6 +1885,7 @@ pub mod egress_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
+        /// Starts a recording.
         pub async fn start_egress(
             &mut self,
             request: impl tonic::IntoRequest<super::StartEgressRequest>,
@@ -1906,6 +1907,7 @@ pub mod egress_client {
                 .insert(GrpcMethod::new("livekit.Egress", "StartEgress"));
             self.inner.unary(req, path, codec).await
         }
+        /// Records the mixed audio of a room.
         pub async fn start_room_composite_egress(
             &mut self,
             request: impl tonic::IntoRequest<super::RoomCompositeEgressRequest>,
@@ -1927,6 +1929,7 @@ pub mod egress_client {
                 .insert(GrpcMethod::new("livekit.Egress", "StartRoomCompositeEgress"));
             self.inner.unary(req, path, codec).await
         }
+        /// Records the audio of one participant.
         pub async fn start_participant_egress(
             &mut self,
             request: impl tonic::IntoRequest<super::ParticipantEgressRequest>,
@@ -1948,6 +1951,7 @@ pub mod egress_client {
                 .insert(GrpcMethod::new("livekit.Egress", "StartParticipantEgress"));
             self.inner.unary(req, path, codec).await
         }
+        /// Records one audio track.
         pub async fn start_track_egress(
             &mut self,
             request: impl tonic::IntoRequest<super::TrackEgressRequest>,
@@ -1993,6 +1997,7 @@ pub mod egress_client {
             req.extensions_mut().insert(GrpcMethod::new("livekit.Egress", "ListEgress"));
             self.inner.unary(req, path, codec).await
         }
+        /// Ends a recording.
         pub async fn stop_egress(
             &mut self,
             request: impl tonic::IntoRequest<super::StopEgressRequest>,
@@ -2013,7 +2018,7 @@ pub mod egress_client {
             req.extensions_mut().insert(GrpcMethod::new("livekit.Egress", "StopEgress"));
             self.inner.unary(req, path, codec).await
         }
-        /// These four methods are refused.
+        /// Refused: Tandem records only audio.
         pub async fn start_web_egress(
             &mut self,
             request: impl tonic::IntoRequest<super::WebEgressRequest>,
@@ -2035,6 +2040,7 @@ pub mod egress_client {
                 .insert(GrpcMethod::new("livekit.Egress", "StartWebEgress"));
             self.inner.unary(req, path, codec).await
         }
+        /// Refused: record a track or a participant.
         pub async fn start_track_composite_egress(
             &mut self,
             request: impl tonic::IntoRequest<super::TrackCompositeEgressRequest>,
@@ -2056,6 +2062,7 @@ pub mod egress_client {
                 .insert(GrpcMethod::new("livekit.Egress", "StartTrackCompositeEgress"));
             self.inner.unary(req, path, codec).await
         }
+        /// Refused: Tandem records only audio.
         pub async fn update_layout(
             &mut self,
             request: impl tonic::IntoRequest<super::UpdateLayoutRequest>,
@@ -2077,6 +2084,7 @@ pub mod egress_client {
                 .insert(GrpcMethod::new("livekit.Egress", "UpdateLayout"));
             self.inner.unary(req, path, codec).await
         }
+        /// Refused: recordings go to files.
         pub async fn update_stream(
             &mut self,
             request: impl tonic::IntoRequest<super::UpdateStreamRequest>,
@@ -2473,6 +2481,7 @@ pub mod room_service_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
+        /// Opens a room.
         pub async fn create_room(
             &mut self,
             request: impl tonic::IntoRequest<super::CreateRoomRequest>,
@@ -2494,6 +2503,7 @@ pub mod room_service_client {
                 .insert(GrpcMethod::new("livekit.RoomService", "CreateRoom"));
             self.inner.unary(req, path, codec).await
         }
+        /// Lists the open rooms.
         pub async fn list_rooms(
             &mut self,
             request: impl tonic::IntoRequest<super::ListRoomsRequest>,
@@ -2518,6 +2528,7 @@ pub mod room_service_client {
                 .insert(GrpcMethod::new("livekit.RoomService", "ListRooms"));
             self.inner.unary(req, path, codec).await
         }
+        /// Closes a room, and disconnects its participants.
         pub async fn delete_room(
             &mut self,
             request: impl tonic::IntoRequest<super::DeleteRoomRequest>,
@@ -2542,6 +2553,7 @@ pub mod room_service_client {
                 .insert(GrpcMethod::new("livekit.RoomService", "DeleteRoom"));
             self.inner.unary(req, path, codec).await
         }
+        /// Lists the participants of a room.
         pub async fn list_participants(
             &mut self,
             request: impl tonic::IntoRequest<super::ListParticipantsRequest>,
@@ -2566,6 +2578,7 @@ pub mod room_service_client {
                 .insert(GrpcMethod::new("livekit.RoomService", "ListParticipants"));
             self.inner.unary(req, path, codec).await
         }
+        /// Returns one participant.
         pub async fn get_participant(
             &mut self,
             request: impl tonic::IntoRequest<super::RoomParticipantIdentity>,
@@ -2590,6 +2603,7 @@ pub mod room_service_client {
                 .insert(GrpcMethod::new("livekit.RoomService", "GetParticipant"));
             self.inner.unary(req, path, codec).await
         }
+        /// Disconnects a participant. The call of a phone ends.
         pub async fn remove_participant(
             &mut self,
             request: impl tonic::IntoRequest<super::RoomParticipantIdentity>,
@@ -2614,6 +2628,7 @@ pub mod room_service_client {
                 .insert(GrpcMethod::new("livekit.RoomService", "RemoveParticipant"));
             self.inner.unary(req, path, codec).await
         }
+        /// Mutes or unmutes a track.
         pub async fn mute_published_track(
             &mut self,
             request: impl tonic::IntoRequest<super::MuteRoomTrackRequest>,
@@ -2638,6 +2653,7 @@ pub mod room_service_client {
                 .insert(GrpcMethod::new("livekit.RoomService", "MutePublishedTrack"));
             self.inner.unary(req, path, codec).await
         }
+        /// Changes the name, metadata, attributes or permissions of a participant.
         pub async fn update_participant(
             &mut self,
             request: impl tonic::IntoRequest<super::UpdateParticipantRequest>,
@@ -2662,6 +2678,7 @@ pub mod room_service_client {
                 .insert(GrpcMethod::new("livekit.RoomService", "UpdateParticipant"));
             self.inner.unary(req, path, codec).await
         }
+        /// Subscribes a participant to tracks, or ends these subscriptions.
         pub async fn update_subscriptions(
             &mut self,
             request: impl tonic::IntoRequest<super::UpdateSubscriptionsRequest>,
@@ -2686,6 +2703,7 @@ pub mod room_service_client {
                 .insert(GrpcMethod::new("livekit.RoomService", "UpdateSubscriptions"));
             self.inner.unary(req, path, codec).await
         }
+        /// Sends a message to participants of a room.
         pub async fn send_data(
             &mut self,
             request: impl tonic::IntoRequest<super::SendDataRequest>,
@@ -2710,6 +2728,7 @@ pub mod room_service_client {
                 .insert(GrpcMethod::new("livekit.RoomService", "SendData"));
             self.inner.unary(req, path, codec).await
         }
+        /// Replaces the metadata of a room.
         pub async fn update_room_metadata(
             &mut self,
             request: impl tonic::IntoRequest<super::UpdateRoomMetadataRequest>,
@@ -2731,6 +2750,7 @@ pub mod room_service_client {
                 .insert(GrpcMethod::new("livekit.RoomService", "UpdateRoomMetadata"));
             self.inner.unary(req, path, codec).await
         }
+        /// Refused: use `MoveParticipant`.
         pub async fn forward_participant(
             &mut self,
             request: impl tonic::IntoRequest<super::ForwardParticipantRequest>,
@@ -2755,6 +2775,7 @@ pub mod room_service_client {
                 .insert(GrpcMethod::new("livekit.RoomService", "ForwardParticipant"));
             self.inner.unary(req, path, codec).await
         }
+        /// Moves a caller or a client to another room.
         pub async fn move_participant(
             &mut self,
             request: impl tonic::IntoRequest<super::MoveParticipantRequest>,
@@ -2779,6 +2800,7 @@ pub mod room_service_client {
                 .insert(GrpcMethod::new("livekit.RoomService", "MoveParticipant"));
             self.inner.unary(req, path, codec).await
         }
+        /// Calls a method of a participant, and returns its answer.
         pub async fn perform_rpc(
             &mut self,
             request: impl tonic::IntoRequest<super::PerformRpcRequest>,
@@ -4233,6 +4255,7 @@ pub mod sip_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
+        /// Lists the trunks of both directions, in LiveKit's older form.
         pub async fn list_sip_trunk(
             &mut self,
             request: impl tonic::IntoRequest<super::ListSipTrunkRequest>,
@@ -4254,6 +4277,7 @@ pub mod sip_client {
             req.extensions_mut().insert(GrpcMethod::new("livekit.SIP", "ListSIPTrunk"));
             self.inner.unary(req, path, codec).await
         }
+        /// Creates a trunk that admits calls.
         pub async fn create_sip_inbound_trunk(
             &mut self,
             request: impl tonic::IntoRequest<super::CreateSipInboundTrunkRequest>,
@@ -4278,6 +4302,7 @@ pub mod sip_client {
                 .insert(GrpcMethod::new("livekit.SIP", "CreateSIPInboundTrunk"));
             self.inner.unary(req, path, codec).await
         }
+        /// Creates a trunk for calls to a provider or PBX.
         pub async fn create_sip_outbound_trunk(
             &mut self,
             request: impl tonic::IntoRequest<super::CreateSipOutboundTrunkRequest>,
@@ -4302,6 +4327,7 @@ pub mod sip_client {
                 .insert(GrpcMethod::new("livekit.SIP", "CreateSIPOutboundTrunk"));
             self.inner.unary(req, path, codec).await
         }
+        /// Replaces an inbound trunk, or changes some of its fields.
         pub async fn update_sip_inbound_trunk(
             &mut self,
             request: impl tonic::IntoRequest<super::UpdateSipInboundTrunkRequest>,
@@ -4326,6 +4352,7 @@ pub mod sip_client {
                 .insert(GrpcMethod::new("livekit.SIP", "UpdateSIPInboundTrunk"));
             self.inner.unary(req, path, codec).await
         }
+        /// Replaces an outbound trunk, or changes some of its fields.
         pub async fn update_sip_outbound_trunk(
             &mut self,
             request: impl tonic::IntoRequest<super::UpdateSipOutboundTrunkRequest>,
@@ -4350,6 +4377,7 @@ pub mod sip_client {
                 .insert(GrpcMethod::new("livekit.SIP", "UpdateSIPOutboundTrunk"));
             self.inner.unary(req, path, codec).await
         }
+        /// Returns an inbound trunk.
         pub async fn get_sip_inbound_trunk(
             &mut self,
             request: impl tonic::IntoRequest<super::GetSipInboundTrunkRequest>,
@@ -4374,6 +4402,7 @@ pub mod sip_client {
                 .insert(GrpcMethod::new("livekit.SIP", "GetSIPInboundTrunk"));
             self.inner.unary(req, path, codec).await
         }
+        /// Returns an outbound trunk.
         pub async fn get_sip_outbound_trunk(
             &mut self,
             request: impl tonic::IntoRequest<super::GetSipOutboundTrunkRequest>,
@@ -4398,6 +4427,7 @@ pub mod sip_client {
                 .insert(GrpcMethod::new("livekit.SIP", "GetSIPOutboundTrunk"));
             self.inner.unary(req, path, codec).await
         }
+        /// Lists inbound trunks, ordered by id.
         pub async fn list_sip_inbound_trunk(
             &mut self,
             request: impl tonic::IntoRequest<super::ListSipInboundTrunkRequest>,
@@ -4422,6 +4452,7 @@ pub mod sip_client {
                 .insert(GrpcMethod::new("livekit.SIP", "ListSIPInboundTrunk"));
             self.inner.unary(req, path, codec).await
         }
+        /// Lists outbound trunks, ordered by id.
         pub async fn list_sip_outbound_trunk(
             &mut self,
             request: impl tonic::IntoRequest<super::ListSipOutboundTrunkRequest>,
@@ -4446,6 +4477,7 @@ pub mod sip_client {
                 .insert(GrpcMethod::new("livekit.SIP", "ListSIPOutboundTrunk"));
             self.inner.unary(req, path, codec).await
         }
+        /// Deletes a trunk of either direction, and returns it.
         pub async fn delete_sip_trunk(
             &mut self,
             request: impl tonic::IntoRequest<super::DeleteSipTrunkRequest>,
@@ -4467,6 +4499,7 @@ pub mod sip_client {
                 .insert(GrpcMethod::new("livekit.SIP", "DeleteSIPTrunk"));
             self.inner.unary(req, path, codec).await
         }
+        /// Creates a rule that chooses the room of inbound calls.
         pub async fn create_sip_dispatch_rule(
             &mut self,
             request: impl tonic::IntoRequest<super::CreateSipDispatchRuleRequest>,
@@ -4491,6 +4524,7 @@ pub mod sip_client {
                 .insert(GrpcMethod::new("livekit.SIP", "CreateSIPDispatchRule"));
             self.inner.unary(req, path, codec).await
         }
+        /// Replaces a rule, or changes some of its fields.
         pub async fn update_sip_dispatch_rule(
             &mut self,
             request: impl tonic::IntoRequest<super::UpdateSipDispatchRuleRequest>,
@@ -4515,6 +4549,7 @@ pub mod sip_client {
                 .insert(GrpcMethod::new("livekit.SIP", "UpdateSIPDispatchRule"));
             self.inner.unary(req, path, codec).await
         }
+        /// Lists rules, ordered by id.
         pub async fn list_sip_dispatch_rule(
             &mut self,
             request: impl tonic::IntoRequest<super::ListSipDispatchRuleRequest>,
@@ -4539,6 +4574,7 @@ pub mod sip_client {
                 .insert(GrpcMethod::new("livekit.SIP", "ListSIPDispatchRule"));
             self.inner.unary(req, path, codec).await
         }
+        /// Deletes a rule, and returns it.
         pub async fn delete_sip_dispatch_rule(
             &mut self,
             request: impl tonic::IntoRequest<super::DeleteSipDispatchRuleRequest>,
@@ -4563,6 +4599,7 @@ pub mod sip_client {
                 .insert(GrpcMethod::new("livekit.SIP", "DeleteSIPDispatchRule"));
             self.inner.unary(req, path, codec).await
         }
+        /// Calls a number, and joins the callee to a room.
         pub async fn create_sip_participant(
             &mut self,
             request: impl tonic::IntoRequest<super::CreateSipParticipantRequest>,
@@ -4587,6 +4624,7 @@ pub mod sip_client {
                 .insert(GrpcMethod::new("livekit.SIP", "CreateSIPParticipant"));
             self.inner.unary(req, path, codec).await
         }
+        /// Transfers a caller to another number, and reports the result.
         pub async fn transfer_sip_participant(
             &mut self,
             request: impl tonic::IntoRequest<super::TransferSipParticipantRequest>,
@@ -4927,6 +4965,7 @@ pub mod agent_dispatch_service_client {
                 );
             self.inner.unary(req, path, codec).await
         }
+        /// Lists the dispatches of a room, with their jobs.
         pub async fn list_dispatch(
             &mut self,
             request: impl tonic::IntoRequest<super::ListAgentDispatchRequest>,

@@ -70,7 +70,7 @@ pub(crate) fn room_bound(call: &mut LiveCall, of_room: &Residency, cx: &mut Call
     if recording::is_outside(call.profile(), cx.node()) {
         cx.siprec.withhold(&call.id, cx.endpoint, cx.now);
     }
-    cx.failover.save_soon(call, cx.services, cx.now);
+    call.save_soon(cx.failover, cx.services, cx.now);
 }
 
 /// Enters the call's room again, on the node that it has moved to.
