@@ -81,7 +81,7 @@ pub(crate) fn ci(_: &[&str]) -> bool {
     report.step("book", command("tests/book/build"));
     report.step("doc tests", command("cargo test --workspace --doc --quiet"));
     // These tests are not repeated, and the cores of a build machine are often shared. So fewer of them run at once.
-    let rust_tests = format!("{RUST_TESTS} --test-threads 2");
+    let rust_tests = format!("env SIM_SCHEDULES=24 {RUST_TESTS} --test-threads 2");
     report.tests("tests", command(&rust_tests), || {});
 
     // Tests with peers mostly wait for calls and timers, so the remaining builds use the time between.

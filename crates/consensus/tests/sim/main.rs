@@ -35,8 +35,8 @@ use tempfile::TempDir;
 use tokio::runtime::RngSeed;
 use tokio::time::{Instant, sleep};
 
-/// The default number of schedules.
-const SCHEDULES: u64 = 24;
+/// The default number of schedules. CI runs 24, which would take a fifth of the time of all Rust tests.
+const SCHEDULES: u64 = 6;
 
 /// Number of threads for the schedules, each with its own runtime, because a restart waits for the real disk.
 const THREADS: usize = 4;
@@ -83,7 +83,7 @@ fn run(seed: u64) -> (schedule::Statistics, Vec<String>) {
 #[test]
 fn seed_repeats_its_trace() {
     let first = number("SIM_SEED").unwrap_or(1);
-    for seed in (first..).take(number("SIM_SCHEDULES").unwrap_or(1) as usize) {
+    for seed in (first..).take(number("SIM_REPEATED").unwrap_or(1) as usize) {
         let (_, trace) = run(seed);
         let (_, again) = run(seed);
         assert!(trace.len() > 100, "seed {seed} has {} events", trace.len());
