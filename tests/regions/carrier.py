@@ -35,8 +35,12 @@ class Dialog:
         return self.response and int(self.response.split()[1])
 
     def send_audio(self):
+        # Another thread may hang up at any moment.
+        destination = self.media
+        if not destination:
+            return
         head = struct.pack("!BBHII", 0x80, 0, self.packets_sent % 2**16, self.packets_sent * SAMPLES, 1)
-        self.rtp.sendto(head + secrets.token_bytes(SAMPLES), self.media)
+        self.rtp.sendto(head + secrets.token_bytes(SAMPLES), destination)
         self.packets_sent += 1
 
 
@@ -110,8 +114,7 @@ class Carrier:
     def send_audio(self):
         while self.is_open:
             for dialog in list(self.dialogs.values()):
-                if dialog.media:
-                    dialog.send_audio()
+                dialog.send_audio()
             time.sleep(PACKET_SECONDS)
 
     def receive(self):
