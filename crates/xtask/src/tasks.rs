@@ -167,6 +167,11 @@ const GROUPS: &[Group] = &[
                 "Nine nodes restart in turn under 100 calls and 10 agents; needs root or sudo",
             ),
             Task::script(
+                "long first-word",
+                "tests/long/first-word",
+                "The time to an agent's first word in three regions; needs root or sudo",
+            ),
+            Task::script(
                 "long accounts",
                 "tests/long/accounts",
                 "The time and memory that 100,000 accounts take",

@@ -1,0 +1,81 @@
+"""Workers of livekit-agents in a world of tests/regions. Their agents play back what they hear.
+
+tests/regions and tests/agents must be on the module path, in this order.
+"""
+import asyncio
+import contextlib
+import json
+import os
+import signal
+import socket
+import subprocess
+import threading
+
+from workers import AGENT_NAME, Proxy, worker_environment
+from world import HTTP_PORT, ROOT, until
+
+# A worker imports hundreds of modules and starts several processes.
+WORKER_START_SECONDS = 180
+PYTHON = ROOT / "target/tools/agents/bin/python"
+
+
+@contextlib.contextmanager
+def regional_address(world, region):
+    """Yields a URL at the phones' host of a region, which leads to any of the region's gateways that runs."""
+    host = world.phone_hosts[region]
+    proxy = Proxy(*((node.ip, HTTP_PORT) for node in world.nodes if node.region == region and "gateway" in node.roles))
+    listener = host.socket(socket.SOCK_STREAM)
+    listener.listen()
+    is_over = threading.Event()
+
+    async def serve():
+        with contextlib.closing(await asyncio.start_server(proxy.serve, sock=listener)):
+            await asyncio.to_thread(is_over.wait)
+
+    def run():
+        with host.inside():
+            asyncio.run(serve())
+
+    thread = threading.Thread(target=run)
+    thread.start()
+    try:
+        yield "ws://%s:%d" % listener.getsockname()
+    finally:
+        is_over.set()
+        thread.join()
+
+
+@contextlib.contextmanager
+def worker(world, region, events_file):
+    """Runs a worker at the phones' host of a region. Its agents share its process group, and end with it."""
+    assert PYTHON.exists(), f"{PYTHON} does not exist: run tests/setup"
+    with regional_address(world, region) as url:
+        with open(world.folder / f"worker-{region}.log", "w") as log, world.phone_hosts[region].inside():
+            # Real agents have machines of their own. Here each takes a sixth of a core, and must not starve the nodes.
+            command = ["nice", "-n", "15", PYTHON, "-B", ROOT / "tests/agents/agent.py", "start"]
+            process = subprocess.Popen(command, env=worker_environment(url, events_file),
+                                       cwd=world.folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
+        try:
+            yield
+        finally:
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(process.pid, signal.SIGKILL)
+            process.wait()
+
+
+def route_to_agents(node, worker_count):
+    """Returns a number whose callers each get a room with an agent, once all workers have registered."""
+    trunk = node.insist("SIP/CreateSIPInboundTrunk", node.world.new_trunk)
+    node.apply([{"dispatch_rule": {
+        "name": "agents",
+        "trunk_ids": [trunk["sip_trunk_id"]],
+        "rule": {"dispatch_rule_individual": {"room_prefix": "agent-"}},
+        "room_config": {"agents": [{"agent_name": AGENT_NAME, "metadata": json.dumps({"echo": True})}]},
+    }}])
+    node.world.await_same_revision()
+
+    def have_registered():
+        return len(node.ask("Admin/ListAgents", {}).json().get("workers", [])) == worker_count
+
+    until("the workers register", have_registered, WORKER_START_SECONDS)
+    return trunk["name"]
