@@ -21,6 +21,8 @@ struct Connection {
     stream: TcpStream,
     framer: StreamFramer,
     node: SocketAddr,
+    /// Messages that nothing has asked for yet. A re-INVITE on a new binding may overtake the 200 to its REGISTER.
+    unread: Vec<Message>,
 }
 
 impl Connection {
@@ -32,6 +34,7 @@ impl Connection {
             stream,
             framer,
             node,
+            unread: Vec::new(),
         }
     }
 
@@ -41,9 +44,13 @@ impl Connection {
 
     #[track_caller]
     fn expect(&mut self, is_wanted: impl Fn(&Message) -> bool) -> Message {
+        if let Some(index) = self.unread.iter().position(&is_wanted) {
+            return self.unread.remove(index);
+        }
         loop {
             match self.framer.next_frame().expect("SIP") {
                 Some(Framed::Message(message)) if is_wanted(&message) => return message,
+                Some(Framed::Message(message)) => self.unread.push(message),
                 Some(_) => {}
                 None => {
                     let mut buffer = [0; 4096];
