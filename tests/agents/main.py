@@ -52,8 +52,11 @@ async def main():
     if not names(selected):
         print("No test matches. The tests are:", *names(SUITES), sep="\n")
         return False
-    results = await asyncio.gather(*(run_tests(framework, tests) for framework, tests in selected.items()))
-    failed = dict(zip(SUITES, results))
+    # Three more nodes and another worker would starve the others of two cores, so the cluster comes afterwards.
+    at_once = [framework for framework in selected if framework != "cluster"]
+    results = await asyncio.gather(*(run_tests(framework, selected[framework]) for framework in at_once))
+    failed = dict(zip(at_once, results))
+    failed["cluster"] = await run_tests("cluster", selected["cluster"])
 
     # Audio in real time is lost when the machine stalls. So a few failed tests run once more, alone.
     first_failures = names(failed)

@@ -65,6 +65,10 @@ def free_ports():
         yield port
 
 
+# Nodes start at the same time, and would otherwise find the same port free.
+PORTS = free_ports()
+
+
 def token(identity, **grants):
     claims = {"iss": API_KEY, "sub": identity, "exp": int(time.time()) + TOKEN_SECONDS, "video": grants}
     return jwt.encode(claims, API_SECRET)
@@ -110,8 +114,7 @@ class Node:
 
     def __init__(self, cleanup):
         self.cleanup = cleanup
-        unused = free_ports()
-        self.ports = Ports(http=next(unused), webrtc=next(unused), turn=next(unused), webhooks=next(unused))
+        self.ports = Ports(http=next(PORTS), webrtc=next(PORTS), turn=next(PORTS), webhooks=next(PORTS))
         self.folder = Path(cleanup.enter_context(tempfile.TemporaryDirectory(prefix="tandem-guests-")))
         self.http = aiohttp.ClientSession(f"http://{HOST}:{self.ports.http}", timeout=aiohttp.ClientTimeout(DEADLINE_SECONDS))
         cleanup.push_async_callback(self.http.close)

@@ -11,6 +11,7 @@ def gateway_without_log():
         gateway = world[11]
         number = world[15].add_route()["name"]
         gateway.start()
+        until("the gateway listens for SIP", lambda: any(f"UDP {gateway.ip}:5060" in line for line in gateway.log_lines()))
         statuses = {"INVITE": call(gateway, number), "OPTIONS": options(gateway), "/readyz": gateway.get("/readyz").status}
         assert set(statuses.values()) == {503}, statuses
 

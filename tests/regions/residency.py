@@ -90,7 +90,13 @@ def bound_calls_stay():
         world[21].insist("RoomService/CreateRoom", lambda: {"name": "far"})
         move = {"room": answer["room_name"], "identity": answer["participant_identity"], "destination_room": "far"}
         grants = {"roomAdmin": True, "room": move["room"], "destinationRoom": "far"}
-        refusal = world[11].ask("RoomService/MoveParticipant", move, grants=grants)
+
+        def decide_move():
+            # On a busy machine, the first connections to the other regions may take longer than the request waits.
+            answer = world[11].ask("RoomService/MoveParticipant", move, grants=grants)
+            return answer.status != 503 and [answer]
+
+        [refusal] = until("the move is decided", decide_move)
         assert refusal.status == 412 and "regions" in refusal.text, refusal
 
         carrier.talk()
