@@ -102,12 +102,13 @@ pub(crate) fn ci(_: &[&str]) -> bool {
     report.step("sipp", command("tests/long/sipp --short"));
     report.step("tutorials", command("tests/book/walkthrough"));
     report.step("regions", command("tests/regions/run"));
-    report.step("agents", command("tests/agents/run"));
-    report.step("guests", command("tests/guests/run"));
     for build in builds.join().expect("the builds do not panic") {
         report.add(&build);
     }
 
+    // These measure audio and rates in real time, which even a build of idle priority disturbs.
+    report.step("agents", command("tests/agents/run"));
+    report.step("guests", command("tests/guests/run"));
     report.step("packages", command("tests/packages"));
     // The corpus and a short search with a fixed seed, so that the result depends on the change and not on chance.
     report.step("fuzz", command("env FUZZ_SEED=1 tests/long/fuzz 10"));
