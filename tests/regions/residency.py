@@ -60,7 +60,9 @@ def nearest_worker():
 
 def bound_calls_stay():
     """No packet of an inbound or outbound call leaves its regions, and no other region stores anything about it."""
-    with World(LAYOUT) as world, Carrier(world, "eu") as carrier, Carrier(world, "us") as far_carrier:
+    # At the rate of the calls, the recordings cost less processor time.
+    world = World(LAYOUT, sections="[recordings]\nsample_rate = 8000")
+    with world, Carrier(world, "eu") as carrier, Carrier(world, "us") as far_carrier:
         crossed = world.network.udp_packets_between_regions
         recorded = {"sip.recording": "true"}
         for room in range(ROOMS):
