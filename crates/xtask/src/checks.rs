@@ -101,12 +101,12 @@ pub(crate) fn ci(_: &[&str]) -> bool {
     report.step("phones", command("tests/long/run --hold 10"));
     report.step("sipp", command("tests/long/sipp --short"));
     report.step("tutorials", command("tests/book/walkthrough"));
-    report.step("regions", command("tests/regions/run"));
     for build in builds.join().expect("the builds do not panic") {
         report.add(&build);
     }
 
-    // These measure audio and rates in real time, which even a build of idle priority disturbs.
+    // These depend on audio, rates and timeouts in real time, which even a build of idle priority disturbs.
+    report.step("regions", command("tests/regions/run"));
     report.step("agents", command("tests/agents/run"));
     report.step("guests", command("tests/guests/run"));
     report.step("packages", command("tests/packages"));
