@@ -72,6 +72,7 @@ pub fn call_to_wire(record: &CallRecord) -> wire::Call {
         media_encryption: encryption.unwrap_or_default().to_owned(),
         media: record.media.map(media),
         notices: record.notices.iter().copied().map(notice).collect(),
+        ..wire::Call::default()
     }
 }
 

@@ -2,16 +2,23 @@
 //!
 //! The gateway writes them, and the API reads them. Everything is in memory. Read [`CallLog`] first.
 
+mod details;
 mod ended;
 mod events;
 mod log;
+mod q850;
 mod query;
 mod record;
+mod sink;
 pub mod trunks;
 
+pub use details::{
+    CallDetails, DialAttempt, Impairment, QualitySample, SentQuality, TransferRecord,
+};
 pub use events::{CallEvent, CallObserver, LockoutEvent, MoveStep, TransferStep};
 pub use log::{CallLog, ENDED_CALLS, REFUSED_CALLS};
 pub use query::{CallFilter, CallKey, CallPosition, CallQuery};
 pub use record::{
     CallRecord, CallState, Direction, KeyExchange, MediaReport, Parties, Times, VerdictRecord,
 };
+pub use sink::{RecordChange, RecordSink};

@@ -1,11 +1,14 @@
 //! The record of a call: its parties, times, routing and media statistics.
 
 use std::net::SocketAddr;
+use std::time::Duration;
 
 use tandem_model::{
     AccountId, CallId, DispatchRuleId, Hold, PhoneNumber, PinInput, ReasonCode, Revision, RoomName,
     Timestamp, TrunkId,
 };
+
+use crate::CallDetails;
 
 /// The maximum number of former `Call-ID`s in a record.
 const MAX_FORMER: usize = 8;
@@ -49,6 +52,8 @@ pub struct CallRecord {
     pub notices: Vec<ReasonCode>,
     /// The last `Call-ID`s that the call had before another dialog replaced its own (RFC 3891), oldest first.
     pub former_sip_call_ids: Vec<Box<str>>,
+    /// What billing and support need beyond that.
+    pub details: CallDetails,
 }
 
 impl CallRecord {
@@ -72,6 +77,27 @@ impl CallRecord {
     pub fn sip_call_ids(&self) -> impl Iterator<Item = &str> {
         let former = self.former_sip_call_ids.iter();
         former.chain([&self.sip_call_id]).map(|id| &**id)
+    }
+
+    /// The trunk that admitted or carried the call.
+    #[must_use]
+    pub fn trunk(&self) -> Option<&TrunkId> {
+        self.verdict.as_ref()?.trunk.as_ref()
+    }
+
+    /// The number of the party outside: the caller of an inbound call, and the callee of an outbound one.
+    #[must_use]
+    pub fn peer_number(&self) -> &PhoneNumber {
+        match self.direction {
+            Direction::Inbound => &self.parties.from,
+            Direction::Outbound => &self.parties.to,
+        }
+    }
+
+    /// Whether nobody saw the end of an answered call, because its node was lost.
+    #[must_use]
+    pub fn is_end_estimated(&self) -> bool {
+        self.reason == Some(ReasonCode::NodeLost) && self.times.answered.is_some()
     }
 }
 
@@ -107,6 +133,17 @@ pub enum Direction {
     Outbound,
 }
 
+impl Direction {
+    /// The name in call records: `inbound` or `outbound`.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Inbound => "inbound",
+            Self::Outbound => "outbound",
+        }
+    }
+}
+
 /// The caller and the callee, with the peer's address.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Parties {
@@ -136,10 +173,32 @@ pub enum CallState {
 pub struct Times {
     /// When the INVITE was received or sent.
     pub started: Timestamp,
+    /// When the first 180 or 183 was sent or received.
+    pub ringing: Option<Timestamp>,
     /// When the 200 was sent or received.
     pub answered: Option<Timestamp>,
     /// When the call ended.
     pub ended: Option<Timestamp>,
+}
+
+impl Times {
+    /// The time from the answer to the end; `None` unless the call has both.
+    #[must_use]
+    pub fn duration(&self) -> Option<Duration> {
+        Some(between(self.answered?, self.ended?))
+    }
+
+    /// The post-dial delay: the time from the INVITE until ringing, or until the answer if the call did not ring
+    /// (RFC 6076 §4.3.1).
+    #[must_use]
+    pub fn post_dial_delay(&self) -> Option<Duration> {
+        Some(between(self.started, self.ringing.or(self.answered)?))
+    }
+}
+
+/// Zero if the clock was set back in between.
+fn between(earlier: Timestamp, later: Timestamp) -> Duration {
+    Duration::from_nanos(later.unix_nanos.saturating_sub(earlier.unix_nanos))
 }
 
 /// The matcher's verdict on a call.
@@ -155,7 +214,7 @@ pub struct VerdictRecord {
     pub rule: Option<DispatchRuleId>,
     /// The catalog revision of the decision.
     pub revision: Revision,
-    /// The keyed hash of the dialled PIN, with which the decision can be repeated. It leaves the node only encrypted.
+    /// The keyed hash of the dialled PIN, with which the decision can be repeated. It tells nothing without the vault's key.
     pub pin: PinInput,
     /// Whether the caller requested privacy, which changes the names of individual rooms.
     pub is_private: bool,

@@ -1,7 +1,7 @@
 //! Fills in the records of calls.
 
 use tandem_call_log::{
-    CallRecord, CallState, Direction, MediaReport, Parties, Times, VerdictRecord,
+    CallDetails, CallRecord, CallState, Direction, MediaReport, Parties, Times, VerdictRecord,
 };
 use tandem_coordination::outbound::OutboundRequest;
 use tandem_dispatch::{Decision, PinInput, Verdict};
@@ -81,6 +81,7 @@ pub(crate) fn begun(id: &CallId, direction: Direction, parties: Parties) -> Call
         state: CallState::Ringing,
         times: Times {
             started: tandem_telemetry::now(),
+            ringing: None,
             answered: None,
             ended: None,
         },
@@ -96,6 +97,7 @@ pub(crate) fn begun(id: &CallId, direction: Direction, parties: Parties) -> Call
         notices: Vec::new(),
         hold: None,
         former_sip_call_ids: Vec::new(),
+        details: CallDetails::default(),
     }
 }
 

@@ -92,6 +92,7 @@ fn generate_internal(proto: &Path, dir: &Path) {
         "handover.proto",
         "media.proto",
         "nodes.proto",
+        "records.proto",
         "webhooks.proto",
     ]
     .map(|name| format!("tandem/internal/v1/{name}"));

@@ -7,8 +7,8 @@ use tandem_model::{CallId, PhoneNumber, ReasonCode, RoomName, Timestamp};
 use super::texts::{TextRange, Texts};
 use crate::query::CallSummary;
 use crate::{
-    CallKey, CallRecord, CallState, Direction, KeyExchange, MediaReport, Parties, Times,
-    VerdictRecord,
+    CallDetails, CallKey, CallRecord, CallState, Direction, KeyExchange, MediaReport, Parties,
+    Times, VerdictRecord,
 };
 
 /// A view of an ended call, which can rebuild the record.
@@ -34,6 +34,7 @@ pub(crate) struct CompactRecord {
     media: Option<MediaReport>,
     notices: Box<[ReasonCode]>,
     former_sip_call_ids: Box<[Box<str>]>,
+    details: Box<CallDetails>,
 }
 
 /// The concatenated texts of a record.
@@ -83,6 +84,7 @@ impl CompactRecord {
             media: record.media,
             notices: record.notices.as_slice().into(),
             former_sip_call_ids: record.former_sip_call_ids.as_slice().into(),
+            details: Box::new(record.details.clone()),
         }
     }
 
@@ -193,6 +195,7 @@ impl<'a> Ended<'a> {
             // Not stored, because an ended call is never on hold.
             hold: None,
             former_sip_call_ids: compact.former_sip_call_ids.to_vec(),
+            details: CallDetails::clone(&compact.details),
         }
     }
 }

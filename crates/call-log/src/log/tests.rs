@@ -22,6 +22,7 @@ pub(crate) fn record(number: u64) -> CallRecord {
         state: CallState::Ringing,
         times: Times {
             started: Timestamp { unix_nanos: number },
+            ringing: None,
             answered: None,
             ended: None,
         },
@@ -37,6 +38,7 @@ pub(crate) fn record(number: u64) -> CallRecord {
         notices: Vec::new(),
         hold: None,
         former_sip_call_ids: Vec::new(),
+        details: crate::CallDetails::default(),
     }
 }
 

@@ -147,6 +147,7 @@ fn call_record(
     Some(CallRecord {
         times: Times {
             started: at(saved.started_unix_nanos),
+            ringing: None,
             answered: saved.answered_unix_nanos.map(at),
             ended: None,
         },

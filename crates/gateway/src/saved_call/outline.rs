@@ -63,6 +63,7 @@ pub(crate) fn record(id: &CallId, outline: Bytes) -> Option<CallRecord> {
         sip_call_id: outline.sip_call_id.into(),
         times: Times {
             started: at(outline.started_unix_nanos),
+            ringing: None,
             answered: outline.answered_unix_nanos.map(at),
             ended: None,
         },

@@ -105,6 +105,7 @@ fn record(servers: &Servers, number: u128) -> CallRecord {
         state: CallState::Ringing,
         times: Times {
             started: now,
+            ringing: None,
             answered: None,
             ended: None,
         },
@@ -128,6 +129,7 @@ fn record(servers: &Servers, number: u128) -> CallRecord {
         notices: Vec::new(),
         hold: None,
         former_sip_call_ids: Vec::new(),
+        details: tandem_call_log::CallDetails::default(),
     }
 }
 

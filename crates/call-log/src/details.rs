@@ -1,0 +1,91 @@
+//! The parts of a record that billing and support need, and that the gateway never reads again.
+
+use std::time::Duration;
+
+use tandem_model::{CountryCode, Residency, Timestamp};
+
+/// What a call's record has beyond its routing and its state. Values that do not apply are `None` or empty.
+#[derive(Clone, PartialEq, Default, Debug)]
+pub struct CallDetails {
+    /// The URI in the From header field of the INVITE, as it was received or sent.
+    pub from_uri: Option<Box<str>>,
+    /// The Request-URI of the INVITE, as it was received or sent.
+    pub to_uri: Option<Box<str>>,
+    /// Whether the peer's number is hidden, by `Privacy: id` (RFC 3325) or by `hide_phone_number`.
+    pub is_number_hidden: bool,
+    /// The country of the peer's number.
+    pub country: Option<CountryCode>,
+    /// The API key that asked for an outbound call.
+    pub api_key: Option<Box<str>>,
+    /// The name of the agent that the call's rule dispatches, or that has joined its room.
+    pub agent: Option<Box<str>>,
+    /// The time from the answer until the peer was sent an agent's first speech.
+    pub first_word: Option<Duration>,
+    /// The regions that may keep the record.
+    pub residency: Residency,
+    /// The servers that an outbound call has tried, oldest first.
+    pub attempts: Vec<DialAttempt>,
+    /// The transfers of the peer, oldest first.
+    pub transfers: Vec<TransferRecord>,
+    /// The attributes of the call's participant when the call ended.
+    pub attributes: Vec<(Box<str>, Box<str>)>,
+    /// The quality of the audio that the peer has received, from its RTCP reports; `None` if it sent none.
+    pub sent_quality: Option<SentQuality>,
+    /// The quality in consecutive parts of the call.
+    pub quality: Vec<QualitySample>,
+}
+
+/// One INVITE transaction of an outbound call, with its repetition after a challenge.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct DialAttempt {
+    /// When the INVITE was sent.
+    pub started: Timestamp,
+    /// The server's address and port.
+    pub target: Box<str>,
+    /// The final status; `None` while there is none.
+    pub status: Option<u16>,
+}
+
+/// One transfer (RFC 3515).
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct TransferRecord {
+    /// When the REFER was sent or received.
+    pub started: Timestamp,
+    /// The URI in `Refer-To`.
+    pub target: Box<str>,
+    /// The final status of the transfer, 200 for success; `None` while there is none.
+    pub status: Option<u16>,
+}
+
+/// The peer's view of the audio that Tandem sends (RFC 3550 §6.4.1).
+#[derive(Clone, Copy, PartialEq, Default, Debug)]
+pub struct SentQuality {
+    /// Packets that did not reach the peer.
+    pub packets_lost: u64,
+    /// The peer's last interarrival jitter, in milliseconds.
+    pub jitter_ms: f32,
+    /// The last round-trip time in milliseconds; `None` if the peer's reports do not give one.
+    pub round_trip_ms: Option<f32>,
+    /// The estimated mean opinion score, 1 to 4.5 (ITU-T G.107).
+    pub mos: f32,
+}
+
+/// The quality from the end of the previous sample, or from the beginning of the audio, until `offset`.
+#[derive(Clone, Copy, PartialEq, Default, Debug)]
+pub struct QualitySample {
+    /// The time since the audio began.
+    pub offset: Duration,
+    /// Audio from the peer; `None` if there was none.
+    pub received: Option<Impairment>,
+    /// Audio to the peer; `None` without an RTCP report.
+    pub sent: Option<Impairment>,
+}
+
+/// Loss and jitter of one direction.
+#[derive(Clone, Copy, PartialEq, Default, Debug)]
+pub struct Impairment {
+    /// The share of lost packets, 0 to 1.
+    pub loss: f32,
+    /// The interarrival jitter in milliseconds.
+    pub jitter_ms: f32,
+}
