@@ -740,6 +740,9 @@ pub struct WhatIfResponse {
     /// The number of nodes whose calls are missing.
     #[prost(uint32, tag = "5")]
     pub unreachable_nodes: u32,
+    /// Why stored calls are missing, such as a database that does not answer. Empty if none are.
+    #[prost(string, repeated, tag = "6")]
+    pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ChangedCall {
@@ -952,6 +955,196 @@ pub struct RollbackResponse {
     #[prost(bool, tag = "3")]
     pub applied: bool,
 }
+/// One server that an outbound call has tried.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DialAttempt {
+    #[prost(message, optional, tag = "1")]
+    pub start_time: ::core::option::Option<crate::well_known::Timestamp>,
+    /// The server's address and port.
+    #[prost(string, tag = "2")]
+    pub target: ::prost::alloc::string::String,
+    /// The final status. 0 while there is none.
+    #[prost(uint32, tag = "3")]
+    pub status: u32,
+}
+/// One transfer of a call's peer (RFC 3515).
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CallTransfer {
+    #[prost(message, optional, tag = "1")]
+    pub start_time: ::core::option::Option<crate::well_known::Timestamp>,
+    /// The URI in Refer-To.
+    #[prost(string, tag = "2")]
+    pub target: ::prost::alloc::string::String,
+    /// The final status, 200 for success. 0 while there is none.
+    #[prost(uint32, tag = "3")]
+    pub status: u32,
+}
+/// The peer's view of the audio that Tandem sends, from its RTCP reports.
+#[derive(Clone, Copy, PartialEq, ::prost::Message)]
+pub struct SentQuality {
+    #[prost(uint64, tag = "1")]
+    pub packets_lost: u64,
+    #[prost(float, tag = "2")]
+    pub jitter_ms: f32,
+    #[prost(float, optional, tag = "3")]
+    pub round_trip_ms: ::core::option::Option<f32>,
+    /// Estimated mean opinion score, 1 to 4.5.
+    #[prost(float, tag = "4")]
+    pub mos: f32,
+}
+/// The quality from the end of the previous sample until `offset_seconds`.
+#[derive(Clone, Copy, PartialEq, ::prost::Message)]
+pub struct QualitySample {
+    /// The time since the audio began.
+    #[prost(float, tag = "1")]
+    pub offset_seconds: f32,
+    /// Audio from the peer. Absent if there was none.
+    #[prost(message, optional, tag = "2")]
+    pub received: ::core::option::Option<Impairment>,
+    /// Audio to the peer. Absent without an RTCP report.
+    #[prost(message, optional, tag = "3")]
+    pub sent: ::core::option::Option<Impairment>,
+}
+/// Loss and jitter of one direction.
+#[derive(Clone, Copy, PartialEq, ::prost::Message)]
+pub struct Impairment {
+    /// The share of lost packets, 0 to 1.
+    #[prost(float, tag = "1")]
+    pub loss: f32,
+    #[prost(float, tag = "2")]
+    pub jitter_ms: f32,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetCallStatsRequest {
+    /// "trunk", "rule", "country", "region", "reason" or "agent". Empty for no groups.
+    #[prost(string, tag = "1")]
+    pub by: ::prost::alloc::string::String,
+    /// Counts calls that began at this time or later. 24 hours before `until` by default.
+    #[prost(message, optional, tag = "2")]
+    pub since: ::core::option::Option<crate::well_known::Timestamp>,
+    /// Counts calls that began before this time. Now by default.
+    #[prost(message, optional, tag = "3")]
+    pub until: ::core::option::Option<crate::well_known::Timestamp>,
+    /// The length of a step, a multiple of 60. Steps begin at multiples of it since 1970, in UTC. 0 for no steps. At most
+    /// 1,500 steps. Steps that are no whole hours exist for the last three days.
+    #[prost(uint32, tag = "4")]
+    pub step_seconds: u32,
+    /// Only the calls of this trunk.
+    #[prost(string, tag = "5")]
+    pub trunk_id: ::prost::alloc::string::String,
+    /// "inbound" or "outbound". Empty for both.
+    #[prost(string, tag = "6")]
+    pub direction: ::prost::alloc::string::String,
+    /// The most groups, those with the most attempts first: 100 by default, and at most 1,000.
+    #[prost(uint32, tag = "7")]
+    pub limit: u32,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct GetCallStatsResponse {
+    /// The period that was counted. It is widened to whole minutes, and more than three days ago to whole hours.
+    #[prost(message, optional, tag = "1")]
+    pub since: ::core::option::Option<crate::well_known::Timestamp>,
+    #[prost(message, optional, tag = "2")]
+    pub until: ::core::option::Option<crate::well_known::Timestamp>,
+    /// All calls of the period.
+    #[prost(message, optional, tag = "3")]
+    pub total: ::core::option::Option<CallStatsGroup>,
+    /// The groups with the most attempts first. Empty without `by`.
+    #[prost(message, repeated, tag = "4")]
+    pub groups: ::prost::alloc::vec::Vec<CallStatsGroup>,
+    /// The number of groups beyond `limit`.
+    #[prost(uint32, tag = "5")]
+    pub groups_left_out: u32,
+    /// The number of nodes that did not answer. Their calls count as far as other nodes have copies.
+    #[prost(uint32, tag = "6")]
+    pub unreachable_nodes: u32,
+    /// Why stored calls are missing, such as a database that does not answer. Empty if none are.
+    #[prost(string, repeated, tag = "7")]
+    pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CallStatsGroup {
+    /// The id of the trunk or rule, the country's code, the region, the reason code or the agent's name. Empty for calls without one.
+    #[prost(string, tag = "1")]
+    pub key: ::prost::alloc::string::String,
+    /// The name of the trunk or rule, if it still exists.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// The whole period.
+    #[prost(message, optional, tag = "3")]
+    pub figures: ::core::option::Option<CallFigures>,
+    /// The steps that have calls, oldest first. Empty without `step_seconds`.
+    #[prost(message, repeated, tag = "4")]
+    pub steps: ::prost::alloc::vec::Vec<CallStatsStep>,
+}
+#[derive(Clone, Copy, PartialEq, ::prost::Message)]
+pub struct CallStatsStep {
+    #[prost(message, optional, tag = "1")]
+    pub start_time: ::core::option::Option<crate::well_known::Timestamp>,
+    #[prost(message, optional, tag = "2")]
+    pub figures: ::core::option::Option<CallFigures>,
+}
+/// The figures of ended calls. A call counts at the time of its start. A mean is absent if no call has a value for it.
+#[derive(Clone, Copy, PartialEq, ::prost::Message)]
+pub struct CallFigures {
+    /// Calls of a trunk or an account. Refused calls of strangers do not count.
+    #[prost(uint64, tag = "1")]
+    pub attempts: u64,
+    #[prost(uint64, tag = "2")]
+    pub answered: u64,
+    /// Answer-seizure ratio: answered / attempts, 0 to 1.
+    #[prost(double, optional, tag = "3")]
+    pub asr: ::core::option::Option<f64>,
+    /// Network effectiveness ratio: like asr, but 480, 486, 487, 600 and 603 count as success too, because they come from a person.
+    #[prost(double, optional, tag = "4")]
+    pub ner: ::core::option::Option<f64>,
+    /// Average call duration of answered calls.
+    #[prost(double, optional, tag = "5")]
+    pub acd_seconds: ::core::option::Option<f64>,
+    /// Mean post-dial delay: from the INVITE until ringing, or until the answer of a call that did not ring.
+    #[prost(double, optional, tag = "6")]
+    pub pdd_seconds: ::core::option::Option<f64>,
+    /// The sum of the durations, not rounded.
+    #[prost(double, tag = "7")]
+    pub minutes: f64,
+    /// The most answered calls at once. With several gateways, it is the sum of their peaks within one minute, or within
+    /// one hour if the steps are whole hours or there are none. 0 for groups by reason.
+    #[prost(uint32, tag = "8")]
+    pub peak_calls: u32,
+    /// Mean of the calls' estimated opinion scores, each for its worse direction, 1 to 4.5.
+    #[prost(double, optional, tag = "9")]
+    pub mos: ::core::option::Option<f64>,
+    /// The share of the peers' packets that were lost, 0 to 1.
+    #[prost(double, optional, tag = "10")]
+    pub packet_loss: ::core::option::Option<f64>,
+    /// Mean time from the answer to an agent's first word.
+    #[prost(double, optional, tag = "11")]
+    pub first_word_seconds: ::core::option::Option<f64>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EraseCallsRequest {
+    /// The whole number or SIP user. A leading "+" does not matter.
+    #[prost(string, tag = "1")]
+    pub number: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EraseCallsResponse {
+    /// The ids of the erased calls, at most the latest 10,000. Their SIP traces are erased too.
+    #[prost(string, repeated, tag = "1")]
+    pub call_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The ids of the erased recordings.
+    #[prost(string, repeated, tag = "2")]
+    pub recording_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Calls of the number that are still live. They are not erased.
+    #[prost(uint32, tag = "3")]
+    pub live_calls: u32,
+    /// The number of nodes that did not answer. Repeat the request when they are back.
+    #[prost(uint32, tag = "4")]
+    pub unreachable_nodes: u32,
+    /// Why something could not be erased. Repeat the request when that is mended.
+    #[prost(string, repeated, tag = "5")]
+    pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListUsageRequest {}
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -980,7 +1173,7 @@ pub struct Usage {
     #[prost(string, repeated, tag = "7")]
     pub known_destinations: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListCallsRequest {
     /// "live", "ringing", "active", "ended" or "all".
     #[prost(string, tag = "1")]
@@ -1018,6 +1211,21 @@ pub struct ListCallsRequest {
     /// The gateway.
     #[prost(uint64, tag = "13")]
     pub node_id: u64,
+    /// The calling or the called number. With a leading "+" it is the beginning of that number, and else a part of it.
+    #[prost(string, tag = "14")]
+    pub number: ::prost::alloc::string::String,
+    /// The whole Call-ID.
+    #[prost(string, tag = "15")]
+    pub sip_call_id: ::prost::alloc::string::String,
+    /// The final status of the INVITE, such as 486. The values 2 to 6 stand for all statuses that begin with that digit.
+    #[prost(uint32, tag = "16")]
+    pub final_status: u32,
+    /// Only calls whose estimated mean opinion score is at most this, 1 to 4.5, in either direction.
+    #[prost(float, optional, tag = "17")]
+    pub max_mos: ::core::option::Option<f32>,
+    /// The whole name of the agent.
+    #[prost(string, tag = "18")]
+    pub agent_name: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListCallsResponse {
@@ -1034,6 +1242,9 @@ pub struct ListCallsResponse {
     /// The clock of the answering node before it read the calls.
     #[prost(message, optional, tag = "4")]
     pub listed_at: ::core::option::Option<crate::well_known::Timestamp>,
+    /// Why stored calls are missing, such as a database that does not answer. Empty if none are.
+    #[prost(string, repeated, tag = "5")]
+    pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct HangUpCallRequest {
@@ -1063,7 +1274,7 @@ pub struct Call {
     pub call_id: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
     pub sip_call_id: ::prost::alloc::string::String,
-    /// The gateway. Only set in lists.
+    /// The gateway. Not set in webhooks.
     #[prost(uint64, tag = "40")]
     pub node_id: u64,
     /// Whether the call was refused before it rang. Only set in lists.
@@ -1133,6 +1344,66 @@ pub struct Call {
     /// "peer" or "application" while the call is on hold.
     #[prost(string, tag = "43")]
     pub held_by: ::prost::alloc::string::String,
+    /// The same times as started_at, answered_at and ended_at, and that of the first 180 or 183.
+    #[prost(message, optional, tag = "44")]
+    pub start_time: ::core::option::Option<crate::well_known::Timestamp>,
+    #[prost(message, optional, tag = "45")]
+    pub ring_time: ::core::option::Option<crate::well_known::Timestamp>,
+    #[prost(message, optional, tag = "46")]
+    pub answer_time: ::core::option::Option<crate::well_known::Timestamp>,
+    #[prost(message, optional, tag = "47")]
+    pub end_time: ::core::option::Option<crate::well_known::Timestamp>,
+    /// The time from the answer to the end. 0 for a call that lacks one of them.
+    #[prost(double, tag = "48")]
+    pub duration_seconds: f64,
+    /// Whether nobody saw the end, because the call's node was lost.
+    #[prost(bool, tag = "49")]
+    pub end_is_estimated: bool,
+    /// The URI in From and the Request-URI, as they were received or sent. `from` and `to` have the numbers as routed.
+    #[prost(string, tag = "50")]
+    pub from_uri: ::prost::alloc::string::String,
+    #[prost(string, tag = "51")]
+    pub to_uri: ::prost::alloc::string::String,
+    /// Whether the peer's number is hidden. Tokens without the grant sip.admin then see only its last four digits.
+    #[prost(bool, tag = "52")]
+    pub number_is_hidden: bool,
+    /// The country of the peer's number, as ISO 3166-1 alpha-2.
+    #[prost(string, tag = "53")]
+    pub country: ::prost::alloc::string::String,
+    /// The API key that asked for an outbound call.
+    #[prost(string, tag = "54")]
+    pub api_key: ::prost::alloc::string::String,
+    /// The region of the gateway. Not set in webhooks.
+    #[prost(string, tag = "55")]
+    pub region: ::prost::alloc::string::String,
+    #[prost(string, tag = "56")]
+    pub agent_name: ::prost::alloc::string::String,
+    /// The time from the answer until the peer was sent an agent's first speech.
+    #[prost(double, optional, tag = "57")]
+    pub first_word_seconds: ::core::option::Option<f64>,
+    /// The cause of the end (ITU-T Q.850): the peer's own, or else that of the final status (RFC 3398). 0 while the call is live.
+    #[prost(uint32, tag = "58")]
+    pub q850_cause: u32,
+    /// The servers that an outbound call has tried, oldest first.
+    #[prost(message, repeated, tag = "59")]
+    pub attempts: ::prost::alloc::vec::Vec<DialAttempt>,
+    #[prost(message, repeated, tag = "60")]
+    pub transfers: ::prost::alloc::vec::Vec<CallTransfer>,
+    /// The attributes of the participant when the call ended.
+    #[prost(btree_map = "string, string", tag = "61")]
+    pub attributes: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        ::prost::alloc::string::String,
+    >,
+    /// The quality of the audio to the peer. Absent if the peer sent no RTCP report. `media` has the other direction.
+    #[prost(message, optional, tag = "62")]
+    pub sent_quality: ::core::option::Option<SentQuality>,
+    /// The quality over time. Only GetCall and TraceCall have it.
+    #[prost(message, repeated, tag = "63")]
+    pub quality: ::prost::alloc::vec::Vec<QualitySample>,
+    /// The ids of the recordings that have this call, for Egress/ListEgress. Only GetCall and TraceCall have them.
+    #[prost(string, repeated, tag = "64")]
+    pub recording_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// One event for one receiver.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2178,6 +2449,56 @@ pub mod admin_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "GetCall"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns the figures of ended calls: attempts, ASR, NER, ACD, PDD, minutes, peak and quality, in groups and steps of time.
+        pub async fn get_call_stats(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetCallStatsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetCallStatsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/GetCallStats",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "GetCallStats"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Removes the records, traces and recordings of all ended calls from or to a number, at all nodes.
+        pub async fn erase_calls(
+            &mut self,
+            request: impl tonic::IntoRequest<super::EraseCallsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::EraseCallsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/EraseCalls",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "EraseCalls"));
             self.inner.unary(req, path, codec).await
         }
         /// Ends a call at any node, whether it rings, asks for a PIN or is in a room. Succeeds for a call that has ended.

@@ -659,6 +659,69 @@ impl serde::Serialize for Call {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Call", len)?;
         if true {
             struct_ser.serialize_field("call_id", &self.call_id)?;
@@ -755,6 +818,59 @@ impl serde::Serialize for Call {
         if true {
             struct_ser.serialize_field("held_by", &self.held_by)?;
         }
+        struct_ser.serialize_field("start_time", &self.start_time)?;
+        struct_ser.serialize_field("ring_time", &self.ring_time)?;
+        struct_ser.serialize_field("answer_time", &self.answer_time)?;
+        struct_ser.serialize_field("end_time", &self.end_time)?;
+        if true {
+            struct_ser.serialize_field("duration_seconds", &self.duration_seconds)?;
+        }
+        if true {
+            struct_ser.serialize_field("end_is_estimated", &self.end_is_estimated)?;
+        }
+        if true {
+            struct_ser.serialize_field("from_uri", &self.from_uri)?;
+        }
+        if true {
+            struct_ser.serialize_field("to_uri", &self.to_uri)?;
+        }
+        if true {
+            struct_ser.serialize_field("number_is_hidden", &self.number_is_hidden)?;
+        }
+        if true {
+            struct_ser.serialize_field("country", &self.country)?;
+        }
+        if true {
+            struct_ser.serialize_field("api_key", &self.api_key)?;
+        }
+        if true {
+            struct_ser.serialize_field("region", &self.region)?;
+        }
+        if true {
+            struct_ser.serialize_field("agent_name", &self.agent_name)?;
+        }
+        if let Some(v) = self.first_word_seconds.as_ref() {
+            struct_ser.serialize_field("first_word_seconds", v)?;
+        }
+        if true {
+            struct_ser.serialize_field("q850_cause", &self.q850_cause)?;
+        }
+        if true {
+            struct_ser.serialize_field("attempts", &self.attempts)?;
+        }
+        if true {
+            struct_ser.serialize_field("transfers", &self.transfers)?;
+        }
+        if true {
+            struct_ser.serialize_field("attributes", &self.attributes)?;
+        }
+        struct_ser.serialize_field("sent_quality", &self.sent_quality)?;
+        if true {
+            struct_ser.serialize_field("quality", &self.quality)?;
+        }
+        if true {
+            struct_ser.serialize_field("recording_ids", &self.recording_ids)?;
+        }
         struct_ser.end()
     }
 }
@@ -812,6 +928,42 @@ impl<'de> serde::Deserialize<'de> for Call {
             "sipAccountId",
             "held_by",
             "heldBy",
+            "start_time",
+            "startTime",
+            "ring_time",
+            "ringTime",
+            "answer_time",
+            "answerTime",
+            "end_time",
+            "endTime",
+            "duration_seconds",
+            "durationSeconds",
+            "end_is_estimated",
+            "endIsEstimated",
+            "from_uri",
+            "fromUri",
+            "to_uri",
+            "toUri",
+            "number_is_hidden",
+            "numberIsHidden",
+            "country",
+            "api_key",
+            "apiKey",
+            "region",
+            "agent_name",
+            "agentName",
+            "first_word_seconds",
+            "firstWordSeconds",
+            "q850_cause",
+            "q850Cause",
+            "attempts",
+            "transfers",
+            "attributes",
+            "sent_quality",
+            "sentQuality",
+            "quality",
+            "recording_ids",
+            "recordingIds",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -847,6 +999,27 @@ impl<'de> serde::Deserialize<'de> for Call {
             Notices,
             SipAccountId,
             HeldBy,
+            StartTime,
+            RingTime,
+            AnswerTime,
+            EndTime,
+            DurationSeconds,
+            EndIsEstimated,
+            FromUri,
+            ToUri,
+            NumberIsHidden,
+            Country,
+            ApiKey,
+            Region,
+            AgentName,
+            FirstWordSeconds,
+            Q850Cause,
+            Attempts,
+            Transfers,
+            Attributes,
+            SentQuality,
+            Quality,
+            RecordingIds,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -900,6 +1073,27 @@ impl<'de> serde::Deserialize<'de> for Call {
                             "notices" => Ok(GeneratedField::Notices),
                             "sipAccountId" | "sip_account_id" => Ok(GeneratedField::SipAccountId),
                             "heldBy" | "held_by" => Ok(GeneratedField::HeldBy),
+                            "startTime" | "start_time" => Ok(GeneratedField::StartTime),
+                            "ringTime" | "ring_time" => Ok(GeneratedField::RingTime),
+                            "answerTime" | "answer_time" => Ok(GeneratedField::AnswerTime),
+                            "endTime" | "end_time" => Ok(GeneratedField::EndTime),
+                            "durationSeconds" | "duration_seconds" => Ok(GeneratedField::DurationSeconds),
+                            "endIsEstimated" | "end_is_estimated" => Ok(GeneratedField::EndIsEstimated),
+                            "fromUri" | "from_uri" => Ok(GeneratedField::FromUri),
+                            "toUri" | "to_uri" => Ok(GeneratedField::ToUri),
+                            "numberIsHidden" | "number_is_hidden" => Ok(GeneratedField::NumberIsHidden),
+                            "country" => Ok(GeneratedField::Country),
+                            "apiKey" | "api_key" => Ok(GeneratedField::ApiKey),
+                            "region" => Ok(GeneratedField::Region),
+                            "agentName" | "agent_name" => Ok(GeneratedField::AgentName),
+                            "firstWordSeconds" | "first_word_seconds" => Ok(GeneratedField::FirstWordSeconds),
+                            "q850Cause" | "q850_cause" => Ok(GeneratedField::Q850Cause),
+                            "attempts" => Ok(GeneratedField::Attempts),
+                            "transfers" => Ok(GeneratedField::Transfers),
+                            "attributes" => Ok(GeneratedField::Attributes),
+                            "sentQuality" | "sent_quality" => Ok(GeneratedField::SentQuality),
+                            "quality" => Ok(GeneratedField::Quality),
+                            "recordingIds" | "recording_ids" => Ok(GeneratedField::RecordingIds),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -950,6 +1144,27 @@ impl<'de> serde::Deserialize<'de> for Call {
                 let mut notices__ = None;
                 let mut sip_account_id__ = None;
                 let mut held_by__ = None;
+                let mut start_time__ = None;
+                let mut ring_time__ = None;
+                let mut answer_time__ = None;
+                let mut end_time__ = None;
+                let mut duration_seconds__ = None;
+                let mut end_is_estimated__ = None;
+                let mut from_uri__ = None;
+                let mut to_uri__ = None;
+                let mut number_is_hidden__ = None;
+                let mut country__ = None;
+                let mut api_key__ = None;
+                let mut region__ = None;
+                let mut agent_name__ = None;
+                let mut first_word_seconds__ = None;
+                let mut q850_cause__ = None;
+                let mut attempts__ = None;
+                let mut transfers__ = None;
+                let mut attributes__ = None;
+                let mut sent_quality__ = None;
+                let mut quality__ = None;
+                let mut recording_ids__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::CallId => {
@@ -1144,6 +1359,140 @@ impl<'de> serde::Deserialize<'de> for Call {
                             }
                             held_by__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::StartTime => {
+                            if start_time__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("startTime"));
+                            }
+                            start_time__ = map_.next_value()?;
+                        }
+                        GeneratedField::RingTime => {
+                            if ring_time__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ringTime"));
+                            }
+                            ring_time__ = map_.next_value()?;
+                        }
+                        GeneratedField::AnswerTime => {
+                            if answer_time__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("answerTime"));
+                            }
+                            answer_time__ = map_.next_value()?;
+                        }
+                        GeneratedField::EndTime => {
+                            if end_time__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("endTime"));
+                            }
+                            end_time__ = map_.next_value()?;
+                        }
+                        GeneratedField::DurationSeconds => {
+                            if duration_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("durationSeconds"));
+                            }
+                            duration_seconds__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::EndIsEstimated => {
+                            if end_is_estimated__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("endIsEstimated"));
+                            }
+                            end_is_estimated__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::FromUri => {
+                            if from_uri__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("fromUri"));
+                            }
+                            from_uri__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::ToUri => {
+                            if to_uri__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("toUri"));
+                            }
+                            to_uri__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::NumberIsHidden => {
+                            if number_is_hidden__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("numberIsHidden"));
+                            }
+                            number_is_hidden__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Country => {
+                            if country__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("country"));
+                            }
+                            country__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::ApiKey => {
+                            if api_key__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("apiKey"));
+                            }
+                            api_key__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Region => {
+                            if region__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("region"));
+                            }
+                            region__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::AgentName => {
+                            if agent_name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("agentName"));
+                            }
+                            agent_name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::FirstWordSeconds => {
+                            if first_word_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("firstWordSeconds"));
+                            }
+                            first_word_seconds__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::Q850Cause => {
+                            if q850_cause__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("q850Cause"));
+                            }
+                            q850_cause__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Attempts => {
+                            if attempts__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("attempts"));
+                            }
+                            attempts__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Transfers => {
+                            if transfers__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("transfers"));
+                            }
+                            transfers__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Attributes => {
+                            if attributes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("attributes"));
+                            }
+                            attributes__ = Some(
+                                map_.next_value::<std::collections::BTreeMap<_, _>>()?
+                            );
+                        }
+                        GeneratedField::SentQuality => {
+                            if sent_quality__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sentQuality"));
+                            }
+                            sent_quality__ = map_.next_value()?;
+                        }
+                        GeneratedField::Quality => {
+                            if quality__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("quality"));
+                            }
+                            quality__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::RecordingIds => {
+                            if recording_ids__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("recordingIds"));
+                            }
+                            recording_ids__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -1181,10 +1530,327 @@ impl<'de> serde::Deserialize<'de> for Call {
                     notices: notices__.unwrap_or_default(),
                     sip_account_id: sip_account_id__.unwrap_or_default(),
                     held_by: held_by__.unwrap_or_default(),
+                    start_time: start_time__,
+                    ring_time: ring_time__,
+                    answer_time: answer_time__,
+                    end_time: end_time__,
+                    duration_seconds: duration_seconds__.unwrap_or_default(),
+                    end_is_estimated: end_is_estimated__.unwrap_or_default(),
+                    from_uri: from_uri__.unwrap_or_default(),
+                    to_uri: to_uri__.unwrap_or_default(),
+                    number_is_hidden: number_is_hidden__.unwrap_or_default(),
+                    country: country__.unwrap_or_default(),
+                    api_key: api_key__.unwrap_or_default(),
+                    region: region__.unwrap_or_default(),
+                    agent_name: agent_name__.unwrap_or_default(),
+                    first_word_seconds: first_word_seconds__,
+                    q850_cause: q850_cause__.unwrap_or_default(),
+                    attempts: attempts__.unwrap_or_default(),
+                    transfers: transfers__.unwrap_or_default(),
+                    attributes: attributes__.unwrap_or_default(),
+                    sent_quality: sent_quality__,
+                    quality: quality__.unwrap_or_default(),
+                    recording_ids: recording_ids__.unwrap_or_default(),
                 })
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.Call", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for CallFigures {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CallFigures", len)?;
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("attempts", ToString::to_string(&self.attempts).as_str())?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("answered", ToString::to_string(&self.answered).as_str())?;
+        }
+        if let Some(v) = self.asr.as_ref() {
+            struct_ser.serialize_field("asr", v)?;
+        }
+        if let Some(v) = self.ner.as_ref() {
+            struct_ser.serialize_field("ner", v)?;
+        }
+        if let Some(v) = self.acd_seconds.as_ref() {
+            struct_ser.serialize_field("acd_seconds", v)?;
+        }
+        if let Some(v) = self.pdd_seconds.as_ref() {
+            struct_ser.serialize_field("pdd_seconds", v)?;
+        }
+        if true {
+            struct_ser.serialize_field("minutes", &self.minutes)?;
+        }
+        if true {
+            struct_ser.serialize_field("peak_calls", &self.peak_calls)?;
+        }
+        if let Some(v) = self.mos.as_ref() {
+            struct_ser.serialize_field("mos", v)?;
+        }
+        if let Some(v) = self.packet_loss.as_ref() {
+            struct_ser.serialize_field("packet_loss", v)?;
+        }
+        if let Some(v) = self.first_word_seconds.as_ref() {
+            struct_ser.serialize_field("first_word_seconds", v)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for CallFigures {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "attempts",
+            "answered",
+            "asr",
+            "ner",
+            "acd_seconds",
+            "acdSeconds",
+            "pdd_seconds",
+            "pddSeconds",
+            "minutes",
+            "peak_calls",
+            "peakCalls",
+            "mos",
+            "packet_loss",
+            "packetLoss",
+            "first_word_seconds",
+            "firstWordSeconds",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Attempts,
+            Answered,
+            Asr,
+            Ner,
+            AcdSeconds,
+            PddSeconds,
+            Minutes,
+            PeakCalls,
+            Mos,
+            PacketLoss,
+            FirstWordSeconds,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "attempts" => Ok(GeneratedField::Attempts),
+                            "answered" => Ok(GeneratedField::Answered),
+                            "asr" => Ok(GeneratedField::Asr),
+                            "ner" => Ok(GeneratedField::Ner),
+                            "acdSeconds" | "acd_seconds" => Ok(GeneratedField::AcdSeconds),
+                            "pddSeconds" | "pdd_seconds" => Ok(GeneratedField::PddSeconds),
+                            "minutes" => Ok(GeneratedField::Minutes),
+                            "peakCalls" | "peak_calls" => Ok(GeneratedField::PeakCalls),
+                            "mos" => Ok(GeneratedField::Mos),
+                            "packetLoss" | "packet_loss" => Ok(GeneratedField::PacketLoss),
+                            "firstWordSeconds" | "first_word_seconds" => Ok(GeneratedField::FirstWordSeconds),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = CallFigures;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.CallFigures")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<CallFigures, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut attempts__ = None;
+                let mut answered__ = None;
+                let mut asr__ = None;
+                let mut ner__ = None;
+                let mut acd_seconds__ = None;
+                let mut pdd_seconds__ = None;
+                let mut minutes__ = None;
+                let mut peak_calls__ = None;
+                let mut mos__ = None;
+                let mut packet_loss__ = None;
+                let mut first_word_seconds__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Attempts => {
+                            if attempts__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("attempts"));
+                            }
+                            attempts__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Answered => {
+                            if answered__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("answered"));
+                            }
+                            answered__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Asr => {
+                            if asr__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("asr"));
+                            }
+                            asr__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::Ner => {
+                            if ner__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ner"));
+                            }
+                            ner__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::AcdSeconds => {
+                            if acd_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("acdSeconds"));
+                            }
+                            acd_seconds__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::PddSeconds => {
+                            if pdd_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("pddSeconds"));
+                            }
+                            pdd_seconds__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::Minutes => {
+                            if minutes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("minutes"));
+                            }
+                            minutes__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::PeakCalls => {
+                            if peak_calls__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("peakCalls"));
+                            }
+                            peak_calls__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Mos => {
+                            if mos__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("mos"));
+                            }
+                            mos__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::PacketLoss => {
+                            if packet_loss__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("packetLoss"));
+                            }
+                            packet_loss__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::FirstWordSeconds => {
+                            if first_word_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("firstWordSeconds"));
+                            }
+                            first_word_seconds__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(CallFigures {
+                    attempts: attempts__.unwrap_or_default(),
+                    answered: answered__.unwrap_or_default(),
+                    asr: asr__,
+                    ner: ner__,
+                    acd_seconds: acd_seconds__,
+                    pdd_seconds: pdd_seconds__,
+                    minutes: minutes__.unwrap_or_default(),
+                    peak_calls: peak_calls__.unwrap_or_default(),
+                    mos: mos__,
+                    packet_loss: packet_loss__,
+                    first_word_seconds: first_word_seconds__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.CallFigures", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for CallPart {
@@ -1501,6 +2167,259 @@ impl<'de> serde::Deserialize<'de> for CallRouting {
         deserializer.deserialize_struct("tandem.admin.v1.CallRouting", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for CallStatsGroup {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CallStatsGroup", len)?;
+        if true {
+            struct_ser.serialize_field("key", &self.key)?;
+        }
+        if true {
+            struct_ser.serialize_field("name", &self.name)?;
+        }
+        struct_ser.serialize_field("figures", &self.figures)?;
+        if true {
+            struct_ser.serialize_field("steps", &self.steps)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for CallStatsGroup {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "key",
+            "name",
+            "figures",
+            "steps",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Key,
+            Name,
+            Figures,
+            Steps,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "key" => Ok(GeneratedField::Key),
+                            "name" => Ok(GeneratedField::Name),
+                            "figures" => Ok(GeneratedField::Figures),
+                            "steps" => Ok(GeneratedField::Steps),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = CallStatsGroup;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.CallStatsGroup")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<CallStatsGroup, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut key__ = None;
+                let mut name__ = None;
+                let mut figures__ = None;
+                let mut steps__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Key => {
+                            if key__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("key"));
+                            }
+                            key__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Name => {
+                            if name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("name"));
+                            }
+                            name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Figures => {
+                            if figures__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("figures"));
+                            }
+                            figures__ = map_.next_value()?;
+                        }
+                        GeneratedField::Steps => {
+                            if steps__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("steps"));
+                            }
+                            steps__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(CallStatsGroup {
+                    key: key__.unwrap_or_default(),
+                    name: name__.unwrap_or_default(),
+                    figures: figures__,
+                    steps: steps__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.CallStatsGroup", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for CallStatsStep {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CallStatsStep", len)?;
+        struct_ser.serialize_field("start_time", &self.start_time)?;
+        struct_ser.serialize_field("figures", &self.figures)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for CallStatsStep {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "start_time",
+            "startTime",
+            "figures",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            StartTime,
+            Figures,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "startTime" | "start_time" => Ok(GeneratedField::StartTime),
+                            "figures" => Ok(GeneratedField::Figures),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = CallStatsStep;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.CallStatsStep")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<CallStatsStep, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut start_time__ = None;
+                let mut figures__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::StartTime => {
+                            if start_time__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("startTime"));
+                            }
+                            start_time__ = map_.next_value()?;
+                        }
+                        GeneratedField::Figures => {
+                            if figures__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("figures"));
+                            }
+                            figures__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(CallStatsStep {
+                    start_time: start_time__,
+                    figures: figures__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.CallStatsStep", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for CallTrace {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -1669,6 +2588,136 @@ impl<'de> serde::Deserialize<'de> for CallTrace {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.CallTrace", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for CallTransfer {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CallTransfer", len)?;
+        struct_ser.serialize_field("start_time", &self.start_time)?;
+        if true {
+            struct_ser.serialize_field("target", &self.target)?;
+        }
+        if true {
+            struct_ser.serialize_field("status", &self.status)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for CallTransfer {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "start_time",
+            "startTime",
+            "target",
+            "status",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            StartTime,
+            Target,
+            Status,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "startTime" | "start_time" => Ok(GeneratedField::StartTime),
+                            "target" => Ok(GeneratedField::Target),
+                            "status" => Ok(GeneratedField::Status),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = CallTransfer;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.CallTransfer")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<CallTransfer, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut start_time__ = None;
+                let mut target__ = None;
+                let mut status__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::StartTime => {
+                            if start_time__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("startTime"));
+                            }
+                            start_time__ = map_.next_value()?;
+                        }
+                        GeneratedField::Target => {
+                            if target__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("target"));
+                            }
+                            target__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Status => {
+                            if status__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("status"));
+                            }
+                            status__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(CallTransfer {
+                    start_time: start_time__,
+                    target: target__.unwrap_or_default(),
+                    status: status__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.CallTransfer", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for CallerNumber {
@@ -5182,6 +6231,136 @@ impl<'de> serde::Deserialize<'de> for DeleteWebhookResponse {
         deserializer.deserialize_struct("tandem.admin.v1.DeleteWebhookResponse", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for DialAttempt {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.DialAttempt", len)?;
+        struct_ser.serialize_field("start_time", &self.start_time)?;
+        if true {
+            struct_ser.serialize_field("target", &self.target)?;
+        }
+        if true {
+            struct_ser.serialize_field("status", &self.status)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for DialAttempt {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "start_time",
+            "startTime",
+            "target",
+            "status",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            StartTime,
+            Target,
+            Status,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "startTime" | "start_time" => Ok(GeneratedField::StartTime),
+                            "target" => Ok(GeneratedField::Target),
+                            "status" => Ok(GeneratedField::Status),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = DialAttempt;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.DialAttempt")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<DialAttempt, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut start_time__ = None;
+                let mut target__ = None;
+                let mut status__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::StartTime => {
+                            if start_time__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("startTime"));
+                            }
+                            start_time__ = map_.next_value()?;
+                        }
+                        GeneratedField::Target => {
+                            if target__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("target"));
+                            }
+                            target__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Status => {
+                            if status__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("status"));
+                            }
+                            status__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(DialAttempt {
+                    start_time: start_time__,
+                    target: target__.unwrap_or_default(),
+                    status: status__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.DialAttempt", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for DiffRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -5750,6 +6929,272 @@ impl<'de> serde::Deserialize<'de> for DrainRequest {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.DrainRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for EraseCallsRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.EraseCallsRequest", len)?;
+        if true {
+            struct_ser.serialize_field("number", &self.number)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for EraseCallsRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "number",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Number,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "number" => Ok(GeneratedField::Number),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = EraseCallsRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.EraseCallsRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<EraseCallsRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut number__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Number => {
+                            if number__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("number"));
+                            }
+                            number__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(EraseCallsRequest {
+                    number: number__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.EraseCallsRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for EraseCallsResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.EraseCallsResponse", len)?;
+        if true {
+            struct_ser.serialize_field("call_ids", &self.call_ids)?;
+        }
+        if true {
+            struct_ser.serialize_field("recording_ids", &self.recording_ids)?;
+        }
+        if true {
+            struct_ser.serialize_field("live_calls", &self.live_calls)?;
+        }
+        if true {
+            struct_ser.serialize_field("unreachable_nodes", &self.unreachable_nodes)?;
+        }
+        if true {
+            struct_ser.serialize_field("problems", &self.problems)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for EraseCallsResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "call_ids",
+            "callIds",
+            "recording_ids",
+            "recordingIds",
+            "live_calls",
+            "liveCalls",
+            "unreachable_nodes",
+            "unreachableNodes",
+            "problems",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            CallIds,
+            RecordingIds,
+            LiveCalls,
+            UnreachableNodes,
+            Problems,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "callIds" | "call_ids" => Ok(GeneratedField::CallIds),
+                            "recordingIds" | "recording_ids" => Ok(GeneratedField::RecordingIds),
+                            "liveCalls" | "live_calls" => Ok(GeneratedField::LiveCalls),
+                            "unreachableNodes" | "unreachable_nodes" => Ok(GeneratedField::UnreachableNodes),
+                            "problems" => Ok(GeneratedField::Problems),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = EraseCallsResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.EraseCallsResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<EraseCallsResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut call_ids__ = None;
+                let mut recording_ids__ = None;
+                let mut live_calls__ = None;
+                let mut unreachable_nodes__ = None;
+                let mut problems__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::CallIds => {
+                            if call_ids__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("callIds"));
+                            }
+                            call_ids__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::RecordingIds => {
+                            if recording_ids__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("recordingIds"));
+                            }
+                            recording_ids__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::LiveCalls => {
+                            if live_calls__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("liveCalls"));
+                            }
+                            live_calls__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::UnreachableNodes => {
+                            if unreachable_nodes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("unreachableNodes"));
+                            }
+                            unreachable_nodes__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Problems => {
+                            if problems__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("problems"));
+                            }
+                            problems__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(EraseCallsResponse {
+                    call_ids: call_ids__.unwrap_or_default(),
+                    recording_ids: recording_ids__.unwrap_or_default(),
+                    live_calls: live_calls__.unwrap_or_default(),
+                    unreachable_nodes: unreachable_nodes__.unwrap_or_default(),
+                    problems: problems__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.EraseCallsResponse", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for ExplainPlacementRequest {
@@ -7421,6 +8866,402 @@ impl<'de> serde::Deserialize<'de> for GetCallRequest {
         deserializer.deserialize_struct("tandem.admin.v1.GetCallRequest", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for GetCallStatsRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.GetCallStatsRequest", len)?;
+        if true {
+            struct_ser.serialize_field("by", &self.by)?;
+        }
+        struct_ser.serialize_field("since", &self.since)?;
+        struct_ser.serialize_field("until", &self.until)?;
+        if true {
+            struct_ser.serialize_field("step_seconds", &self.step_seconds)?;
+        }
+        if true {
+            struct_ser.serialize_field("trunk_id", &self.trunk_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("direction", &self.direction)?;
+        }
+        if true {
+            struct_ser.serialize_field("limit", &self.limit)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for GetCallStatsRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "by",
+            "since",
+            "until",
+            "step_seconds",
+            "stepSeconds",
+            "trunk_id",
+            "trunkId",
+            "direction",
+            "limit",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            By,
+            Since,
+            Until,
+            StepSeconds,
+            TrunkId,
+            Direction,
+            Limit,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "by" => Ok(GeneratedField::By),
+                            "since" => Ok(GeneratedField::Since),
+                            "until" => Ok(GeneratedField::Until),
+                            "stepSeconds" | "step_seconds" => Ok(GeneratedField::StepSeconds),
+                            "trunkId" | "trunk_id" => Ok(GeneratedField::TrunkId),
+                            "direction" => Ok(GeneratedField::Direction),
+                            "limit" => Ok(GeneratedField::Limit),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = GetCallStatsRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.GetCallStatsRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<GetCallStatsRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut by__ = None;
+                let mut since__ = None;
+                let mut until__ = None;
+                let mut step_seconds__ = None;
+                let mut trunk_id__ = None;
+                let mut direction__ = None;
+                let mut limit__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::By => {
+                            if by__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("by"));
+                            }
+                            by__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Since => {
+                            if since__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("since"));
+                            }
+                            since__ = map_.next_value()?;
+                        }
+                        GeneratedField::Until => {
+                            if until__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("until"));
+                            }
+                            until__ = map_.next_value()?;
+                        }
+                        GeneratedField::StepSeconds => {
+                            if step_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("stepSeconds"));
+                            }
+                            step_seconds__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::TrunkId => {
+                            if trunk_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("trunkId"));
+                            }
+                            trunk_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Direction => {
+                            if direction__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("direction"));
+                            }
+                            direction__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Limit => {
+                            if limit__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("limit"));
+                            }
+                            limit__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(GetCallStatsRequest {
+                    by: by__.unwrap_or_default(),
+                    since: since__,
+                    until: until__,
+                    step_seconds: step_seconds__.unwrap_or_default(),
+                    trunk_id: trunk_id__.unwrap_or_default(),
+                    direction: direction__.unwrap_or_default(),
+                    limit: limit__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.GetCallStatsRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for GetCallStatsResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.GetCallStatsResponse", len)?;
+        struct_ser.serialize_field("since", &self.since)?;
+        struct_ser.serialize_field("until", &self.until)?;
+        struct_ser.serialize_field("total", &self.total)?;
+        if true {
+            struct_ser.serialize_field("groups", &self.groups)?;
+        }
+        if true {
+            struct_ser.serialize_field("groups_left_out", &self.groups_left_out)?;
+        }
+        if true {
+            struct_ser.serialize_field("unreachable_nodes", &self.unreachable_nodes)?;
+        }
+        if true {
+            struct_ser.serialize_field("problems", &self.problems)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for GetCallStatsResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "since",
+            "until",
+            "total",
+            "groups",
+            "groups_left_out",
+            "groupsLeftOut",
+            "unreachable_nodes",
+            "unreachableNodes",
+            "problems",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Since,
+            Until,
+            Total,
+            Groups,
+            GroupsLeftOut,
+            UnreachableNodes,
+            Problems,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "since" => Ok(GeneratedField::Since),
+                            "until" => Ok(GeneratedField::Until),
+                            "total" => Ok(GeneratedField::Total),
+                            "groups" => Ok(GeneratedField::Groups),
+                            "groupsLeftOut" | "groups_left_out" => Ok(GeneratedField::GroupsLeftOut),
+                            "unreachableNodes" | "unreachable_nodes" => Ok(GeneratedField::UnreachableNodes),
+                            "problems" => Ok(GeneratedField::Problems),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = GetCallStatsResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.GetCallStatsResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<GetCallStatsResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut since__ = None;
+                let mut until__ = None;
+                let mut total__ = None;
+                let mut groups__ = None;
+                let mut groups_left_out__ = None;
+                let mut unreachable_nodes__ = None;
+                let mut problems__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Since => {
+                            if since__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("since"));
+                            }
+                            since__ = map_.next_value()?;
+                        }
+                        GeneratedField::Until => {
+                            if until__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("until"));
+                            }
+                            until__ = map_.next_value()?;
+                        }
+                        GeneratedField::Total => {
+                            if total__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("total"));
+                            }
+                            total__ = map_.next_value()?;
+                        }
+                        GeneratedField::Groups => {
+                            if groups__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("groups"));
+                            }
+                            groups__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::GroupsLeftOut => {
+                            if groups_left_out__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("groupsLeftOut"));
+                            }
+                            groups_left_out__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::UnreachableNodes => {
+                            if unreachable_nodes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("unreachableNodes"));
+                            }
+                            unreachable_nodes__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Problems => {
+                            if problems__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("problems"));
+                            }
+                            problems__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(GetCallStatsResponse {
+                    since: since__,
+                    until: until__,
+                    total: total__,
+                    groups: groups__.unwrap_or_default(),
+                    groups_left_out: groups_left_out__.unwrap_or_default(),
+                    unreachable_nodes: unreachable_nodes__.unwrap_or_default(),
+                    problems: problems__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.GetCallStatsResponse", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for GetObjectsRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -8556,6 +10397,123 @@ impl<'de> serde::Deserialize<'de> for HistoryEntry {
         deserializer.deserialize_struct("tandem.admin.v1.HistoryEntry", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for Impairment {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Impairment", len)?;
+        if true {
+            struct_ser.serialize_field("loss", &self.loss)?;
+        }
+        if true {
+            struct_ser.serialize_field("jitter_ms", &self.jitter_ms)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for Impairment {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "loss",
+            "jitter_ms",
+            "jitterMs",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Loss,
+            JitterMs,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "loss" => Ok(GeneratedField::Loss),
+                            "jitterMs" | "jitter_ms" => Ok(GeneratedField::JitterMs),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = Impairment;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.Impairment")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<Impairment, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut loss__ = None;
+                let mut jitter_ms__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Loss => {
+                            if loss__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("loss"));
+                            }
+                            loss__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::JitterMs => {
+                            if jitter_ms__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("jitterMs"));
+                            }
+                            jitter_ms__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(Impairment {
+                    loss: loss__.unwrap_or_default(),
+                    jitter_ms: jitter_ms__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.Impairment", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for ListAgentsRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -8807,6 +10765,21 @@ impl serde::Serialize for ListCallsRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListCallsRequest", len)?;
         if true {
             struct_ser.serialize_field("which", &self.which)?;
@@ -8845,6 +10818,21 @@ impl serde::Serialize for ListCallsRequest {
             #[allow(clippy::needless_borrows_for_generic_args)]
             struct_ser.serialize_field("node_id", ToString::to_string(&self.node_id).as_str())?;
         }
+        if true {
+            struct_ser.serialize_field("number", &self.number)?;
+        }
+        if true {
+            struct_ser.serialize_field("sip_call_id", &self.sip_call_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("final_status", &self.final_status)?;
+        }
+        if let Some(v) = self.max_mos.as_ref() {
+            struct_ser.serialize_field("max_mos", v)?;
+        }
+        if true {
+            struct_ser.serialize_field("agent_name", &self.agent_name)?;
+        }
         struct_ser.end()
     }
 }
@@ -8873,6 +10861,15 @@ impl<'de> serde::Deserialize<'de> for ListCallsRequest {
             "until",
             "node_id",
             "nodeId",
+            "number",
+            "sip_call_id",
+            "sipCallId",
+            "final_status",
+            "finalStatus",
+            "max_mos",
+            "maxMos",
+            "agent_name",
+            "agentName",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -8890,6 +10887,11 @@ impl<'de> serde::Deserialize<'de> for ListCallsRequest {
             Since,
             Until,
             NodeId,
+            Number,
+            SipCallId,
+            FinalStatus,
+            MaxMos,
+            AgentName,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -8925,6 +10927,11 @@ impl<'de> serde::Deserialize<'de> for ListCallsRequest {
                             "since" => Ok(GeneratedField::Since),
                             "until" => Ok(GeneratedField::Until),
                             "nodeId" | "node_id" => Ok(GeneratedField::NodeId),
+                            "number" => Ok(GeneratedField::Number),
+                            "sipCallId" | "sip_call_id" => Ok(GeneratedField::SipCallId),
+                            "finalStatus" | "final_status" => Ok(GeneratedField::FinalStatus),
+                            "maxMos" | "max_mos" => Ok(GeneratedField::MaxMos),
+                            "agentName" | "agent_name" => Ok(GeneratedField::AgentName),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -8957,6 +10964,11 @@ impl<'de> serde::Deserialize<'de> for ListCallsRequest {
                 let mut since__ = None;
                 let mut until__ = None;
                 let mut node_id__ = None;
+                let mut number__ = None;
+                let mut sip_call_id__ = None;
+                let mut final_status__ = None;
+                let mut max_mos__ = None;
+                let mut agent_name__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Which => {
@@ -9041,6 +11053,40 @@ impl<'de> serde::Deserialize<'de> for ListCallsRequest {
                                 Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
                             ;
                         }
+                        GeneratedField::Number => {
+                            if number__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("number"));
+                            }
+                            number__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::SipCallId => {
+                            if sip_call_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sipCallId"));
+                            }
+                            sip_call_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::FinalStatus => {
+                            if final_status__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("finalStatus"));
+                            }
+                            final_status__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::MaxMos => {
+                            if max_mos__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("maxMos"));
+                            }
+                            max_mos__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::AgentName => {
+                            if agent_name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("agentName"));
+                            }
+                            agent_name__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -9060,6 +11106,11 @@ impl<'de> serde::Deserialize<'de> for ListCallsRequest {
                     since: since__,
                     until: until__,
                     node_id: node_id__.unwrap_or_default(),
+                    number: number__.unwrap_or_default(),
+                    sip_call_id: sip_call_id__.unwrap_or_default(),
+                    final_status: final_status__.unwrap_or_default(),
+                    max_mos: max_mos__,
+                    agent_name: agent_name__.unwrap_or_default(),
                 })
             }
         }
@@ -9086,6 +11137,9 @@ impl serde::Serialize for ListCallsResponse {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListCallsResponse", len)?;
         if true {
             struct_ser.serialize_field("calls", &self.calls)?;
@@ -9097,6 +11151,9 @@ impl serde::Serialize for ListCallsResponse {
             struct_ser.serialize_field("unreachable_nodes", &self.unreachable_nodes)?;
         }
         struct_ser.serialize_field("listed_at", &self.listed_at)?;
+        if true {
+            struct_ser.serialize_field("problems", &self.problems)?;
+        }
         struct_ser.end()
     }
 }
@@ -9114,6 +11171,7 @@ impl<'de> serde::Deserialize<'de> for ListCallsResponse {
             "unreachableNodes",
             "listed_at",
             "listedAt",
+            "problems",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -9122,6 +11180,7 @@ impl<'de> serde::Deserialize<'de> for ListCallsResponse {
             NextPageToken,
             UnreachableNodes,
             ListedAt,
+            Problems,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -9148,6 +11207,7 @@ impl<'de> serde::Deserialize<'de> for ListCallsResponse {
                             "nextPageToken" | "next_page_token" => Ok(GeneratedField::NextPageToken),
                             "unreachableNodes" | "unreachable_nodes" => Ok(GeneratedField::UnreachableNodes),
                             "listedAt" | "listed_at" => Ok(GeneratedField::ListedAt),
+                            "problems" => Ok(GeneratedField::Problems),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -9171,6 +11231,7 @@ impl<'de> serde::Deserialize<'de> for ListCallsResponse {
                 let mut next_page_token__ = None;
                 let mut unreachable_nodes__ = None;
                 let mut listed_at__ = None;
+                let mut problems__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Calls => {
@@ -9199,6 +11260,12 @@ impl<'de> serde::Deserialize<'de> for ListCallsResponse {
                             }
                             listed_at__ = map_.next_value()?;
                         }
+                        GeneratedField::Problems => {
+                            if problems__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("problems"));
+                            }
+                            problems__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -9209,6 +11276,7 @@ impl<'de> serde::Deserialize<'de> for ListCallsResponse {
                     next_page_token: next_page_token__.unwrap_or_default(),
                     unreachable_nodes: unreachable_nodes__.unwrap_or_default(),
                     listed_at: listed_at__,
+                    problems: problems__.unwrap_or_default(),
                 })
             }
         }
@@ -13546,6 +15614,134 @@ impl<'de> serde::Deserialize<'de> for Problem {
         deserializer.deserialize_struct("tandem.admin.v1.Problem", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for QualitySample {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.QualitySample", len)?;
+        if true {
+            struct_ser.serialize_field("offset_seconds", &self.offset_seconds)?;
+        }
+        struct_ser.serialize_field("received", &self.received)?;
+        struct_ser.serialize_field("sent", &self.sent)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for QualitySample {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "offset_seconds",
+            "offsetSeconds",
+            "received",
+            "sent",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            OffsetSeconds,
+            Received,
+            Sent,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "offsetSeconds" | "offset_seconds" => Ok(GeneratedField::OffsetSeconds),
+                            "received" => Ok(GeneratedField::Received),
+                            "sent" => Ok(GeneratedField::Sent),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = QualitySample;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.QualitySample")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<QualitySample, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut offset_seconds__ = None;
+                let mut received__ = None;
+                let mut sent__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::OffsetSeconds => {
+                            if offset_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("offsetSeconds"));
+                            }
+                            offset_seconds__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Received => {
+                            if received__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("received"));
+                            }
+                            received__ = map_.next_value()?;
+                        }
+                        GeneratedField::Sent => {
+                            if sent__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sent"));
+                            }
+                            sent__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(QualitySample {
+                    offset_seconds: offset_seconds__.unwrap_or_default(),
+                    received: received__,
+                    sent: sent__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.QualitySample", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for ResendWebhookEventsRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -16050,6 +18246,165 @@ impl<'de> serde::Deserialize<'de> for SipServer {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.SIPServer", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for SentQuality {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.SentQuality", len)?;
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("packets_lost", ToString::to_string(&self.packets_lost).as_str())?;
+        }
+        if true {
+            struct_ser.serialize_field("jitter_ms", &self.jitter_ms)?;
+        }
+        if let Some(v) = self.round_trip_ms.as_ref() {
+            struct_ser.serialize_field("round_trip_ms", v)?;
+        }
+        if true {
+            struct_ser.serialize_field("mos", &self.mos)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for SentQuality {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "packets_lost",
+            "packetsLost",
+            "jitter_ms",
+            "jitterMs",
+            "round_trip_ms",
+            "roundTripMs",
+            "mos",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            PacketsLost,
+            JitterMs,
+            RoundTripMs,
+            Mos,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "packetsLost" | "packets_lost" => Ok(GeneratedField::PacketsLost),
+                            "jitterMs" | "jitter_ms" => Ok(GeneratedField::JitterMs),
+                            "roundTripMs" | "round_trip_ms" => Ok(GeneratedField::RoundTripMs),
+                            "mos" => Ok(GeneratedField::Mos),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = SentQuality;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.SentQuality")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<SentQuality, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut packets_lost__ = None;
+                let mut jitter_ms__ = None;
+                let mut round_trip_ms__ = None;
+                let mut mos__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::PacketsLost => {
+                            if packets_lost__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("packetsLost"));
+                            }
+                            packets_lost__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::JitterMs => {
+                            if jitter_ms__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("jitterMs"));
+                            }
+                            jitter_ms__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::RoundTripMs => {
+                            if round_trip_ms__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("roundTripMs"));
+                            }
+                            round_trip_ms__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::Mos => {
+                            if mos__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("mos"));
+                            }
+                            mos__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(SentQuality {
+                    packets_lost: packets_lost__.unwrap_or_default(),
+                    jitter_ms: jitter_ms__.unwrap_or_default(),
+                    round_trip_ms: round_trip_ms__,
+                    mos: mos__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.SentQuality", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for SetCountryRouteRequest {
@@ -19456,6 +21811,9 @@ impl serde::Serialize for WhatIfResponse {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.WhatIfResponse", len)?;
         if true {
             #[allow(clippy::needless_borrow)]
@@ -19474,6 +21832,9 @@ impl serde::Serialize for WhatIfResponse {
         if true {
             struct_ser.serialize_field("unreachable_nodes", &self.unreachable_nodes)?;
         }
+        if true {
+            struct_ser.serialize_field("problems", &self.problems)?;
+        }
         struct_ser.end()
     }
 }
@@ -19490,6 +21851,7 @@ impl<'de> serde::Deserialize<'de> for WhatIfResponse {
             "calls",
             "unreachable_nodes",
             "unreachableNodes",
+            "problems",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -19499,6 +21861,7 @@ impl<'de> serde::Deserialize<'de> for WhatIfResponse {
             Changed,
             Calls,
             UnreachableNodes,
+            Problems,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -19526,6 +21889,7 @@ impl<'de> serde::Deserialize<'de> for WhatIfResponse {
                             "changed" => Ok(GeneratedField::Changed),
                             "calls" => Ok(GeneratedField::Calls),
                             "unreachableNodes" | "unreachable_nodes" => Ok(GeneratedField::UnreachableNodes),
+                            "problems" => Ok(GeneratedField::Problems),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -19550,6 +21914,7 @@ impl<'de> serde::Deserialize<'de> for WhatIfResponse {
                 let mut changed__ = None;
                 let mut calls__ = None;
                 let mut unreachable_nodes__ = None;
+                let mut problems__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Revision => {
@@ -19590,6 +21955,12 @@ impl<'de> serde::Deserialize<'de> for WhatIfResponse {
                                 Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
                             ;
                         }
+                        GeneratedField::Problems => {
+                            if problems__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("problems"));
+                            }
+                            problems__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -19601,6 +21972,7 @@ impl<'de> serde::Deserialize<'de> for WhatIfResponse {
                     changed: changed__.unwrap_or_default(),
                     calls: calls__.unwrap_or_default(),
                     unreachable_nodes: unreachable_nodes__.unwrap_or_default(),
+                    problems: problems__.unwrap_or_default(),
                 })
             }
         }
