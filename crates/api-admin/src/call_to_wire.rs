@@ -13,6 +13,17 @@ pub(crate) fn unknown() -> ApiError {
     unknown_call("requested call does not exist")
 }
 
+/// A time before 1970 reads as 1970.
+pub(crate) fn time(time: tandem_wire::well_known::Timestamp) -> tandem_model::Timestamp {
+    let nanos = time
+        .seconds
+        .saturating_mul(1_000_000_000)
+        .saturating_add(time.nanos.into());
+    tandem_model::Timestamp {
+        unix_nanos: nanos.try_into().unwrap_or(0),
+    }
+}
+
 /// The record of a call, with the general texts of its reason.
 pub fn call_to_wire(record: &CallRecord) -> wire::Call {
     let verdict = record.verdict.as_ref();

@@ -1,6 +1,7 @@
 //! This crate's part of the table of methods.
 
 use tandem_api_base::{Handles, method_table};
+use tandem_call_store::CallStore;
 use tandem_sip_trace::Capture;
 use tandem_webhooks::Webhooks;
 
@@ -9,6 +10,7 @@ use crate::calls::CallLogService;
 use crate::cluster::ClusterService;
 use crate::explain::ExplainService;
 use crate::history::HistoryService;
+use crate::records::{ErasureService, Records, StatsService};
 use crate::regions::RegionService;
 use crate::trunk_health::TrunkHealthService;
 use crate::usage::UsageService;
@@ -19,26 +21,31 @@ pub struct AdminMethods {
     calls: CallLogService,
     cluster: ClusterService,
     drafts: DraftService,
+    erasure: ErasureService,
     explain: ExplainService,
     history: HistoryService,
     regions: RegionService,
+    stats: StatsService,
     trunk_health: TrunkHealthService,
     usage: UsageService,
     webhooks: WebhookService,
 }
 
 impl AdminMethods {
-    /// `capture` has the SIP traces of this node, and `webhooks` its events.
+    /// `capture` has the latest SIP traces of this node, `store` its records, and `webhooks` its events.
     #[must_use]
-    pub fn new(handles: &Handles, capture: Capture, webhooks: Webhooks) -> Self {
-        let explain = ExplainService::new(handles, capture.clone());
+    pub fn new(handles: &Handles, capture: Capture, store: CallStore, webhooks: Webhooks) -> Self {
+        let records = Records::new(handles.plane.clone(), store.clone(), capture);
+        let explain = ExplainService::new(handles, records.clone());
         Self {
-            calls: CallLogService::new(handles, capture, explain.clone()),
+            calls: CallLogService::new(handles, records.clone(), explain.clone()),
             cluster: ClusterService::new(handles),
             drafts: DraftService::new(handles),
+            erasure: ErasureService::new(handles, records),
             explain,
             history: HistoryService::new(handles),
             regions: RegionService::new(handles),
+            stats: StatsService::new(handles, store),
             trunk_health: TrunkHealthService::new(handles),
             usage: UsageService::new(handles),
             webhooks: WebhookService::new(handles, webhooks),
@@ -58,6 +65,9 @@ method_table! {
         Leader "RequirePolicyTests" => explain.require_policy_tests,
         AnyNode "ListCalls" => calls.list_calls,
         AnyNode "GetCall" => calls.get_call,
+        AnyNode "GetCallStats" => stats.get_call_stats,
+        AnyNode "EraseCalls" => erasure.erase_calls,
+        Internal "FindCallsToErase" => erasure.find_calls_to_erase,
         AnyNode "HangUpCall" => calls.hang_up_call,
         AnyNode "TraceCall" => calls.trace_call,
         Leader "Apply" => drafts.apply,

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use tandem_api_accounts::{AccountMethods, SipServers};
-use tandem_api_admin::{AdminMethods, Watchers};
+use tandem_api_admin::{AdminMethods, RecordsOwner, RecordsService, Watchers};
 use tandem_api_base::Handles;
 use tandem_api_base::commands::Commands;
 use tandem_api_base::endpoints::Endpoints;
@@ -31,6 +31,7 @@ use tandem_tcp_io::{FairListener, PortLimits};
 use tandem_telemetry::instruments::MetricsPage;
 use tandem_wire::DESCRIPTORS;
 use tandem_wire::internal::forward_server::ForwardServer;
+use tandem_wire::internal::records_server::RecordsServer;
 use tandem_wire::internal::webhook_copies_server::WebhookCopiesServer;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
@@ -82,6 +83,7 @@ pub struct Running {
     tasks: JoinSet<()>,
     notifier: NotifierOwner,
     copies: CopiesOwner,
+    records: RecordsOwner,
 }
 
 /// Starts both servers.
@@ -130,6 +132,12 @@ async fn start(
     // First, because agents, recordings and the limits of clients all send events to it.
     let notifier = NotifierOwner::start(&config, &coordination, rooms.here()).await?;
     let copies = CopiesOwner::start(&coordination, &notifier.webhooks);
+    let records = RecordsOwner::start(
+        config.records.clone(),
+        &coordination,
+        config.capture.clone(),
+    );
+    let records = records.await.map_err(ServeError::Records)?;
     let (forwarder, leader_connection) = Forwarder::new(
         coordination.plane().clone(),
         Arc::clone(coordination.nodes()),
@@ -185,6 +193,7 @@ async fn start(
             Box::new(AdminMethods::new(
                 &handles,
                 config.capture.clone(),
+                records.store().clone(),
                 notifier.webhooks.clone(),
             )),
         ],
@@ -239,6 +248,7 @@ async fn start(
         tasks,
         notifier,
         copies,
+        records,
     })
 }
 
@@ -298,6 +308,12 @@ impl Running {
         self.copies.server()
     }
 
+    /// Keeps the copies of other nodes' call records. Mount it only where they connect, as it trusts them.
+    #[must_use]
+    pub fn call_records(&self) -> RecordsServer<RecordsService> {
+        self.records.server()
+    }
+
     /// Reports on `/readyz` and in gRPC's health service that this node takes no new work. Requests are still served.
     pub fn drain(&self) {
         self.is_draining.store(true, Ordering::Relaxed);
@@ -315,7 +331,10 @@ impl Running {
         // After the servers, because clients that leave cause events.
         self.notifier.shutdown(timeout).await;
         // Other nodes deliver the remaining events, unless this node is back soon.
-        self.copies.shutdown(timeout).await;
+        tokio::join!(
+            self.copies.shutdown(timeout),
+            self.records.shutdown(timeout)
+        );
     }
 }
 

@@ -1,6 +1,7 @@
 //! Records of a node's live calls and of its last ended ones, and the state of the trunks that it monitors.
 //!
-//! The gateway writes them, and the API reads them. Everything is in memory. Read [`CallLog`] first.
+//! The gateway writes them, and the API reads them. Everything is in memory, and a [`RecordSink`] gets what is to be stored.
+//! Read [`CallLog`] first.
 
 mod details;
 mod ended;

@@ -1,10 +1,11 @@
 //! Criteria for finding calls.
 
 use std::cmp::Reverse;
+use std::ops::RangeInclusive;
 
 use tandem_model::{DispatchRuleId, ReasonCode, RoomName, Timestamp, TrunkId};
 
-use crate::{CallRecord, CallState, Direction, Times, VerdictRecord};
+use crate::{CallDetails, CallRecord, CallState, Direction, Times, VerdictRecord};
 
 /// A criterion for finding one call.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -56,10 +57,24 @@ pub struct CallQuery<'a> {
     pub states: &'a [CallState],
     /// The side that began the call.
     pub direction: Option<Direction>,
-    /// A part of the calling number.
+    /// A part of the calling number. With a leading `+` it is the beginning.
     pub from: String,
     /// A part of the called number.
     pub to: String,
+    /// A part of either number.
+    pub number: String,
+    /// Whether hidden numbers match no part, so that a search cannot reveal them.
+    pub hides_numbers: bool,
+    /// The whole `Call-ID`.
+    pub sip_call_id: &'a str,
+    /// The final status of the INVITE.
+    pub statuses: Option<RangeInclusive<u16>>,
+    /// The highest mean opinion score of the worse direction. Calls without audio never match.
+    pub max_mos: Option<f32>,
+    /// The whole name of the agent.
+    pub agent: &'a str,
+    /// The gateway. Only a database has the calls of several, so [`CallLog`](crate::CallLog) ignores this.
+    pub node: Option<u64>,
     /// The id of the trunk.
     pub trunk: &'a str,
     /// The id of the dispatch rule.
@@ -88,6 +103,10 @@ pub(crate) struct CallSummary<'a> {
     pub(crate) verdict: Option<&'a VerdictRecord>,
     pub(crate) reason: Option<ReasonCode>,
     pub(crate) times: Times,
+    pub(crate) sip_call_id: &'a str,
+    pub(crate) final_status: Option<u16>,
+    pub(crate) mos: Option<f32>,
+    pub(crate) details: &'a CallDetails,
 }
 
 impl<'a> CallSummary<'a> {
@@ -102,7 +121,20 @@ impl<'a> CallSummary<'a> {
             verdict: record.verdict.as_ref(),
             reason: record.reason,
             times: record.times,
+            sip_call_id: &record.sip_call_id,
+            final_status: record.final_status,
+            mos: record.mos(),
+            details: &record.details,
         }
+    }
+}
+
+impl CallSummary<'_> {
+    /// Whether either party has this whole number, which has no leading `+`.
+    pub(crate) fn has_number(&self, number: &str) -> bool {
+        [self.from, self.to]
+            .iter()
+            .any(|party| party.trim_start_matches('+') == number)
     }
 }
 
@@ -124,8 +156,32 @@ impl CallQuery<'_> {
             && is(self.trunk, trunk.map(TrunkId::as_str))
             && is(self.rule, rule.map(DispatchRuleId::as_str))
             && is(self.room, Some(call.room))
-            && has_part(call.from, &self.from)
-            && has_part(call.to, &self.to)
+            && is(self.sip_call_id, Some(call.sip_call_id))
+            && is(self.agent, call.details.agent.as_deref())
+            && self.matches_outcome(call)
+            && self.matches_numbers(call)
+    }
+
+    fn matches_outcome(&self, call: &CallSummary<'_>) -> bool {
+        let has_status = |wanted: &RangeInclusive<u16>| {
+            call.final_status
+                .is_some_and(|status| wanted.contains(&status))
+        };
+        let is_poor = |max: f32| call.mos.is_some_and(|mos| mos <= max);
+        self.statuses.as_ref().is_none_or(has_status) && self.max_mos.is_none_or(is_poor)
+    }
+
+    fn matches_numbers(&self, call: &CallSummary<'_>) -> bool {
+        let is_hidden = |direction| {
+            self.hides_numbers && call.details.is_number_hidden && call.direction == direction
+        };
+        let from = |part: &str| {
+            part.is_empty() || (!is_hidden(Direction::Inbound) && has_part(call.from, part))
+        };
+        let to = |part: &str| {
+            part.is_empty() || (!is_hidden(Direction::Outbound) && has_part(call.to, part))
+        };
+        from(&self.from) && to(&self.to) && (from(&self.number) || to(&self.number))
     }
 
     /// The latest `limit` matching calls before a position, latest first.

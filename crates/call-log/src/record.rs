@@ -85,6 +85,24 @@ impl CallRecord {
         self.verdict.as_ref()?.trunk.as_ref()
     }
 
+    /// The account of the phone that calls or is called.
+    #[must_use]
+    pub fn account(&self) -> Option<&AccountId> {
+        self.verdict.as_ref()?.account.as_ref()
+    }
+
+    /// Whether the call has neither a trunk nor an account, like the attempts of a network scan.
+    #[must_use]
+    pub fn is_of_stranger(&self) -> bool {
+        self.trunk().is_none() && self.account().is_none()
+    }
+
+    /// The mean opinion score of the worse direction, 1 to 4.5; `None` without audio.
+    #[must_use]
+    pub fn mos(&self) -> Option<f32> {
+        worse_mos(self.media.as_ref(), &self.details)
+    }
+
     /// The number of the party outside: the caller of an inbound call, and the callee of an outbound one.
     #[must_use]
     pub fn peer_number(&self) -> &PhoneNumber {
@@ -194,6 +212,13 @@ impl Times {
     pub fn post_dial_delay(&self) -> Option<Duration> {
         Some(between(self.started, self.ringing.or(self.answered)?))
     }
+}
+
+pub(crate) fn worse_mos(media: Option<&MediaReport>, details: &CallDetails) -> Option<f32> {
+    let received = media.map(|media| media.mos);
+    let sent = details.sent_quality.map(|sent| sent.mos);
+    let scores = received.into_iter().chain(sent);
+    scores.filter(|mos| *mos > 0.0).reduce(f32::min)
 }
 
 /// Zero if the clock was set back in between.

@@ -1,12 +1,14 @@
 //! The way of records to a database.
 
+use tandem_model::Residency;
+
 use crate::CallRecord;
 
 /// A change that a database must learn.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum RecordChange {
-    /// The call was answered, or an answered call has come to this process or to another room. Its record is needed if the
-    /// process crashes.
+    /// The call was answered, or an answered call has come to this process, or has entered its room. Its record is
+    /// needed if the process crashes.
     Opened,
     /// The call goes on in another process, which writes its record.
     HandedOver,
@@ -24,4 +26,26 @@ pub enum RecordChange {
 pub trait RecordSink: Send + Sync {
     /// Called on a SIP thread while the record is locked, so it must not block.
     fn record_changed(&self, change: RecordChange, record: &CallRecord);
+}
+
+/// What the stored record of a live call must not be behind in. Taking it allocates nothing.
+#[derive(PartialEq)]
+pub(crate) struct OpenState {
+    is_answered: bool,
+    has_room: bool,
+    has_agent: bool,
+    is_number_hidden: bool,
+    residency: Residency,
+}
+
+impl OpenState {
+    pub(crate) fn of(record: &CallRecord) -> Self {
+        Self {
+            is_answered: record.times.answered.is_some(),
+            has_room: record.room.is_some(),
+            has_agent: record.details.agent.is_some(),
+            is_number_hidden: record.details.is_number_hidden,
+            residency: record.details.residency.clone(),
+        }
+    }
 }

@@ -30,6 +30,17 @@ pub struct Timestamp {
     pub unix_nanos: u64,
 }
 
+impl Timestamp {
+    /// The time that is `duration` earlier, but not before 1970.
+    #[must_use]
+    pub fn saturating_sub(self, duration: std::time::Duration) -> Self {
+        let nanos = u64::try_from(duration.as_nanos()).unwrap_or(u64::MAX);
+        Self {
+            unix_nanos: self.unix_nanos.saturating_sub(nanos),
+        }
+    }
+}
+
 /// When an object was created and last changed, by the clock of the deciding node.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub struct Stamps {

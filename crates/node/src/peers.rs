@@ -98,12 +98,14 @@ fn services(
     let standby =
         InterceptedService::new(coordination.replication().server(), require_cluster.clone());
     let webhooks = InterceptedService::new(api.webhook_copies(), require_cluster.clone());
+    let records = InterceptedService::new(api.call_records(), require_cluster.clone());
     let successor =
         InterceptedService::new(coordination.hand_over().server(), require_cluster.clone());
     // Raft and forwarding need no interceptor, because they check the cluster's name themselves.
     let mut services = Routes::new(coordination.plane().raft_server())
         .add_service(api.forward.clone())
         .add_service(webhooks)
+        .add_service(records)
         .add_service(phones)
         .add_service(sip_relay)
         .add_service(usage)

@@ -142,6 +142,19 @@ impl Capture {
         })
     }
 
+    /// The records of all `Call-ID`s that a call has had (RFC 3891), in the order of time; `None` if there are none.
+    pub fn read_call<'a>(&self, sip_call_ids: impl Iterator<Item = &'a str>) -> Option<Captured> {
+        let mut parts = sip_call_ids.filter_map(|id| self.read(id.as_bytes()));
+        let mut joined = parts.next()?;
+        for mut part in parts {
+            joined.entries.append(&mut part.entries);
+            joined.left_out = joined.left_out.saturating_add(part.left_out);
+        }
+        // The sort is stable: a media event stays after the message that caused it.
+        joined.entries.sort_by_key(|entry| entry.at);
+        Some(joined)
+    }
+
     /// The current usage and statistics.
     #[must_use]
     pub fn counters(&self) -> Counters {

@@ -15,6 +15,7 @@ mod failover;
 mod limits;
 mod phones;
 mod recordings;
+mod records;
 mod webhook;
 
 use std::time::Duration;
@@ -31,6 +32,7 @@ pub use failover::{failover_call, failover_copies, failover_protected};
 pub use limits::{api_limited, call_limited, connection_limited, new_destination};
 pub use phones::{phone_bindings, phone_registration, phone_subscriptions};
 pub use recordings::{recording_fault, recordings_active};
+pub use records::{records, records_failing, records_waiting};
 pub use webhook::{
     WebhookOutcome, webhook_backlog, webhook_copies, webhook_storage_failed, webhooks,
 };
@@ -147,6 +149,7 @@ fn describe() {
     cluster::describe();
     disk::describe();
     recordings::describe();
+    records::describe();
     describe_gauge!(TASKS, Unit::Count, "Asynchronous tasks in this process");
 }
 

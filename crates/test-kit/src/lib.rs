@@ -5,6 +5,7 @@
 //! phone's two halves, [`SipSocket`] and [`RtpPeer`].
 
 mod phone;
+mod postgres;
 mod programs;
 mod reservations;
 mod response;
@@ -13,6 +14,7 @@ mod sip_socket;
 mod wait;
 
 pub use phone::{Phone, talk, talk_until};
+pub use postgres::PostgresServer;
 pub use programs::{ChildProcess, require};
 pub use reservations::{
     MEDIA_PORTS_PER_NODE, Net, Turn, free_port, free_ports, media_ports, refusing_socket,

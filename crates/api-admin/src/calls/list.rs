@@ -1,22 +1,24 @@
 //! Lists the calls of all nodes, with filters and pages.
 
 use std::cmp::Reverse;
+use std::ops::RangeInclusive;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use serde::{Deserialize, Serialize};
-use tandem_api_base::auth::Grant;
+use tandem_api_base::auth::{Caller, Grant};
 use tandem_api_base::call::{ADMIN_SERVICE, Call, Reply};
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::{ApiError, Outcome};
 use tandem_call_log::{CallPosition, CallQuery, CallState, Direction};
+use tandem_call_store::{StoredCall, Table};
 use tandem_model::{PhoneNumber, ReasonCode, Timestamp};
 use tandem_wire::admin as wire;
-use tandem_wire::well_known::Timestamp as WireTimestamp;
 
 use super::CallLogService;
-use crate::call_to_wire::call_to_wire;
+use crate::call_to_wire::{call_to_wire, time};
+use crate::records::{HiddenNumber, hides_numbers};
 
 /// The default size of a page.
 const DEFAULT_CALLS: usize = 100;
@@ -30,7 +32,7 @@ impl CallLogService {
         request: wire::ListCallsRequest,
     ) -> Outcome<wire::ListCallsResponse> {
         context.caller.check(Grant::SipRead)?;
-        let query = query(&request)?;
+        let query = query(&request, hides_numbers(&context.caller))?;
         let cursor = Cursor::read(&request.page_token)?;
         let limit = match request.limit {
             0 => DEFAULT_CALLS,
@@ -40,17 +42,34 @@ impl CallLogService {
             listed_at: Some(timestamp(tandem_telemetry::now())),
             ..Default::default()
         };
-        let is_only_here = request.node_id == self.plane.node_id();
-        // Node 0 stands for all nodes. A request for one other node is sent to all, and only that one lists calls.
-        if is_only_here || request.node_id == 0 {
+        // Live calls are only in memory.
+        let has_ended_calls = query.states.is_empty() || query.states.contains(&CallState::Ended);
+        let mut reader = if has_ended_calls {
+            Some(self.records.reader(context).await)
+        } else {
+            None
+        };
+        for table in Table::ALL {
             // One more shows whether a further page exists.
-            answer.calls = self.own_calls(&query, &cursor, limit + 1);
+            let found = self
+                .records
+                .search(reader.as_mut(), table, &query, cursor.of(table), limit + 1)
+                .await;
+            answer.calls.extend(
+                found
+                    .iter()
+                    .map(|call| listed(call, table, &context.caller)),
+            );
         }
+        answer.problems = reader
+            .map(|reader| reader.problems().to_vec())
+            .unwrap_or_default();
         // Only the asking node cuts the page, after it has merged the calls of all nodes.
         if context.is_forwarded {
             return Ok(answer.into());
         }
-        if !is_only_here {
+        // Other nodes have only copies of this one's calls.
+        if request.node_id != self.plane.node_id() {
             let asked = Call::protobuf(context, &request);
             let replies = self
                 .forwarder
@@ -67,38 +86,33 @@ impl CallLogService {
                 .len()
                 .saturating_sub(lists.len());
             answer.unreachable_nodes = missing.try_into().unwrap_or(u32::MAX);
-            answer
-                .calls
-                .extend(lists.into_iter().flat_map(|list| list.calls));
+            for list in lists {
+                answer.calls.extend(list.calls);
+                answer.problems.extend(list.problems);
+            }
         }
         answer.next_page_token = cursor.cut_page(&mut answer.calls, limit);
         Ok(answer.into())
     }
+}
 
-    /// Up to `limit` refused calls, and as many others.
-    fn own_calls(&self, query: &CallQuery<'_>, cursor: &Cursor, limit: usize) -> Vec<wire::Call> {
-        let log = self.plane.calls();
-        let admitted = log.search(
-            query,
-            cursor.admitted.as_ref().map(Position::borrowed),
-            limit,
-        );
-        let refused = log.search_refused(
-            query,
-            cursor.refused.as_ref().map(Position::borrowed),
-            limit,
-        );
-        let node_id = self.plane.node_id();
-        let listed = |record, refused_at_once| wire::Call {
-            node_id,
-            refused_at_once,
-            ..call_to_wire(record)
-        };
-        let admitted = admitted.iter().map(|record| listed(record, false));
-        admitted
-            .chain(refused.iter().map(|record| listed(record, true)))
-            .collect()
+fn listed(call: &StoredCall, table: Table, caller: &Caller) -> wire::Call {
+    let listed = wire::Call {
+        node_id: call.node_id,
+        region: call.region.clone(),
+        refused_at_once: table == Table::Refused,
+        ..call_to_wire(&call.record)
+    };
+    match HiddenNumber::of(&call.record, caller) {
+        Some(hidden) => hidden.hide_in_call(listed),
+        None => listed,
     }
+}
+
+/// Reads a time of a [`wire::Call`]. Nodes of older releases send only this text.
+pub(super) fn unix_nanos(rfc3339: &str) -> u64 {
+    // RFC 3339 is also the JSON form of a protobuf timestamp.
+    time(serde_json::from_value(rfc3339.into()).unwrap_or_default()).unix_nanos
 }
 
 /// The last calls of earlier pages. Refused calls have their own position, because they get only half of each page.
@@ -116,12 +130,7 @@ struct Position(u64, String);
 
 impl Position {
     fn of(call: &wire::Call) -> Self {
-        // The message has the time as RFC 3339 text, which is also the JSON form of a protobuf timestamp.
-        let started = serde_json::from_value(call.started_at.as_str().into());
-        Self(
-            time(started.unwrap_or_default()).unix_nanos,
-            call.call_id.clone(),
-        )
+        Self(unix_nanos(&call.started_at), call.call_id.clone())
     }
 
     fn borrowed(&self) -> CallPosition<'_> {
@@ -130,6 +139,14 @@ impl Position {
 }
 
 impl Cursor {
+    fn of(&self, table: Table) -> Option<CallPosition<'_>> {
+        let position = match table {
+            Table::Calls => &self.admitted,
+            Table::Refused => &self.refused,
+        };
+        position.as_ref().map(Position::borrowed)
+    }
+
     fn read(token: &str) -> Result<Self, ApiError> {
         if token.is_empty() {
             return Ok(Self::default());
@@ -141,7 +158,7 @@ impl Cursor {
 
     /// Reduces the calls of all nodes to one page. Returns the token of the next page, which is empty after the last.
     fn cut_page(mut self, calls: &mut Vec<wire::Call>, limit: usize) -> String {
-        // After a partition two nodes may have a record of one call. The node that has not lost it knows more.
+        // A second node has a copy, and after a partition a record of its own. A node that has not lost the call knows more.
         let is_lost = |call: &wire::Call| call.reason == ReasonCode::NodeLost.code();
         calls.sort_by_cached_key(|call| (Reverse(Position::of(call)), is_lost(call)));
         calls.dedup_by(|one, other| {
@@ -173,7 +190,7 @@ impl Cursor {
     }
 }
 
-fn query(request: &wire::ListCallsRequest) -> Result<CallQuery<'_>, ApiError> {
+fn query(request: &wire::ListCallsRequest, hides_numbers: bool) -> Result<CallQuery<'_>, ApiError> {
     Ok(CallQuery {
         states: match request.which.as_str() {
             "" | "all" => &[],
@@ -204,6 +221,13 @@ fn query(request: &wire::ListCallsRequest) -> Result<CallQuery<'_>, ApiError> {
         },
         from: PhoneNumber::new(&request.from).as_str().to_owned(),
         to: PhoneNumber::new(&request.to).as_str().to_owned(),
+        number: PhoneNumber::new(&request.number).as_str().to_owned(),
+        hides_numbers,
+        sip_call_id: &request.sip_call_id,
+        statuses: statuses(request.final_status)?,
+        max_mos: max_mos(request.max_mos)?,
+        agent: &request.agent_name,
+        node: Some(request.node_id).filter(|node| *node != 0),
         trunk: &request.trunk_id,
         rule: &request.rule_id,
         room: &request.room_name,
@@ -212,14 +236,25 @@ fn query(request: &wire::ListCallsRequest) -> Result<CallQuery<'_>, ApiError> {
     })
 }
 
-/// A time before 1970 reads as 1970.
-fn time(time: WireTimestamp) -> Timestamp {
-    let nanos = time
-        .seconds
-        .saturating_mul(1_000_000_000)
-        .saturating_add(time.nanos.into());
-    Timestamp {
-        unix_nanos: nanos.try_into().unwrap_or(0),
+fn statuses(wanted: u32) -> Result<Option<RangeInclusive<u16>>, ApiError> {
+    match u16::try_from(wanted) {
+        Ok(0) => Ok(None),
+        Ok(class @ 2..=6) => Ok(Some(class * 100..=class * 100 + 99)),
+        Ok(status @ 200..=699) => Ok(Some(status..=status)),
+        Ok(_) | Err(_) => Err(invalid(
+            "final_status",
+            &wanted.to_string(),
+            "a status from 200 to 699, or its first digit",
+        )),
+    }
+}
+
+fn max_mos(wanted: Option<f32>) -> Result<Option<f32>, ApiError> {
+    match wanted {
+        Some(mos) if !(1.0..=5.0).contains(&mos) => {
+            Err(invalid("max_mos", &mos.to_string(), "a score from 1 to 5"))
+        }
+        Some(_) | None => Ok(wanted),
     }
 }
 

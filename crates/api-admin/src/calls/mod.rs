@@ -1,4 +1,5 @@
-//! The operator's view of calls. A call's record and trace are on the node that has served it.
+//! The operator's view of calls. A call's record and trace are on the node that has served it, and on a second
+//! one or in PostgreSQL.
 
 mod hang_up;
 mod list;
@@ -7,18 +8,19 @@ mod trace;
 use std::sync::Arc;
 
 use tandem_api_base::auth::Grant;
-use tandem_api_base::call::{ADMIN_SERVICE, Call};
+use tandem_api_base::call::{ADMIN_SERVICE, Call, Reply};
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::{ApiError, Handles, Outcome};
+use tandem_call_store::CallName;
 use tandem_control_plane::ControlPlane;
 use tandem_coordination::outbound::LocalGateway;
 use tandem_model::CallId;
-use tandem_sip_trace::Capture;
 use tandem_wire::admin as wire;
 
 use crate::call_to_wire::unknown;
 use crate::explain::ExplainService;
+use crate::records::Records;
 
 /// The methods that list, trace and end the calls of all nodes.
 #[derive(Clone)]
@@ -26,17 +28,17 @@ pub(crate) struct CallLogService {
     plane: ControlPlane,
     gateway: Arc<LocalGateway>,
     forwarder: Forwarder,
-    capture: Capture,
+    records: Records,
     explain: ExplainService,
 }
 
 impl CallLogService {
-    pub(crate) fn new(handles: &Handles, capture: Capture, explain: ExplainService) -> Self {
+    pub(crate) fn new(handles: &Handles, records: Records, explain: ExplainService) -> Self {
         Self {
             plane: handles.plane.clone(),
             gateway: handles.coordination.gateway().clone(),
             forwarder: handles.forwarder.clone(),
-            capture,
+            records,
             explain,
         }
     }
@@ -49,16 +51,30 @@ impl CallLogService {
         context.caller.check(Grant::SipRead)?;
         let id = CallId::try_new(&request.call_id)
             .map_err(|error| ApiError::invalid(format!("call_id: {error}")))?;
-        if let Some(record) = self.plane.calls().get(&id) {
-            return Ok(self.explain.explained_call(record).await?.into());
+        let found = self
+            .records
+            .find(context, &[CallName::Id(id.as_str())])
+            .await;
+        let mut calls = Vec::new();
+        if let Ok(Some(found)) = &found {
+            let call = self.explain.explained_call(context, found).await?;
+            if found.is_complete {
+                return Ok(call.into());
+            }
+            calls.push(call);
         }
         let asked = Call::protobuf(context, &request);
-        let mut replies = self
+        let replies = self
             .forwarder
             .ask_other_nodes((ADMIN_SERVICE, "GetCall"), &asked)
             .await;
         // Nodes without the call answer with an error, and those answers are not among the replies.
-        let reply = replies.pop().ok_or_else(unknown)?;
-        Ok(reply.read::<wire::Call>()?.into())
+        calls.extend(replies.into_iter().flat_map(Reply::read::<wire::Call>));
+        // A copy may still lack the trace, and then explains less.
+        let best = calls
+            .into_iter()
+            .max_by_key(|call| (!call.end_is_estimated, call.cause.len()));
+        best.map(Into::into)
+            .ok_or_else(|| found.err().unwrap_or_else(unknown))
     }
 }

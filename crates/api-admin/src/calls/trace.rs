@@ -7,15 +7,18 @@ use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
 use tandem_api_base::time::rfc3339;
 use tandem_api_base::{ApiError, Outcome};
-use tandem_call_log::{CallKey, CallRecord};
-use tandem_model::{CallId, ReasonCode, Timestamp};
+use tandem_call_log::CallKey;
+use tandem_call_store::CallName;
+use tandem_model::{ReasonCode, Timestamp};
 use tandem_sip_trace::{
     Captured, Direction, FieldParts, FieldView, MediaFact, Quality, TraceEvent,
 };
 use tandem_wire::admin as wire;
 
 use super::CallLogService;
+use super::list::unix_nanos;
 use crate::call_to_wire::unknown;
+use crate::records::{FoundCall, HiddenNumber};
 
 impl CallLogService {
     pub(crate) async fn trace_call(
@@ -28,9 +31,16 @@ impl CallLogService {
             let text = "call is empty: send the call's id, its Call-ID, or the identity of its participant";
             return Err(ApiError::invalid(text).with("field", "call"));
         }
-        let here = self.trace_here(&request).await;
+        let found = self.find(context, &request).await;
+        let here = match &found {
+            Ok(Some(found)) => Some(self.trace_of(context, found).await),
+            Ok(None) | Err(_) => self.trace_without_record(&request.call),
+        };
+        let is_complete = matches!(&found, Ok(Some(found)) if found.is_complete);
         let here = match here {
-            Some(trace) if is_live(&trace) || is_named_by_id(&trace, &request.call) => {
+            Some(trace)
+                if is_live(&trace) || (is_complete && is_named_by_id(&trace, &request.call)) =>
+            {
                 return Ok(trace.into());
             }
             here => here,
@@ -41,63 +51,67 @@ impl CallLogService {
             .forwarder
             .ask_other_nodes((ADMIN_SERVICE, "TraceCall"), &call)
             .await;
-        let found = replies
-            .into_iter()
-            .filter_map(|reply| reply.read().ok())
-            .chain(here);
-        let latest = found.max_by_key(|trace| (is_live(trace), began(trace)));
-        latest.map(Into::into).ok_or_else(unknown)
+        let traces = replies.into_iter().filter_map(|reply| reply.read().ok());
+        let latest = traces.chain(here).max_by_key(rank);
+        latest
+            .map(Into::into)
+            .ok_or_else(|| found.err().unwrap_or_else(unknown))
     }
 
-    async fn trace_here(&self, request: &wire::TraceCallRequest) -> Option<wire::CallTrace> {
-        let record = self.record_of(request);
-        let read = |id: &str| self.capture.read(id.as_bytes());
-        let (sip_call_id, captured) = match &record {
-            Some(record) => {
-                let all = record.sip_call_ids().filter_map(read);
-                (&*record.sip_call_id, joined(all))
-            }
-            // A trace can exist without a record, for example if the peer gave up after a 407.
-            None => (request.call.as_str(), read(&request.call)?),
-        };
-        let call = match record.clone() {
-            Some(record) => self.explain.explained_call(record).await.ok(),
-            None => None,
-        };
-        Some(wire::CallTrace {
-            sip_call_id: sip_call_id.to_owned(),
-            call,
-            node_id: self.plane.node_id(),
-            entries: captured.entries.into_iter().map(entry).collect(),
-            left_out: captured.left_out,
-        })
-    }
-
-    fn record_of(&self, request: &wire::TraceCallRequest) -> Option<CallRecord> {
-        let calls = self.plane.calls();
-        let by_id = CallId::try_new(&request.call).ok();
-        let by_id = by_id.and_then(|id| calls.get(&id));
-        let by_sip = || calls.find(CallKey::SipCallId(&request.call));
+    async fn find(
+        &self,
+        context: &Context,
+        request: &wire::TraceCallRequest,
+    ) -> Result<Option<FoundCall>, ApiError> {
         let room = Some(request.room_name.as_str()).filter(|room| !room.is_empty());
         let identity = &request.call;
-        let by_participant = || calls.find(CallKey::Participant { identity, room });
-        by_id.or_else(by_sip).or_else(by_participant)
+        let names = [
+            CallName::Id(&request.call),
+            CallName::Key(CallKey::SipCallId(&request.call)),
+            CallName::Key(CallKey::Participant { identity, room }),
+        ];
+        self.records.find(context, &names).await
+    }
+
+    async fn trace_of(&self, context: &Context, found: &FoundCall) -> wire::CallTrace {
+        let record = &found.call.record;
+        let mut trace = wire::CallTrace {
+            sip_call_id: record.sip_call_id.to_string(),
+            call: self.explain.explained_call(context, found).await.ok(),
+            node_id: found.call.node_id,
+            ..found.trace.clone().map(entries).unwrap_or_default()
+        };
+        if let Some(hidden) = HiddenNumber::of(record, &context.caller) {
+            hidden.hide_in_trace(&mut trace);
+        }
+        trace
+    }
+
+    /// For example, the peer may have given up after a 407.
+    fn trace_without_record(&self, sip_call_id: &str) -> Option<wire::CallTrace> {
+        let captured = self.records.capture().read(sip_call_id.as_bytes())?;
+        Some(wire::CallTrace {
+            sip_call_id: sip_call_id.to_owned(),
+            node_id: self.plane.node_id(),
+            ..entries(captured)
+        })
     }
 }
 
-/// Merges the traces of all `Call-ID`s that a call has had (RFC 3891), in the order of time.
-fn joined(all: impl Iterator<Item = Captured>) -> Captured {
-    let mut joined = Captured {
-        entries: Vec::new(),
-        left_out: 0,
-    };
-    for mut captured in all {
-        joined.entries.append(&mut captured.entries);
-        joined.left_out = joined.left_out.saturating_add(captured.left_out);
+fn entries(captured: Captured) -> wire::CallTrace {
+    wire::CallTrace {
+        entries: captured.entries.into_iter().map(entry).collect(),
+        left_out: captured.left_out,
+        ..Default::default()
     }
-    // The sort is stable: a media event stays after the message that caused it.
-    joined.entries.sort_by_key(|entry| entry.at);
-    joined
+}
+
+/// Orders the answers of several nodes: a live call, then the latest one, then the best of its records.
+fn rank(trace: &wire::CallTrace) -> impl Ord + use<> {
+    let call = trace.call.as_ref();
+    let started = call.map(|call| unix_nanos(&call.started_at));
+    let is_estimated = call.is_some_and(|call| call.end_is_estimated);
+    (is_live(trace), started, !is_estimated, trace.entries.len())
 }
 
 fn is_live(trace: &wire::CallTrace) -> bool {
@@ -111,10 +125,6 @@ fn is_live(trace: &wire::CallTrace) -> bool {
 fn is_named_by_id(trace: &wire::CallTrace, name: &str) -> bool {
     let call = trace.call.as_ref();
     trace.sip_call_id == name || call.is_some_and(|call| call.call_id == name)
-}
-
-fn began(trace: &wire::CallTrace) -> u64 {
-    trace.entries.first().map_or(0, |entry| entry.unix_nanos)
 }
 
 fn entry(entry: tandem_sip_trace::Entry) -> wire::TraceEntry {

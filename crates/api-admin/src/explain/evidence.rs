@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 
 use tandem_sip_proto::digest::Credentials;
 use tandem_sip_proto::{HeaderName, Limits, Message, Method, Transport, Uri};
-use tandem_sip_trace::{Capture, Direction, MediaFact, TraceEvent};
+use tandem_sip_trace::{Capture, Captured, Direction, MediaFact, TraceEvent};
 use tandem_wire::admin as wire;
 
 use super::offer::Offer;
@@ -24,8 +24,11 @@ pub(super) struct Evidence {
 
 impl Evidence {
     pub(super) fn read(capture: &Capture, sip_call_id: &str) -> Self {
+        Self::of(capture.read(sip_call_id.as_bytes()))
+    }
+
+    pub(super) fn of(captured: Option<Captured>) -> Self {
         let mut evidence = Self::default();
-        let captured = capture.read(sip_call_id.as_bytes());
         for entry in captured.into_iter().flat_map(|captured| captured.entries) {
             match entry.event {
                 TraceEvent::Message(traced) if !traced.is_retransmission => {

@@ -21,10 +21,10 @@ use tandem_api_base::{ApiError, Handles};
 use tandem_control_plane::ControlPlane;
 use tandem_dispatch::Routing;
 use tandem_model::Revision;
-use tandem_sip_trace::Capture;
 use tandem_wire::admin as wire;
 
 use crate::objects::draft::DraftPlanner;
+use crate::records::Records;
 
 /// The methods that explain calls and run policy tests.
 #[derive(Clone)]
@@ -33,17 +33,17 @@ pub(crate) struct ExplainService {
     commands: Commands,
     forwarder: Forwarder,
     planner: DraftPlanner,
-    capture: Capture,
+    records: Records,
 }
 
 impl ExplainService {
-    pub(crate) fn new(handles: &Handles, capture: Capture) -> Self {
+    pub(crate) fn new(handles: &Handles, records: Records) -> Self {
         Self {
             plane: handles.plane.clone(),
             commands: handles.commands.clone(),
             forwarder: handles.forwarder.clone(),
             planner: DraftPlanner::new(handles),
-            capture,
+            records,
         }
     }
 

@@ -5,8 +5,10 @@ use tandem_api_base::blocking::on_blocking_thread;
 use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
 use tandem_call_log::{CallKey, CallRecord, Direction};
+use tandem_call_store::CallName;
 use tandem_dispatch::{Attempt, Routing};
-use tandem_model::{CallId, ReasonCode};
+use tandem_model::ReasonCode;
+use tandem_sip_trace::Captured;
 use tandem_wire::admin as wire;
 
 use super::diagnosis::Diagnosis;
@@ -14,6 +16,7 @@ use super::evidence::Evidence;
 use super::replay::{attempt, changes};
 use super::{ExplainService, to_wire};
 use crate::call_to_wire::{call_to_wire, unknown};
+use crate::records::{FoundCall, HiddenNumber};
 
 const UNKNOWN_CALL_REMEDY: &str = "Take an id from `tandem call list`. If the call is not listed, its record has expired or \
     its INVITE reached no node.";
@@ -26,41 +29,79 @@ impl ExplainService {
         request: &wire::ExplainRequest,
     ) -> Result<wire::ExplainResponse, ApiError> {
         let name = &request.call_id;
-        let calls = self.plane.calls();
-        let by_id = CallId::try_new(name).ok().and_then(|id| calls.get(&id));
-        if let Some(record) = by_id.or_else(|| calls.find(CallKey::SipCallId(name))) {
-            return self.explain_record(record).await;
-        }
+        let names = [CallName::Id(name), CallName::Key(CallKey::SipCallId(name))];
+        let found = self.records.find(context, &names).await;
+        let here = match &found {
+            Ok(Some(found)) if found.is_complete => {
+                return self.explain_found(context, found).await;
+            }
+            Ok(Some(found)) => Some(self.explain_found(context, found).await?),
+            Ok(None) | Err(_) => {
+                let name = name.clone();
+                on_blocking_thread(self, move |this| this.explain_challenge(&name)).await?
+            }
+        };
         let asked = Call::protobuf(context, request);
         let replies = self
             .forwarder
             .ask_other_nodes((ADMIN_SERVICE, "Explain"), &asked)
             .await;
         let answers = replies.into_iter().filter_map(|reply| reply.read().ok());
-        let name = name.clone();
-        let here = on_blocking_thread(self, move |this| this.explain_challenge(&name)).await?;
-        // Behind a load balancer, one node may have challenged the call and another may have its record.
+        // Behind a load balancer, one node may have challenged the call and another may have its record. A copy of that
+        // record may still lack the trace, and then explains less.
+        let rank = |answer: &wire::ExplainResponse| {
+            let is_lost = answer.reason == ReasonCode::NodeLost.code();
+            (!answer.call_id.is_empty(), !is_lost, answer.cause.len())
+        };
+        let unknown = || unknown().with("remedy", UNKNOWN_CALL_REMEDY);
         answers
             .chain(here)
-            .max_by_key(|answer: &wire::ExplainResponse| !answer.call_id.is_empty())
-            .ok_or_else(|| unknown().with("remedy", UNKNOWN_CALL_REMEDY))
+            .max_by_key(rank)
+            .ok_or_else(|| found.err().unwrap_or_else(unknown))
     }
 
     /// The record of a call, with its explanation in place of the general texts.
-    pub(crate) async fn explained_call(&self, record: CallRecord) -> Result<wire::Call, ApiError> {
-        let call = call_to_wire(&record);
-        let explained = self.explain_record(record).await?;
-        Ok(wire::Call {
+    pub(crate) async fn explained_call(
+        &self,
+        context: &Context,
+        found: &FoundCall,
+    ) -> Result<wire::Call, ApiError> {
+        let record = &found.call.record;
+        let explained = self
+            .explain_record(record.clone(), found.trace.clone())
+            .await?;
+        let call = wire::Call {
+            node_id: found.call.node_id,
+            region: found.call.region.clone(),
             cause: explained.cause,
             remedy: explained.remedy,
             considered: explained.considered,
-            ..call
+            ..call_to_wire(record)
+        };
+        Ok(match HiddenNumber::of(record, &context.caller) {
+            Some(hidden) => hidden.hide_in_call(call),
+            None => call,
+        })
+    }
+
+    async fn explain_found(
+        &self,
+        context: &Context,
+        found: &FoundCall,
+    ) -> Result<wire::ExplainResponse, ApiError> {
+        let record = &found.call.record;
+        let answer = self
+            .explain_record(record.clone(), found.trace.clone())
+            .await?;
+        Ok(match HiddenNumber::of(record, &context.caller) {
+            Some(hidden) => hidden.hide_in_texts(&answer),
+            None => answer,
         })
     }
 
     /// Explains a call whose peer gave up after the 407. Such a call has a trace, but no record.
     fn explain_challenge(&self, sip_call_id: &str) -> Option<wire::ExplainResponse> {
-        let request = Evidence::read(&self.capture, sip_call_id).challenged_call()?;
+        let request = Evidence::read(self.records.capture(), sip_call_id).challenged_call()?;
         let mut answer = self.dry_run(&self.plane.routing(), &request).ok()?;
         answer.cause.insert_str(
             0,
@@ -69,7 +110,11 @@ impl ExplainService {
         Some(answer)
     }
 
-    async fn explain_record(&self, record: CallRecord) -> Result<wire::ExplainResponse, ApiError> {
+    async fn explain_record(
+        &self,
+        record: CallRecord,
+        trace: Option<Captured>,
+    ) -> Result<wire::ExplainResponse, ApiError> {
         let revision = record.verdict.as_ref().map(|verdict| verdict.revision);
         // A node that is still fetching its journal cannot read past revisions. The record alone must do then.
         let routing = self.routing_at(revision).await.ok();
@@ -77,7 +122,7 @@ impl ExplainService {
             let mut answer = general_explanation(&record);
             if let Some(routing) = routing {
                 this.add_routing(&mut answer, &record, &routing);
-                let evidence = Evidence::read(&this.capture, &record.sip_call_id);
+                let evidence = Evidence::of(trace);
                 Diagnosis::new(&record, routing.catalog(), evidence).amend(&mut answer);
             }
             answer

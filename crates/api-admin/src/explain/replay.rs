@@ -58,7 +58,7 @@ impl ExplainService {
         // Reading a trace costs more than all the rest, and most changes leave the media options alone.
         let offer =
             (media(&before) != media(&after) || record.final_status == Some(488)).then(|| {
-                let traced = Evidence::read(&self.capture, &record.sip_call_id).offer();
+                let traced = Evidence::read(self.records.capture(), &record.sip_call_id).offer();
                 traced.or_else(|| Offer::of_record(record))
             });
         let offer = offer.flatten();

@@ -8,6 +8,7 @@ use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::{Answer, ApiError, Outcome};
+use tandem_call_store::StoredCall;
 use tandem_dispatch::Routing;
 use tandem_model::Revision;
 use tandem_wire::admin as wire;
@@ -15,6 +16,7 @@ use tandem_wire::well_known::Timestamp;
 
 use super::ExplainService;
 use super::replay::changes;
+use crate::call_to_wire::time;
 
 /// The default and the maximum number of listed calls.
 const DEFAULT_LISTED: usize = 100;
@@ -51,11 +53,19 @@ impl ExplainService {
             0 => DEFAULT_LISTED,
             limit => MAX_LISTED.min(limit as usize),
         };
+        let after = {
+            let before = before.clone();
+            on_blocking_thread(self, move |this| this.drafted(&before, request.draft)).await??
+        };
+        let (records, problems) = self
+            .records
+            .to_replay(context, request.since.map(time))
+            .await;
         let here = on_blocking_thread(self, move |this| {
-            let after = this.drafted(&before, request.draft);
-            after.map(|after| this.replay_all(&before, &after, request.since, limit))
+            this.replay_all(&before, &after, records, limit)
         });
-        let mut report = here.await??;
+        let mut report = here.await?;
+        report.problems = problems;
         for reply in self
             .forwarder
             .ask_all_nodes((ADMIN_SERVICE, "WhatIf"), &asked)
@@ -66,6 +76,7 @@ impl ExplainService {
                     report.replayed += part.replayed;
                     report.changed += part.changed;
                     report.calls.extend(part.calls);
+                    report.problems.extend(part.problems);
                 }
                 None => report.unreachable_nodes += 1,
             }
@@ -78,7 +89,7 @@ impl ExplainService {
         &self,
         before: &Routing,
         after: &Routing,
-        since: Option<Timestamp>,
+        records: Vec<StoredCall>,
         limit: usize,
     ) -> wire::WhatIfResponse {
         let catalog = before.catalog();
@@ -86,11 +97,11 @@ impl ExplainService {
             revision: catalog.revision().0,
             ..wire::WhatIfResponse::default()
         };
-        for record in self.plane.calls().all() {
+        for StoredCall {
+            record, node_id, ..
+        } in records
+        {
             let started_at = Some(timestamp(record.times.started));
-            if sort_key(started_at) < sort_key(since) {
-                continue;
-            }
             report.replayed += 1;
             let (before, after) = self.replay(&record, before, after);
             let changes = changes(&before, &after);
@@ -100,7 +111,7 @@ impl ExplainService {
             report.changed += 1;
             report.calls.push(wire::ChangedCall {
                 call_id: record.id.to_string(),
-                node_id: self.plane.node_id(),
+                node_id,
                 started_at,
                 from: record.parties.from.as_str().to_owned(),
                 to: record.parties.to.as_str().to_owned(),

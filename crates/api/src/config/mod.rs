@@ -16,6 +16,7 @@ use tandem_api_base::forward::FORWARD_TIMEOUT;
 use tandem_api_base::key_limits::KeyLimits;
 use tandem_api_livekit::RecordingsConfig;
 use tandem_api_videosdk::VideoSdkKeys;
+use tandem_call_store::StoreConfig;
 use tandem_rooms::Rtc;
 use tandem_signalling::{IceServers, RelayedParticipants, SignallingConfig};
 use tandem_sip_proto::RefusedNetworks;
@@ -48,6 +49,8 @@ pub struct ApiConfig {
     /// Whether responses contain passwords.
     pub reveal_secrets: bool,
     pub recordings: RecordingsConfig,
+    /// The databases of call records.
+    pub records: StoreConfig,
     /// SIP traces of calls.
     pub capture: Capture,
     /// Storage and delivery of all webhook events.

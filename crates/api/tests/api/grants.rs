@@ -41,6 +41,7 @@ const ROWS: [(Needs, &[&str]); 11] = [
             "Explain",
             "ListCalls",
             "GetCall",
+            "GetCallStats",
             "TraceCall",
             "Export",
             "GetSIPAccount",
@@ -96,6 +97,7 @@ const ROWS: [(Needs, &[&str]); 11] = [
             "ClusterRepair",
             "Drain",
             "Undrain",
+            "EraseCalls",
         ],
     ),
     (Needs::Call, &["CreateSIPParticipant"]),
@@ -138,7 +140,7 @@ const ROWS: [(Needs, &[&str]); 11] = [
             "ReadEgress",
         ],
     ),
-    (Needs::Node, &["GetCallerNumber"]),
+    (Needs::Node, &["GetCallerNumber", "FindCallsToErase"]),
 ];
 
 impl Needs {

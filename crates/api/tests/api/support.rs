@@ -148,6 +148,7 @@ impl Servers {
 
                 public_url: None,
             },
+            records: tandem_call_store::StoreConfig::new(dir.path().join("records")),
             capture: tandem_sip_trace::Capture::new(tandem_sip_trace::Bounds::default()),
             webhooks,
             livekit_webhooks: tandem_api::LiveKitWebhooks::default(),

@@ -6,6 +6,7 @@ use tandem_model::{CallId, PhoneNumber, ReasonCode, RoomName, Timestamp};
 
 use super::texts::{TextRange, Texts};
 use crate::query::CallSummary;
+use crate::record::worse_mos;
 use crate::{
     CallDetails, CallKey, CallRecord, CallState, Direction, KeyExchange, MediaReport, Parties,
     Times, VerdictRecord,
@@ -35,6 +36,7 @@ pub(crate) struct CompactRecord {
     notices: Box<[ReasonCode]>,
     former_sip_call_ids: Box<[Box<str>]>,
     details: Box<CallDetails>,
+    is_erased: bool,
 }
 
 /// The concatenated texts of a record.
@@ -85,6 +87,7 @@ impl CompactRecord {
             notices: record.notices.as_slice().into(),
             former_sip_call_ids: record.former_sip_call_ids.as_slice().into(),
             details: Box::new(record.details.clone()),
+            is_erased: false,
         }
     }
 
@@ -102,6 +105,16 @@ impl CompactRecord {
             let notices = std::mem::take(&mut self.notices).into_iter();
             self.notices = notices.chain([reason]).collect();
         }
+    }
+
+    /// Makes the record invisible. Its texts stay in the ring, which can only free the oldest ones.
+    pub(super) fn erase(&mut self) {
+        self.is_erased = true;
+        *self.details = CallDetails::default();
+    }
+
+    pub(super) fn is_erased(&self) -> bool {
+        self.is_erased
     }
 
     pub(super) fn ended(&self) -> Option<Timestamp> {
@@ -155,6 +168,10 @@ impl<'a> Ended<'a> {
             verdict: self.compact.verdict.as_ref(),
             reason: self.compact.reason,
             times: self.compact.times,
+            sip_call_id: self.sip_call_id(),
+            final_status: self.compact.final_status,
+            mos: worse_mos(self.compact.media.as_ref(), &self.compact.details),
+            details: &self.compact.details,
         }
     }
 

@@ -66,43 +66,37 @@ impl EndedCalls {
         Some(expired)
     }
 
-    /// The calls in one of the ring's parts of `size` slots; `None` beyond the last part.
-    pub(crate) fn batch(&self, index: usize, size: usize) -> Option<Vec<CallRecord>> {
-        let calls = self.calls.chunks(size).nth(index)?.iter().flatten();
-        Some(
-            calls
-                .map(|compact| Ended::new(compact, &self.texts).to_record())
-                .collect(),
-        )
+    /// Sets the number of packets that arrived after the end of a call, and returns its record.
+    pub(crate) fn heard_after_end(&mut self, id: &str, packets: u64) -> Option<CallRecord> {
+        self.change(id, |compact| compact.heard_after_end(packets))
     }
 
-    /// Sets the number of packets that arrived after the end of a call, and returns the `Call-ID`.
-    pub(crate) fn heard_after_end(&mut self, id: &str, packets: u64) -> Option<Box<str>> {
-        let (compact, sip_call_id) = self.find_mut(id)?;
-        compact.heard_after_end(packets);
-        Some(sip_call_id)
+    /// Adds an irregularity to a call, and returns its record.
+    pub(crate) fn notice(&mut self, id: &str, reason: ReasonCode) -> Option<CallRecord> {
+        self.change(id, |compact| compact.notice(reason))
     }
 
-    /// Adds an irregularity to a call.
-    pub(crate) fn notice(&mut self, id: &str, reason: ReasonCode) {
-        if let Some((compact, _)) = self.find_mut(id) {
-            compact.notice(reason);
-        }
-    }
-
-    /// Finds a call, and its `Call-ID`.
-    fn find_mut(&mut self, id: &str) -> Option<(&mut CompactRecord, Box<str>)> {
+    fn change(&mut self, id: &str, change: impl FnOnce(&mut CompactRecord)) -> Option<CallRecord> {
         let (before, behind) = self.calls.split_at_mut(self.next);
         // Latest first, because the wanted call has just ended.
         let latest = before.iter_mut().rev().chain(behind.iter_mut().rev());
-        for compact in latest.flatten() {
-            let ended = Ended::new(compact, &self.texts);
-            if ended.id() == id {
-                let sip_call_id = ended.sip_call_id().into();
-                return Some((compact, sip_call_id));
+        let mut kept = latest.flatten().filter(|compact| !compact.is_erased());
+        let compact = kept.find(|compact| Ended::new(compact, &self.texts).id() == id)?;
+        change(compact);
+        Some(Ended::new(compact, &self.texts).to_record())
+    }
+
+    /// Erases the calls from or to a whole number without its leading `+`, and returns them.
+    pub(crate) fn erase(&mut self, number: &str) -> Vec<CallRecord> {
+        let mut erased = Vec::new();
+        for compact in self.calls.iter_mut().flatten() {
+            let call = Ended::new(compact, &self.texts);
+            if !compact.is_erased() && call.summary().has_number(number) {
+                erased.push(call.to_record());
+                compact.erase();
             }
         }
-        None
+        erased
     }
 
     /// All calls, latest first.
@@ -111,6 +105,7 @@ impl EndedCalls {
         let latest = before.iter().rev().chain(behind.iter().rev());
         latest
             .flatten()
+            .filter(|compact| !compact.is_erased())
             .map(|compact| Ended::new(compact, &self.texts))
     }
 

@@ -6,13 +6,17 @@ mod search;
 use std::cmp::Reverse;
 use std::collections::HashMap;
 use std::hash::{BuildHasher, RandomState};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use tandem_model::{CallId, ReasonCode, RoomName, Timestamp};
 
 use crate::ended::EndedCalls;
 use crate::events::{EventSender, RecordSnapshot};
-use crate::{CallEvent, CallFilter, CallKey, CallObserver, CallRecord, CallState, LockoutEvent};
+use crate::sink::OpenState;
+use crate::{
+    CallEvent, CallFilter, CallKey, CallObserver, CallRecord, CallState, LockoutEvent,
+    RecordChange, RecordSink,
+};
 
 /// The default number of ended calls that are kept; the oldest are dropped first.
 pub const ENDED_CALLS: usize = 10_000;
@@ -38,6 +42,7 @@ struct Inner {
     /// Attempts of a flood, which must not displace the refused calls of real peers either.
     flood: Mutex<EndedCalls>,
     events: EventSender,
+    sink: OnceLock<Box<dyn RecordSink>>,
 }
 
 impl Default for CallLog {
@@ -59,6 +64,7 @@ impl CallLog {
                 refused: Mutex::new(EndedCalls::new(refused)),
                 flood: Mutex::new(EndedCalls::new(refused)),
                 events: EventSender::default(),
+                sink: OnceLock::new(),
             }),
         }
     }
@@ -75,6 +81,9 @@ impl CallLog {
     pub fn resume(&self, record: CallRecord) {
         let mut live = self.shard(&record.id);
         self.inner.events.send(CallEvent::Resumed, &record);
+        if record.times.answered.is_some() {
+            self.store(RecordChange::Opened, &record);
+        }
         live.insert(record.id.clone(), Box::new(record));
     }
 
@@ -82,6 +91,18 @@ impl CallLog {
     pub fn hand_over(&self, id: &CallId) {
         if let Some(record) = self.shard(id).remove(id) {
             self.inner.events.send(CallEvent::HandedOver, &record);
+            self.store(RecordChange::HandedOver, &record);
+        }
+    }
+
+    /// Sets the receiver of the records that are to be stored. Only the first call has an effect.
+    pub fn store_in(&self, sink: Box<dyn RecordSink>) {
+        let _ = self.inner.sink.set(sink);
+    }
+
+    fn store(&self, change: RecordChange, record: &CallRecord) {
+        if let Some(sink) = self.inner.sink.get() {
+            sink.record_changed(change, record);
         }
     }
 
@@ -116,7 +137,11 @@ impl CallLog {
             let events = &self.inner.events;
             // The snapshot copies texts, so it is only taken if an event could be sent.
             let before = events.is_enabled().then(|| RecordSnapshot::of(record));
+            let stored = OpenState::of(record);
             change(record);
+            if record.times.answered.is_some() && OpenState::of(record) != stored {
+                self.store(RecordChange::Opened, record);
+            }
             if let Some(event) = before.and_then(|before| before.event_since(record)) {
                 events.send(event, record);
             }
@@ -131,6 +156,7 @@ impl CallLog {
             return;
         };
         self.finish(&mut record, ended, change);
+        self.store(RecordChange::Ended, &record);
         let forgotten = self.ended().push(&record);
         drop(live);
         // Dropped here, so that memory is freed outside the locks.
@@ -146,6 +172,7 @@ impl CallLog {
     ) {
         self.inner.events.send(CallEvent::Began, &record);
         self.finish(&mut record, ended, change);
+        self.store(RecordChange::Refused, &record);
         let forgotten = self.refused().push(&record);
         drop((record, forgotten));
     }
@@ -160,6 +187,7 @@ impl CallLog {
         record.state = CallState::Ended;
         record.times.ended = Some(ended);
         change(&mut record);
+        self.store(RecordChange::Flooded, &record);
         lock(&self.inner.flood).push(&record);
     }
 
@@ -174,6 +202,7 @@ impl CallLog {
             return;
         };
         self.finish(&mut record, ended, change);
+        self.store(RecordChange::Flooded, &record);
         lock(&self.inner.flood).push(&record);
     }
 
@@ -191,13 +220,17 @@ impl CallLog {
 
     /// Adds an irregularity to an ended call.
     pub fn notice_after_end(&self, id: &CallId, reason: ReasonCode) {
-        self.ended().notice(id.as_str(), reason);
+        if let Some(record) = self.ended().notice(id.as_str(), reason) {
+            self.store(RecordChange::Amended, &record);
+        }
     }
 
     /// Sets the number of RTP packets that arrived after the end of a call. Returns the `Call-ID` if the record still
     /// exists.
     pub fn heard_after_end(&self, id: &CallId, packets: u64) -> Option<Box<str>> {
-        self.ended().heard_after_end(id.as_str(), packets)
+        let record = self.ended().heard_after_end(id.as_str(), packets)?;
+        self.store(RecordChange::Amended, &record);
+        Some(record.sip_call_id)
     }
 
     /// The record of a call, live or ended. Takes a linear search over the ended calls.

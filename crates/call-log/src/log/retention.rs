@@ -1,37 +1,43 @@
-//! Work on all records of a node. The SIP thread takes the same locks, so each is held for one batch only.
+//! Work on all records of a node.
 
-use std::collections::HashSet;
+use std::collections::HashMap;
 use std::time::Duration;
 
 use tandem_model::Timestamp;
 
 use super::{CallLog, lock};
-use crate::{CallFilter, CallRecord};
-
-/// The maximum number of ended calls that are copied under one lock.
-const BATCH: usize = 256;
+use crate::CallRecord;
+use crate::query::CallSummary;
 
 impl CallLog {
-    /// Every live, ended and refused call once, in no order. Calls that begin meanwhile may be missing.
-    pub fn all(&self) -> impl Iterator<Item = CallRecord> {
-        let live = self.list(CallFilter::Live, usize::MAX);
-        let listed: HashSet<_> = live.iter().map(|record| record.id.clone()).collect();
-        let batches = self
-            .stores()
-            .flat_map(|store| (0..).map_while(move |index| lock(store).batch(index, BATCH)));
-        // A call that has ended since the live ones were listed would otherwise appear twice.
-        let ended = batches
-            .flatten()
-            .filter(move |record| !listed.contains(&record.id));
-        live.into_iter().chain(ended)
+    /// Adds a call that an earlier process has ended and stored. It causes no event.
+    pub fn recall(&self, record: &CallRecord) {
+        self.ended().push(record);
+    }
+
+    /// Erases the ended calls from or to a whole number without its leading `+`, and returns them.
+    #[must_use]
+    pub fn erase(&self, number: &str) -> Vec<CallRecord> {
+        self.stores()
+            .flat_map(|store| lock(store).erase(number))
+            .collect()
+    }
+
+    /// The number of live calls from or to a whole number without its leading `+`.
+    #[must_use]
+    pub fn live_with(&self, number: &str) -> usize {
+        let count = |shard| {
+            let live: &HashMap<_, Box<CallRecord>> = &lock(shard);
+            live.values()
+                .filter(|call| CallSummary::of(call).has_number(number))
+                .count()
+        };
+        self.inner.live.iter().map(count).sum()
     }
 
     /// Drops the records of calls that ended more than `retention` before `now`.
     pub fn expire(&self, now: Timestamp, retention: Duration) {
-        let nanos = u64::try_from(retention.as_nanos()).unwrap_or(u64::MAX);
-        let limit = Timestamp {
-            unix_nanos: now.unix_nanos.saturating_sub(nanos),
-        };
+        let limit = now.saturating_sub(retention);
         for store in self.stores() {
             // The lock is released after each record, so that a SIP thread never waits for the whole sweep.
             while lock(store).pop_ended_before(limit).is_some() {}
@@ -50,11 +56,11 @@ mod tests {
         let at = |unix_nanos| Timestamp { unix_nanos };
         (0..400).for_each(|time| log.refuse(record(1), at(time), |_| {}));
         log.begin(record(2));
-        assert_eq!(log.all().count(), 301);
+        assert_eq!(log.list(crate::CallFilter::All, usize::MAX).len(), 301);
         log.expire(at(400), Duration::from_nanos(10));
-        assert_eq!(log.all().count(), 11);
+        assert_eq!(log.list(crate::CallFilter::All, usize::MAX).len(), 11);
         log.expire(at(400), Duration::ZERO);
         log.refuse(record(1), at(401), |_| {});
-        assert_eq!(log.all().count(), 2);
+        assert_eq!(log.list(crate::CallFilter::All, usize::MAX).len(), 2);
     }
 }

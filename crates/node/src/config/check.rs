@@ -5,7 +5,9 @@ use std::net::SocketAddr;
 use super::Config;
 use super::duration::format_duration;
 use super::mistakes::Mistakes;
-use super::sections::{Api, Backend, Recordings, Registrar, Role, Rooms, Secrets, Sip, Transport};
+use super::sections::{
+    Api, Backend, Recordings, Records, Registrar, Role, Rooms, Secrets, Sip, Transport,
+};
 
 /// Reports the mistakes in relations between keys.
 pub(super) fn check(config: &Config, mistakes: &mut Mistakes<'_>) {
@@ -24,6 +26,7 @@ pub(super) fn check(config: &Config, mistakes: &mut Mistakes<'_>) {
     check_certificates(config, mistakes);
     check_key_source(&config.secrets, mistakes);
     check_bucket(&config.recordings, mistakes);
+    check_postgres(&config.records, mistakes);
 }
 
 fn check_roles(config: &Config, mistakes: &mut Mistakes<'_>) {
@@ -279,6 +282,15 @@ fn check_key_source(secrets: &Secrets, mistakes: &mut Mistakes<'_>) {
             file.display().to_string()
         );
         mistakes.at_key("secrets.key_env", text);
+    }
+}
+
+fn check_postgres(records: &Records, mistakes: &mut Mistakes<'_>) {
+    if let Err(error) = records.postgres() {
+        let text = format!(
+            "records.postgres_url: {error}: write postgres://USER:PASSWORD@HOST:5432/DATABASE"
+        );
+        mistakes.at_key("records.postgres_url", text);
     }
 }
 

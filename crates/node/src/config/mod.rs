@@ -29,8 +29,8 @@ use self::mistakes::Mistakes;
 pub use self::mistakes::{ConfigError, Mistake, Position};
 use self::schema::Schema;
 use self::sections::{
-    Api, Capture, Cluster, Failover, Grpc, Http, Limits, Metrics, Node, Recordings, Rooms, Rtp,
-    Secrets, Sip, Siprec, Storage, Telemetry, WebRtc, Webhooks,
+    Api, Capture, Cluster, Failover, Grpc, Http, Limits, Metrics, Node, Recordings, Records, Rooms,
+    Rtp, Secrets, Sip, Siprec, Storage, Telemetry, WebRtc, Webhooks,
 };
 
 /// API key of `tandem dev`.
@@ -105,6 +105,8 @@ pub struct Config {
     pub limits: Limits,
     /// Recorded SIP messages and media events, for `tandem call trace` and Homer.
     pub capture: Capture,
+    /// The database of call records, SIP traces and figures.
+    pub records: Records,
     /// Audio recordings. Each node makes and keeps those of its own rooms.
     pub recordings: Recordings,
     /// Data storage.

@@ -44,6 +44,10 @@ pub(super) fn api_config(
             &config.storage,
             config.webhooks.networks(),
         ),
+        records: config
+            .records
+            .to_store(&config.storage, &config.limits, &config.failover)
+            .context("records.postgres_url")?,
         capture: capture.clone(),
         webhooks: config
             .webhooks

@@ -7216,6 +7216,9 @@ pub struct FiguresReply {
     pub origin: u64,
     #[prost(message, repeated, tag = "2")]
     pub rows: ::prost::alloc::vec::Vec<FiguresRow>,
+    /// Why rows may be missing.
+    #[prost(string, repeated, tag = "3")]
+    pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// The sums of one group in one step, for the records of one origin.
 #[derive(Clone, PartialEq, ::prost::Message)]

@@ -127,6 +127,7 @@ impl Query {
             until: self.until.map(to_timestamp),
             limit: self.limit,
             page_token: self.page_token.clone().unwrap_or_default(),
+            ..ListCallsRequest::default()
         }
     }
 }

@@ -15,15 +15,15 @@ pub struct Limits {
     /// Maximum concurrent calls; further ones get 503 with `Retry-After`. By default as many as `rtp.ports` can carry.
     #[schemars(range(min = 1, max = 10_000_000))]
     pub calls: usize,
-    /// Number of records kept of ended calls, the latest ones; 600 bytes are allocated for each at start.
+    /// Number of ended calls, the latest ones, that are kept in memory as well as in the database. Each takes about 1 kB.
     #[schemars(range(min = 0, max = 10_000_000))]
     pub ended_calls: usize,
-    /// Number of records kept of refused calls, with 600 bytes each. The separate limit keeps a network scan from
+    /// Number of refused calls that are kept in memory. The separate limit keeps a network scan from
     /// displacing the records of ended calls.
     #[schemars(range(min = 0, max = 10_000_000))]
     pub refused_calls: usize,
-    /// Time from the end of a call until its record is dropped.
-    #[serde(with = "Between::<SECOND, { 365 * DAY }>")]
+    /// Time from the end of a call until its record is deleted. `records.max_bytes` may delete it earlier.
+    #[serde(with = "Between::<SECOND, { 100 * 365 * DAY }>")]
     pub call_retention: Duration,
 }
 
@@ -33,7 +33,7 @@ impl Default for Limits {
             calls: Rtp::default().ports.pairs(),
             ended_calls: tandem_call_log::ENDED_CALLS,
             refused_calls: tandem_call_log::REFUSED_CALLS,
-            call_retention: Duration::from_secs(7 * 24 * 60 * 60),
+            call_retention: tandem_call_store::Retention::default().calls,
         }
     }
 }

@@ -1,0 +1,66 @@
+//! Deals with the calls that an earlier or a lost process has left.
+
+use std::collections::HashSet;
+use std::time::Duration;
+
+use tandem_call_log::{CallLog, CallQuery};
+use tandem_call_store::{CallStore, Scope, Search, Table};
+use tandem_control_plane::ControlPlane;
+use tokio::time::{Instant, MissedTickBehavior, interval_at};
+
+use super::other_nodes::OtherNodes;
+use super::service::known_here;
+
+/// The time that failover gets to continue a call or to report its end. Its re-INVITE alone may take 8 s.
+const FAILOVER_TIME: Duration = Duration::from_secs(15);
+const CHECK_INTERVAL: Duration = Duration::from_secs(5);
+/// The number of ended calls that return to memory at a start.
+const RECALLED_CALLS: usize = 1_000;
+
+/// Gives a record to each answered call whose process is lost, unless a node continues it or has its end. Runs until it
+/// is aborted.
+///
+/// Failover reports most of these calls itself. It cannot if it is off, or if a call ended just before the crash.
+pub(super) async fn close_abandoned_calls(
+    store: CallStore,
+    calls: CallLog,
+    others: OtherNodes,
+    max_outage: Duration,
+) {
+    let mut checks = interval_at(Instant::now() + FAILOVER_TIME, CHECK_INTERVAL);
+    checks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    loop {
+        checks.tick().await;
+        let abandoned = store.abandoned(max_outage + FAILOVER_TIME).await;
+        if abandoned.is_empty() {
+            continue;
+        }
+        let keys: Vec<_> = abandoned.iter().map(|call| call.key()).collect();
+        let (here, elsewhere) =
+            tokio::join!(known_here(&store, &calls, keys.clone()), others.known(keys));
+        let known: HashSet<String> = here
+            .into_iter()
+            .chain(elsewhere)
+            .map(|key| key.call_id)
+            .collect();
+        let (known, lost) = abandoned
+            .into_iter()
+            .partition(|call| known.contains(&call.key().call_id));
+        if let Err(error) = store.close_abandoned(lost, known).await {
+            tracing::debug!(%error, "abandoned calls stay open until the next check");
+        }
+    }
+}
+
+/// Brings the latest calls of this node back to memory, for the interfaces that read only that.
+pub(super) async fn recall_latest_calls(store: CallStore, plane: ControlPlane) {
+    let latest = Search::new(Table::Calls, &CallQuery::default(), None, RECALLED_CALLS);
+    let mut calls = store.reader(Scope::All).await.search(latest).await;
+    calls.sort_by_key(|call| call.record.times.ended);
+    // Another node may have a better record than an estimated one.
+    calls.retain(|call| call.node_id == plane.node_id() && !call.record.is_end_estimated());
+    calls.retain(|call| call.record.times.ended < Some(store.opened_at()));
+    for call in calls {
+        plane.calls().recall(&call.record);
+    }
+}

@@ -1,0 +1,184 @@
+//! Sends each entry of the outbox to a second node within its regions.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::{Duration, Instant};
+
+use futures::future::join_all;
+use tandem_call_store::{Copies, is_for_all_databases};
+use tandem_model::Residency;
+use tandem_telemetry::instruments;
+use tandem_wire::internal as wire;
+use tandem_wire::internal::record_entry::Change;
+use tokio::time::sleep;
+
+use super::other_nodes::{OtherNode, OtherNodes};
+
+/// The pause while no node can take the entries, or while the outbox cannot be read.
+const RETRY_INTERVAL: Duration = Duration::from_millis(500);
+/// How long a node that has failed to take entries is passed over. A node of an older release always fails.
+const PENALTY: Duration = Duration::from_secs(5);
+
+pub(super) struct Sender {
+    copies: Copies,
+    others: OtherNodes,
+    holders: Holders,
+    /// The nodes that are passed over, and until when.
+    penalties: BTreeMap<u64, Instant>,
+}
+
+impl Sender {
+    pub(super) fn new(copies: Copies, others: OtherNodes) -> Self {
+        Self {
+            copies,
+            others,
+            holders: Holders::default(),
+            penalties: BTreeMap::new(),
+        }
+    }
+
+    /// Runs until it is aborted.
+    pub(super) async fn run(mut self) {
+        loop {
+            match self.copies.next().await {
+                Ok(mut uncopied) => {
+                    self.send_all(std::mem::take(&mut uncopied.entries)).await;
+                    self.copies.confirm(&uncopied);
+                }
+                Err(error) => {
+                    tracing::debug!(%error, "call records could not be read for their copies");
+                    self.copies.set_stalled(true);
+                    sleep(RETRY_INTERVAL).await;
+                }
+            }
+        }
+    }
+
+    async fn send_all(&mut self, mut entries: Vec<wire::RecordEntry>) {
+        while !entries.is_empty() {
+            let mut others = self.others.all();
+            if others.is_empty() {
+                return;
+            }
+            self.penalties.retain(|_, until| *until > Instant::now());
+            others.retain(|other| other.is_alive && !self.penalties.contains_key(&other.id));
+            // Waiting costs nothing while no entry could be sent anyway.
+            let must_wait = others.is_empty() && !self.copies.is_backlogged();
+            self.copies.set_stalled(must_wait);
+            if must_wait {
+                sleep(RETRY_INTERVAL).await;
+            } else {
+                entries = self.send(entries, &others).await;
+            }
+        }
+    }
+
+    /// Returns the entries whose holder has failed.
+    async fn send(
+        &mut self,
+        entries: Vec<wire::RecordEntry>,
+        others: &[OtherNode],
+    ) -> Vec<wire::RecordEntry> {
+        if self.holders.update(others) {
+            tracing::debug!("the copies of call records have another holder");
+            self.copies.reopen_calls();
+        }
+        let by_holder = self.holders.distribute(entries, others);
+        let requests = by_holder
+            .iter()
+            .map(|(node, entries)| self.others.copy(*node, entries.clone()));
+        let outcomes = join_all(requests).await;
+        let mut failed = Vec::new();
+        for ((node, entries), outcome) in by_holder.into_iter().zip(outcomes) {
+            if let Err(status) = outcome {
+                tracing::debug!(node, code = ?status.code(), "copies of call records were not taken");
+                self.penalties.insert(node, Instant::now() + PENALTY);
+                failed.extend(entries);
+            }
+        }
+        failed
+    }
+}
+
+/// The holder for each residency that entries have had; `None` while no node within it can be one.
+#[derive(Default)]
+struct Holders(BTreeMap<Vec<String>, Option<u64>>);
+
+impl Holders {
+    /// Chooses again among these nodes, and returns whether a holder has changed.
+    fn update(&mut self, others: &[OtherNode]) -> bool {
+        let mut has_changed = false;
+        for (residency, holder) in &mut self.0 {
+            let chosen = choose(residency, others);
+            has_changed |= std::mem::replace(holder, chosen) != chosen;
+        }
+        has_changed
+    }
+
+    fn distribute(
+        &mut self,
+        entries: Vec<wire::RecordEntry>,
+        others: &[OtherNode],
+    ) -> BTreeMap<u64, Vec<wire::RecordEntry>> {
+        let mut by_holder = BTreeMap::<u64, Vec<_>>::new();
+        for entry in entries {
+            let holder = *self
+                .0
+                .entry(entry.residency.clone())
+                .or_insert_with(|| choose(&entry.residency, others));
+            if is_for_all_databases(&entry) {
+                for holder in self.0.values().flatten().collect::<BTreeSet<_>>() {
+                    by_holder.entry(*holder).or_default().push(entry.clone());
+                }
+            } else if let Some(holder) = holder {
+                by_holder.entry(holder).or_default().push(entry);
+            } else if matches!(entry.change, Some(Change::Ended(_))) {
+                instruments::records("without-copy", 1);
+            }
+        }
+        by_holder
+    }
+}
+
+fn choose(residency: &[String], others: &[OtherNode]) -> Option<u64> {
+    let residency = Residency::from_names(residency).ok()?;
+    let holder = others
+        .iter()
+        .find(|other| residency.allows(other.region.as_ref()))?;
+    Some(holder.id)
+}
+
+#[cfg(test)]
+mod tests {
+    use tandem_model::Region;
+
+    use super::*;
+
+    #[test]
+    fn copies_stay_within_their_regions() {
+        let others = [(2, "us"), (3, "uk")].map(|(id, region)| OtherNode {
+            id,
+            region: Region::try_new(region).ok(),
+            is_alive: true,
+        });
+        let ended = |regions: &[&str]| wire::RecordEntry {
+            residency: regions.iter().map(ToString::to_string).collect(),
+            change: Some(Change::Ended(wire::StoredRecord::default())),
+            ..Default::default()
+        };
+        let sign_of_life = wire::RecordEntry::default();
+        let entries = vec![
+            ended(&[]),
+            ended(&["eu", "uk"]),
+            ended(&["eu"]),
+            sign_of_life.clone(),
+        ];
+        let mut holders = Holders::default();
+        let expected = [
+            (2, vec![ended(&[]), sign_of_life.clone()]),
+            (3, vec![ended(&["eu", "uk"]), sign_of_life]),
+        ];
+        assert_eq!(holders.distribute(entries, &others), expected.into());
+        assert!(!holders.update(&others));
+        assert!(holders.update(&others[1..]));
+    }
+}

@@ -1,0 +1,154 @@
+//! Keeps hidden numbers from tokens that may only read.
+
+use prost::Message;
+use tandem_api_base::auth::{Caller, Grant};
+use tandem_call_log::{CallRecord, Direction};
+use tandem_wire::admin as wire;
+
+/// The characters at the end of a number that stay, as in the name of its participant.
+const SHOWN_CHARS: usize = 4;
+/// Shorter numbers are not looked for in other texts, where they would match parts of times and ids.
+const MIN_SEARCHED_LEN: usize = 7;
+
+/// Whether the requester must not learn hidden numbers.
+pub(crate) fn hides_numbers(caller: &Caller) -> bool {
+    caller.check(Grant::SipAdmin).is_err()
+}
+
+/// The number of a call's peer, which the requester must not learn.
+pub(crate) struct HiddenNumber {
+    /// Without a leading `+`.
+    number: String,
+    direction: Direction,
+}
+
+impl HiddenNumber {
+    /// `None` if the number is not hidden, or if the requester may see it.
+    pub(crate) fn of(record: &CallRecord, caller: &Caller) -> Option<Self> {
+        (record.details.is_number_hidden && hides_numbers(caller)).then(|| Self {
+            number: record
+                .peer_number()
+                .as_str()
+                .trim_start_matches('+')
+                .to_owned(),
+            direction: record.direction,
+        })
+    }
+
+    pub(crate) fn hide_in_call(&self, call: wire::Call) -> wire::Call {
+        let mut call = self.hide_in_texts(&call);
+        // The URI may spell the number in another way.
+        let (number, uri) = match self.direction {
+            Direction::Inbound => (&mut call.from, &mut call.from_uri),
+            Direction::Outbound => (&mut call.to, &mut call.to_uri),
+        };
+        *number = self.masked();
+        uri.clear();
+        call
+    }
+
+    /// Leaves only the first line and the `CSeq` of each message. Any other field may have the number in any spelling.
+    pub(crate) fn hide_in_trace(&self, trace: &mut wire::CallTrace) {
+        for entry in &mut trace.entries {
+            if let Some(wire::trace_entry::What::Message(message)) = &mut entry.what {
+                message.octets = outline(&message.octets).into_bytes();
+                message.fields.retain(|field| field.name == "CSeq");
+            }
+        }
+        *trace = self.hide_in_texts(trace);
+    }
+
+    /// Masks the number in every text of a message, so that no new field can forget it.
+    pub(crate) fn hide_in_texts<M: Message + Default + Clone>(&self, message: &M) -> M {
+        if self.number.len() < MIN_SEARCHED_LEN {
+            return message.clone();
+        }
+        // The mask has the length of the number, so the lengths in the encoded message stay right.
+        let original = message.encode_to_vec();
+        let mut octets = original.clone();
+        let mask = self.masked();
+        for at in memchr::memmem::find_iter(&original, &self.number) {
+            octets[at..at + mask.len()].copy_from_slice(mask.as_bytes());
+        }
+        M::decode(octets.as_slice()).unwrap_or_default()
+    }
+
+    /// As many octets as the number has. A short number shows nothing.
+    fn masked(&self) -> String {
+        let hidden = self.number.len().saturating_sub(SHOWN_CHARS);
+        let shown = self
+            .number
+            .get(hidden..)
+            .filter(|_| self.number.len() >= MIN_SEARCHED_LEN);
+        let shown = shown.unwrap_or_default();
+        "*".repeat(self.number.len() - shown.len()) + shown
+    }
+}
+
+fn outline(message: &[u8]) -> String {
+    let text = String::from_utf8_lossy(message);
+    let mut lines = text.lines();
+    let first = lines.next().unwrap_or_default();
+    let first = match first.split_once(' ') {
+        Some((method, _)) if !method.starts_with("SIP/") => {
+            format!("{method} sip:hidden@anonymous.invalid SIP/2.0")
+        }
+        Some(_) | None => first.to_owned(),
+    };
+    let is_cseq = |line: &&str| {
+        line.get(..5)
+            .is_some_and(|name| name.eq_ignore_ascii_case("CSeq:"))
+    };
+    format!(
+        "{first}\r\n{}\r\n\r\n",
+        lines.find(is_cseq).unwrap_or_default()
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn hidden(number: &str) -> HiddenNumber {
+        HiddenNumber {
+            number: number.to_owned(),
+            direction: Direction::Inbound,
+        }
+    }
+
+    #[test]
+    fn number_is_masked_in_every_text() {
+        let call = hidden("15550199").hide_in_call(wire::Call {
+            from: "+15550199".to_owned(),
+            from_uri: "sip:1-555-0199@carrier".to_owned(),
+            to: "+15550100".to_owned(),
+            cause: "The rule takes +15550199.".to_owned(),
+            ..Default::default()
+        });
+        let shown = [&call.from, &call.from_uri, &call.to, &call.cause];
+        assert_eq!(
+            shown,
+            ["****0199", "", "+15550100", "The rule takes +****0199."]
+        );
+    }
+
+    #[test]
+    fn short_number_shows_nothing() {
+        let call = |from: &str| {
+            hidden(from).hide_in_call(wire::Call {
+                from: from.to_owned(),
+                ..Default::default()
+            })
+        };
+        assert_eq!(call("101").from, "***");
+    }
+
+    #[test]
+    fn message_keeps_only_method_and_sequence() {
+        let bye = b"BYE sip:030123@a SIP/2.0\r\nP-Asserted-Identity: <tel:+4930123>\r\ncseq: 2 BYE\r\n\r\n";
+        assert_eq!(
+            outline(bye),
+            "BYE sip:hidden@anonymous.invalid SIP/2.0\r\ncseq: 2 BYE\r\n\r\n"
+        );
+    }
+}

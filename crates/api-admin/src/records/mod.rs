@@ -1,0 +1,204 @@
+//! The records of calls as one node has them: the latest in memory, and all in its databases.
+
+mod erasure;
+pub(crate) mod exchange;
+mod hidden;
+mod stats;
+
+use std::collections::HashSet;
+
+use tandem_api_base::context::Context;
+use tandem_api_base::{ApiError, Code};
+use tandem_call_log::{CallFilter, CallPosition, CallQuery, CallRecord, CallState};
+use tandem_call_store::{CallName, CallStore, Reader, Scope, Search, StoredCall, Table};
+use tandem_control_plane::ControlPlane;
+use tandem_model::{CallId, Timestamp};
+use tandem_sip_trace::{Capture, Captured};
+
+pub(crate) use self::erasure::ErasureService;
+pub(crate) use self::hidden::{HiddenNumber, hides_numbers};
+pub(crate) use self::stats::StatsService;
+
+/// The most records of one table and database that what-if replays, the latest ones. They take 2 kB of memory each.
+const MAX_REPLAYED: usize = 50_000;
+
+/// A call with all that this node has of it.
+pub(crate) struct FoundCall {
+    pub(crate) call: StoredCall,
+    pub(crate) trace: Option<Captured>,
+    /// Whether no other node can know more: its end is no estimate, and it is no copy that still lacks the trace.
+    pub(crate) is_complete: bool,
+}
+
+/// Reads memory and databases as one.
+#[derive(Clone)]
+pub(crate) struct Records {
+    plane: ControlPlane,
+    store: CallStore,
+    capture: Capture,
+}
+
+impl Records {
+    pub(crate) fn new(plane: ControlPlane, store: CallStore, capture: Capture) -> Self {
+        Self {
+            plane,
+            store,
+            capture,
+        }
+    }
+
+    pub(crate) fn capture(&self) -> &Capture {
+        &self.capture
+    }
+
+    pub(crate) fn store(&self) -> &CallStore {
+        &self.store
+    }
+
+    /// Only the asking node reads PostgreSQL, because all nodes share it.
+    pub(crate) async fn reader(&self, context: &Context) -> Reader {
+        let scope = if context.is_forwarded {
+            Scope::Node
+        } else {
+            Scope::All
+        };
+        self.store.reader(scope).await
+    }
+
+    /// The call that the first fitting name means.
+    ///
+    /// # Errors
+    /// `unavailable` if none is found while a database fails, because that one may have the call.
+    pub(crate) async fn find(
+        &self,
+        context: &Context,
+        names: &[CallName<'_>],
+    ) -> Result<Option<FoundCall>, ApiError> {
+        let mut found = names.iter().find_map(|name| self.in_memory(*name));
+        let mut trace = found
+            .as_ref()
+            .and_then(|call| self.capture.read_call(call.record.sip_call_ids()));
+        let is_live = found
+            .as_ref()
+            .is_some_and(|call| call.record.state != CallState::Ended);
+        if trace.is_none() && !is_live {
+            let mut reader = self.reader(context).await;
+            for name in names {
+                if found.is_none() {
+                    found = reader.find(*name).await;
+                }
+            }
+            match (&found, reader.problems().first()) {
+                (Some(call), _) => trace = self.trace_of_ended(&call.record, &mut reader).await,
+                (None, Some(problem)) => return Err(ApiError::new(Code::Unavailable, problem)),
+                (None, None) => {}
+            }
+        }
+        Ok(found.map(|call| FoundCall {
+            is_complete: !call.record.is_end_estimated()
+                && (trace.is_some() || call.node_id == self.plane.node_id()),
+            call,
+            trace,
+        }))
+    }
+
+    async fn trace_of_ended(&self, record: &CallRecord, reader: &mut Reader) -> Option<Captured> {
+        let stored = reader.trace(record).await;
+        stored.or_else(|| self.capture.read_call(record.sip_call_ids()))
+    }
+
+    fn in_memory(&self, name: CallName<'_>) -> Option<StoredCall> {
+        let record = match name {
+            CallName::Id(id) => self.plane.calls().get(&CallId::try_new(id).ok()?),
+            CallName::Key(key) => self.plane.calls().find(key),
+        };
+        record.map(|record| self.own(record))
+    }
+
+    /// At least the latest `limit` matching calls of a table before a position, in no order.
+    ///
+    /// Memory has the live calls, those of floods, and the latest ones while a database fails. Without a reader, only
+    /// memory is searched.
+    pub(crate) async fn search(
+        &self,
+        reader: Option<&mut Reader>,
+        table: Table,
+        query: &CallQuery<'_>,
+        before: Option<CallPosition<'_>>,
+        limit: usize,
+    ) -> Vec<StoredCall> {
+        let recent = match table {
+            _ if query.node.is_some_and(|node| node != self.plane.node_id()) => Vec::new(),
+            Table::Calls => self.plane.calls().search(query, before, limit),
+            Table::Refused => self.plane.calls().search_refused(query, before, limit),
+        };
+        let listed: HashSet<CallId> = recent
+            .iter()
+            .filter(|record| !record.is_end_estimated())
+            .map(|record| record.id.clone())
+            .collect();
+        let mut calls = match reader {
+            Some(reader) => {
+                reader
+                    .search(Search::new(table, query, before, limit))
+                    .await
+            }
+            None => Vec::new(),
+        };
+        calls.retain(|call| !listed.contains(&call.record.id));
+        calls.extend(recent.into_iter().map(|record| self.own(record)));
+        calls
+    }
+
+    /// The calls that began since a time and that this node replays for what-if, and why some may be missing.
+    ///
+    /// These are its live calls, its own records without the copies, and at the asking node those in PostgreSQL.
+    pub(crate) async fn to_replay(
+        &self,
+        context: &Context,
+        since: Option<Timestamp>,
+    ) -> (Vec<StoredCall>, Vec<String>) {
+        let live = self.plane.calls().list(CallFilter::Live, usize::MAX);
+        let mut calls: Vec<_> = live.into_iter().map(|record| self.own(record)).collect();
+        let mut problems = Vec::new();
+        let query = CallQuery {
+            since,
+            ..CallQuery::default()
+        };
+        let scopes = if context.is_forwarded {
+            &[Scope::Node][..]
+        } else {
+            &[Scope::Node, Scope::Shared]
+        };
+        for scope in scopes {
+            let mut reader = self.store.reader(*scope).await;
+            for table in Table::ALL {
+                let found = reader
+                    .search(Search::new(table, &query, None, MAX_REPLAYED))
+                    .await
+                    .into_iter();
+                calls.extend(
+                    found.filter(|call| {
+                        *scope == Scope::Shared || call.origin == self.store.origin()
+                    }),
+                );
+            }
+            problems.extend_from_slice(reader.problems());
+        }
+        // A call that has ended meanwhile was read twice.
+        let mut seen = HashSet::new();
+        calls.retain(|call| {
+            Some(call.record.times.started) >= since && seen.insert(call.record.id.clone())
+        });
+        (calls, problems)
+    }
+
+    fn own(&self, record: CallRecord) -> StoredCall {
+        StoredCall {
+            record,
+            node_id: self.plane.node_id(),
+            region: self.store.region().to_owned(),
+            origin: self.store.origin(),
+        }
+    }
+}

@@ -1,0 +1,190 @@
+//! The thread that applies the outbox to one database, and deletes what has expired there.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use crossbeam_channel::{Receiver, RecvTimeoutError};
+use tandem_wire::internal as wire;
+use tokio::sync::watch;
+
+use crate::database::{self, Sweep};
+use crate::local::LocalFile;
+use crate::outbox::{OutboxFile, is_for_all_databases};
+use crate::progress::{Place, Progress};
+use crate::sql::{Server, Sql};
+use crate::{Retention, StoreError};
+
+/// How long entries are collected unless somebody waits for them, and the pause after a failure. Larger transactions
+/// write fewer pages for each record.
+const INTERVAL: Duration = Duration::from_secs(1);
+const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
+/// The longest statement that PostgreSQL is given for writing.
+const WRITE_TIMEOUT: Duration = Duration::from_secs(30);
+/// The least time between two repairs, each of which leaves a file. A failing disk must not be filled with them.
+const REPAIR_INTERVAL: Duration = Duration::from_secs(3_600);
+/// The niceness of the thread. Entries can wait on disk, and calls cannot.
+const NICENESS: i32 = 10;
+
+/// The database of an applier.
+pub(crate) enum Target {
+    Local {
+        file: LocalFile,
+        origin: u64,
+        /// Whether it also takes the entries that other nodes have meant for PostgreSQL.
+        is_only_database: bool,
+    },
+    Postgres(Server),
+}
+
+impl Target {
+    fn place(&self) -> Place {
+        match self {
+            Self::Local { .. } => Place::Local,
+            Self::Postgres(_) => Place::Postgres,
+        }
+    }
+
+    fn takes(&self, entry: &wire::RecordEntry) -> bool {
+        is_for_all_databases(entry)
+            || match self {
+                Self::Local {
+                    is_only_database, ..
+                } => *is_only_database || !entry.is_for_postgres,
+                Self::Postgres(_) => entry.is_for_postgres,
+            }
+    }
+
+    fn open(&self, must_repair: bool) -> Result<Box<dyn Sql>, StoreError> {
+        match self {
+            Self::Local { file, origin, .. } if must_repair => Ok(Box::new(file.repair(*origin)?)),
+            Self::Local { file, origin, .. } => Ok(Box::new(file.for_writing(*origin)?)),
+            Self::Postgres(server) => {
+                let mut postgres = server.connect(WRITE_TIMEOUT)?;
+                database::migrate(&mut postgres)?;
+                Ok(Box::new(postgres))
+            }
+        }
+    }
+}
+
+pub(crate) struct Applier {
+    target: Target,
+    outbox: OutboxFile,
+    retention: Retention,
+    progress: Arc<Progress>,
+    sql: Option<Box<dyn Sql>>,
+    sweep: Option<Sweep>,
+    next_sweep: Instant,
+    next_repair: Instant,
+}
+
+impl Applier {
+    pub(crate) fn new(
+        target: Target,
+        outbox: OutboxFile,
+        retention: Retention,
+        progress: Arc<Progress>,
+    ) -> Self {
+        Self {
+            target,
+            outbox,
+            retention,
+            progress,
+            sql: None,
+            sweep: None,
+            next_sweep: Instant::now(),
+            next_repair: Instant::now(),
+        }
+    }
+
+    /// Creates the tables, so that they exist before the first search.
+    pub(crate) fn prepare(&mut self) {
+        let opened = self.target.open(false).map(|sql| self.sql = Some(sql));
+        self.report(opened);
+    }
+
+    /// Runs until the sender of `running` is dropped.
+    pub(crate) fn run(mut self, wake: &Receiver<()>, running: &watch::Receiver<()>) {
+        // On Linux this changes only the calling thread. If it fails, the thread keeps its priority.
+        let _ = rustix::process::nice(NICENESS);
+        while running.has_changed().is_ok() {
+            let worked = self.work();
+            let has_more = worked == Ok(true);
+            if running.has_changed().is_ok() {
+                self.report(worked.map(drop));
+            }
+            if !has_more && wake.recv_timeout(INTERVAL) == Err(RecvTimeoutError::Disconnected) {
+                return;
+            }
+        }
+    }
+
+    fn report(&self, outcome: Result<(), StoreError>) {
+        if outcome == Err(StoreError::Damaged) {
+            self.progress.see_damage();
+        }
+        self.progress.report(self.target.place(), outcome);
+    }
+
+    /// Returns whether more work waits. After an error the connection is dropped, which rolls its transaction back.
+    fn work(&mut self) -> Result<bool, StoreError> {
+        let must_repair = self.must_repair();
+        let mut sql = match self.sql.take().filter(|_| !must_repair) {
+            Some(sql) => sql,
+            None => self.target.open(must_repair)?,
+        };
+        let has_entries = self.apply(&mut *sql)?;
+        let has_deletions = self.sweep(&mut *sql)?;
+        self.sql = Some(sql);
+        Ok(has_entries || has_deletions)
+    }
+
+    fn must_repair(&mut self) -> bool {
+        let may_repair = self.target.place() == Place::Local && Instant::now() >= self.next_repair;
+        let must_repair = may_repair && self.progress.take_damage();
+        if must_repair {
+            self.next_repair = Instant::now() + REPAIR_INTERVAL;
+        }
+        must_repair
+    }
+
+    /// Returns whether the read has left entries that existed before it.
+    fn apply(&self, sql: &mut dyn Sql) -> Result<bool, StoreError> {
+        let place = self.target.place();
+        let state = self.progress.state();
+        let head = state.positions.head;
+        if state.position(place) >= head {
+            return Ok(false);
+        }
+        // Not passed on as damage, which would make this thread repair the database.
+        let rows = self.outbox.read(state.position(place), head);
+        let rows =
+            rows.map_err(|error| StoreError::Other(format!("records/outbox.db: {error}")))?;
+        let last = rows.last().map_or(head, |row| row.sequence);
+        let entries = rows.into_iter().flat_map(|row| row.entries);
+        let entries: Vec<_> = entries.filter(|entry| self.target.takes(entry)).collect();
+        if !entries.is_empty() {
+            database::apply(sql, &entries)?;
+        }
+        self.progress.advance(|positions| match place {
+            Place::Postgres => positions.postgres = last,
+            Place::Local | Place::Outbox => positions.local = last,
+        });
+        Ok(last < head)
+    }
+
+    /// Returns whether the sweep goes on.
+    fn sweep(&mut self, sql: &mut dyn Sql) -> Result<bool, StoreError> {
+        if self.sweep.is_none() && Instant::now() >= self.next_sweep {
+            self.next_sweep = Instant::now() + SWEEP_INTERVAL;
+            self.sweep = Some(Sweep::begin(sql, self.retention, tandem_telemetry::now())?);
+        }
+        // Taken, so that a step that fails does not fail again before every batch of entries.
+        if let Some(mut sweep) = self.sweep.take()
+            && !sweep.step(sql)?
+        {
+            self.sweep = Some(sweep);
+        }
+        Ok(self.sweep.is_some())
+    }
+}

@@ -1,0 +1,114 @@
+//! The stored form of a record's details.
+
+use std::time::Duration;
+
+use tandem_call_log::{
+    CallDetails, DialAttempt, Impairment, QualitySample, SentQuality, TransferRecord,
+};
+use tandem_model::{CountryCode, Residency, Timestamp};
+use tandem_wire::internal as wire;
+
+use super::{optional, status, text};
+
+pub(super) fn encode(details: &CallDetails) -> wire::StoredDetails {
+    let step = |started: Timestamp, target: &str, status: Option<u16>| wire::StoredStep {
+        started_unix_nanos: started.unix_nanos,
+        target: target.to_owned(),
+        status: status.unwrap_or(0).into(),
+    };
+    let attempts = details.attempts.iter();
+    let transfers = details.transfers.iter();
+    let attributes = details.attributes.iter();
+    wire::StoredDetails {
+        from_uri: text(details.from_uri.as_deref()),
+        to_uri: text(details.to_uri.as_deref()),
+        is_number_hidden: details.is_number_hidden,
+        country: text(details.country.as_ref().map(CountryCode::as_str)),
+        api_key: text(details.api_key.as_deref()),
+        agent: text(details.agent.as_deref()),
+        first_word_nanos: details
+            .first_word
+            .and_then(|time| time.as_nanos().try_into().ok()),
+        residency: details.residency.names(),
+        attempts: attempts
+            .map(|one| step(one.started, &one.target, one.status))
+            .collect(),
+        transfers: transfers
+            .map(|one| step(one.started, &one.target, one.status))
+            .collect(),
+        attributes: attributes
+            .map(|(name, value)| (name.to_string(), value.to_string()))
+            .collect(),
+        sent_quality: details.sent_quality.map(|sent| wire::StoredSentQuality {
+            packets_lost: sent.packets_lost,
+            jitter_ms: sent.jitter_ms,
+            round_trip_ms: sent.round_trip_ms,
+            mos: sent.mos,
+        }),
+        quality: details.quality.iter().map(encode_sample).collect(),
+    }
+}
+
+/// `None` if the residency is malformed.
+pub(super) fn decode(stored: &wire::StoredDetails) -> Option<CallDetails> {
+    let started = |step: &wire::StoredStep| Timestamp {
+        unix_nanos: step.started_unix_nanos,
+    };
+    let attempts = stored.attempts.iter().map(|step| DialAttempt {
+        started: started(step),
+        target: step.target.as_str().into(),
+        status: status(step.status),
+    });
+    let transfers = stored.transfers.iter().map(|step| TransferRecord {
+        started: started(step),
+        target: step.target.as_str().into(),
+        status: status(step.status),
+    });
+    let attributes = stored.attributes.iter();
+    Some(CallDetails {
+        from_uri: optional(&stored.from_uri),
+        to_uri: optional(&stored.to_uri),
+        is_number_hidden: stored.is_number_hidden,
+        country: CountryCode::try_new(&stored.country).ok(),
+        api_key: optional(&stored.api_key),
+        agent: optional(&stored.agent),
+        first_word: stored.first_word_nanos.map(Duration::from_nanos),
+        residency: Residency::from_names(&stored.residency).ok()?,
+        attempts: attempts.collect(),
+        transfers: transfers.collect(),
+        attributes: attributes
+            .map(|(name, value)| (name.as_str().into(), value.as_str().into()))
+            .collect(),
+        sent_quality: stored.sent_quality.map(|sent| SentQuality {
+            packets_lost: sent.packets_lost,
+            jitter_ms: sent.jitter_ms,
+            round_trip_ms: sent.round_trip_ms,
+            mos: sent.mos,
+        }),
+        quality: stored.quality.iter().map(decode_sample).collect(),
+    })
+}
+
+fn encode_sample(sample: &QualitySample) -> wire::StoredQualitySample {
+    let impairment = |one: Impairment| wire::StoredImpairment {
+        loss: one.loss,
+        jitter_ms: one.jitter_ms,
+    };
+    wire::StoredQualitySample {
+        offset_millis: sample.offset.as_millis().try_into().unwrap_or(u64::MAX),
+        received: sample.received.map(impairment),
+        sent: sample.sent.map(impairment),
+    }
+}
+
+fn decode_sample(stored: &wire::StoredQualitySample) -> QualitySample {
+    let impairment = |one: wire::StoredImpairment| Impairment {
+        loss: one.loss,
+        jitter_ms: one.jitter_ms,
+    };
+    QualitySample {
+        offset: Duration::from_millis(stored.offset_millis),
+        received: stored.received.map(impairment),
+        sent: stored.sent.map(impairment),
+    }
+}

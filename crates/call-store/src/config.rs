@@ -1,0 +1,116 @@
+//! The settings of the store.
+
+use std::fmt;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use tandem_model::Region;
+
+use crate::StoreError;
+
+pub(crate) const DAY: Duration = Duration::from_secs(24 * 60 * 60);
+
+/// Where and for how long a node keeps records.
+#[derive(Clone, Debug)]
+pub struct StoreConfig {
+    /// The folder of the outbox and of the node's own database. It is created if it is missing.
+    pub dir: PathBuf,
+    /// The database of the whole cluster, if it has one.
+    pub postgres: Option<PostgresConfig>,
+    /// The same for both databases.
+    pub retention: Retention,
+    /// How long a silent node's calls may still be taken over. Their ends are estimated only afterwards.
+    pub max_outage: Duration,
+}
+
+impl StoreConfig {
+    /// SQLite in this folder, with the default retention.
+    #[must_use]
+    pub fn new(dir: PathBuf) -> Self {
+        Self {
+            dir,
+            postgres: None,
+            retention: Retention::default(),
+            max_outage: Duration::from_secs(60),
+        }
+    }
+}
+
+/// When records are deleted. The oldest go first.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Retention {
+    /// From the end of a call; 90 days by default.
+    pub calls: Duration,
+    /// For the SIP traces of calls that ended normally; a day by default. Zero stores none.
+    pub traces: Duration,
+    /// For the SIP traces of other calls; a week by default. Zero stores none.
+    pub failed_traces: Duration,
+    /// The approximate size of one database; 20 GB by default.
+    pub max_bytes: u64,
+}
+
+impl Default for Retention {
+    fn default() -> Self {
+        Self {
+            calls: 90 * DAY,
+            traces: DAY,
+            failed_traces: 7 * DAY,
+            max_bytes: 20_000_000_000,
+        }
+    }
+}
+
+impl Retention {
+    /// A trace has the numbers too, so it never outlives its record.
+    pub(crate) fn of_trace(&self, has_failed: bool) -> Duration {
+        let wanted = if has_failed {
+            self.failed_traces
+        } else {
+            self.traces
+        };
+        wanted.min(self.calls)
+    }
+}
+
+/// A PostgreSQL database. `Debug` hides its password.
+#[derive(Clone)]
+pub struct PostgresConfig {
+    pub(crate) server: tokio_postgres::Config,
+    pub(crate) location: Option<Region>,
+}
+
+impl PostgresConfig {
+    /// Reads a connection URL as libpq does. Records that are bound to regions go there only if `location` is among these.
+    ///
+    /// Without `sslmode`, the connection is not encrypted. `require`, `verify-ca` and `verify-full` all check the
+    /// server's certificate and name against the system's authorities.
+    ///
+    /// # Errors
+    /// If the URL is malformed, or has no host or no user. The error does not quote it.
+    pub fn new(url: &str, location: Option<Region>) -> Result<Self, StoreError> {
+        // The library knows only `require`, and leaves the checks to rustls, which always makes both.
+        let url = url.replace("sslmode=verify-full", "sslmode=require");
+        let url = url.replace("sslmode=verify-ca", "sslmode=require");
+        let mut server: tokio_postgres::Config = url.parse()?;
+        if server.get_hosts().is_empty() || server.get_user().is_none() {
+            return Err(StoreError::Other(
+                "the host or the user is missing".to_owned(),
+            ));
+        }
+        // `prefer` would refuse the self-signed certificate that Debian's server has by default.
+        if server.get_ssl_mode() == tokio_postgres::config::SslMode::Prefer {
+            server.ssl_mode(tokio_postgres::config::SslMode::Disable);
+        }
+        server.application_name("tandem");
+        Ok(Self { server, location })
+    }
+}
+
+impl fmt::Debug for PostgresConfig {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut shown = formatter.debug_struct("PostgresConfig");
+        shown
+            .field("location", &self.location)
+            .finish_non_exhaustive()
+    }
+}

@@ -1,0 +1,104 @@
+//! The outbox as the sender and the holder of copies see it. The API carries the entries between nodes.
+
+use std::time::Duration;
+
+use tandem_wire::internal as wire;
+
+use crate::outbox::{OutboxFile, is_for_all_databases};
+use crate::progress::{Place, State};
+use crate::{CallStore, StoreError};
+
+/// How long PostgreSQL may take for an entry before a second node gets it too. With the writer's interval and a far
+/// node, the entry is safe within a second.
+const POSTGRES_GRACE: Duration = Duration::from_millis(400);
+
+/// Entries of this node that no other place has yet.
+#[derive(Debug)]
+pub struct Uncopied {
+    /// In their order. It may be empty.
+    pub entries: Vec<wire::RecordEntry>,
+    last_row: u64,
+}
+
+/// Sends and keeps copies. Clones share the position, so only one task may send.
+#[derive(Clone)]
+pub struct Copies {
+    store: CallStore,
+    outbox: OutboxFile,
+}
+
+impl Copies {
+    pub(crate) fn new(store: CallStore, outbox: OutboxFile) -> Self {
+        Self { store, outbox }
+    }
+
+    /// Keeps the entries of another node. They are on disk when this returns.
+    ///
+    /// # Errors
+    /// If the outbox cannot be written.
+    pub async fn keep(&self, entries: Vec<wire::RecordEntry>) -> Result<(), StoreError> {
+        self.store.append(entries, true).await.map(drop)
+    }
+
+    /// Waits for the entries that follow the last confirmed ones. They are at most about 2 MiB.
+    ///
+    /// # Errors
+    /// If the outbox cannot be read.
+    pub async fn next(&self) -> Result<Uncopied, StoreError> {
+        let progress = &self.store.progress;
+        let has_more = |state: &State| state.positions.copied < state.positions.head;
+        progress.wait(Duration::MAX, has_more).await;
+        let head = progress.state().positions.head;
+        if self.store.databases.has_postgres() {
+            let is_settled = |state: &State| {
+                state.positions.postgres >= head || state.failures.contains_key(&Place::Postgres)
+            };
+            progress.wait(POSTGRES_GRACE, is_settled).await;
+        }
+        let positions = progress.state().positions;
+        let outbox = self.outbox.clone();
+        let read = tokio::task::spawn_blocking(move || outbox.read(positions.copied, head));
+        let rows = read
+            .await
+            .map_err(|error| StoreError::Other(error.to_string()))??;
+        let last_row = rows.last().map_or(head, |row| row.sequence);
+        let mut entries = Vec::new();
+        for row in rows.into_iter().filter(|row| !row.is_copy) {
+            let is_in_postgres = row.sequence <= positions.postgres;
+            entries.extend(
+                row.entries
+                    .into_iter()
+                    .filter(|entry| needs_copy(entry, is_in_postgres)),
+            );
+        }
+        Ok(Uncopied { entries, last_row })
+    }
+
+    /// Notes that these entries need no further attempt.
+    pub fn confirm(&self, uncopied: &Uncopied) {
+        self.store
+            .progress
+            .advance(|positions| positions.copied = uncopied.last_row);
+    }
+
+    /// Writes all answered calls again, for a holder that lacks them.
+    pub fn reopen_calls(&self) {
+        self.store.progress.reopen_calls();
+    }
+
+    /// Says whether the sender is waiting for a holder, so that a shutdown does not wait for the sender.
+    pub fn set_stalled(&self, is_stalled: bool) {
+        self.store.progress.set_copying_stalled(is_stalled);
+    }
+
+    /// Whether so much waits that the sender must go on without a holder.
+    #[must_use]
+    pub fn is_backlogged(&self) -> bool {
+        self.store.progress.state().is_backlogged
+    }
+}
+
+/// Signs of life and deletions are also for the entries that the holder has in its own database.
+fn needs_copy(entry: &wire::RecordEntry, is_in_postgres: bool) -> bool {
+    is_for_all_databases(entry) || !(entry.is_for_postgres && is_in_postgres)
+}

@@ -1,0 +1,103 @@
+//! Sorts entries by table, so that each statement runs once for all of them.
+
+use std::collections::BTreeMap;
+
+use tandem_wire::internal as wire;
+use tandem_wire::internal::record_entry::Change;
+
+use super::Table;
+use super::calls::NewCalls;
+use super::figures::FigureChanges;
+use super::open_calls::OpenCallChanges;
+use super::traces::NewTraces;
+use crate::StoreError;
+use crate::sql::{Sql, Value};
+
+const PUT_RECORDING: &str = "INSERT INTO recordings (id, room, call_id, started_ns, node_id, origin, entry) \
+    VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT (id) DO UPDATE \
+    SET node_id = excluded.node_id, origin = excluded.origin, entry = excluded.entry";
+
+/// The changes of consecutive entries.
+pub(super) struct Batch<'a> {
+    calls: NewCalls,
+    refused: NewCalls,
+    open_calls: OpenCallChanges<'a>,
+    traces: NewTraces,
+    figures: FigureChanges,
+    /// By id; `None` for a deleted one.
+    recordings: BTreeMap<&'a str, Option<Vec<Value>>>,
+}
+
+impl<'a> Batch<'a> {
+    pub(super) fn of(entries: &'a [wire::RecordEntry]) -> Self {
+        let mut batch = Self {
+            calls: NewCalls::new(Table::Calls),
+            refused: NewCalls::new(Table::Refused),
+            open_calls: OpenCallChanges::default(),
+            traces: NewTraces::default(),
+            figures: FigureChanges::default(),
+            recordings: BTreeMap::new(),
+        };
+        for entry in entries {
+            if let Some(writer) = &entry.writer {
+                batch.add(writer, entry);
+            }
+        }
+        batch
+    }
+
+    fn add(&mut self, writer: &'a wire::RecordWriter, entry: &'a wire::RecordEntry) {
+        self.open_calls.saw(writer, entry.unix_nanos);
+        match &entry.change {
+            Some(Change::Opened(record)) => self.open_calls.open(writer, record),
+            Some(Change::HandedOver(key)) => self.open_calls.hand_over(writer, key),
+            Some(Change::Ended(record)) => {
+                self.open_calls.end(writer, record);
+                self.calls.add(writer, record);
+            }
+            Some(Change::Refused(record)) => {
+                self.open_calls.end(writer, record);
+                self.refused.add(writer, record);
+            }
+            Some(Change::Trace(trace)) => self.traces.add(trace, entry.unix_nanos),
+            Some(Change::Peak(peak)) => self.figures.add_peak(writer, peak, entry.unix_nanos),
+            Some(Change::Recording(recording)) => {
+                self.recordings
+                    .insert(&recording.id, Some(recording_values(writer, recording)));
+            }
+            Some(Change::DeletedRecording(id)) => {
+                self.recordings.insert(id, None);
+            }
+            Some(Change::ErasedNumber(_)) | None => {}
+        }
+    }
+
+    pub(super) fn write(mut self, sql: &mut dyn Sql) -> Result<(), StoreError> {
+        self.calls.write(sql, &mut self.figures)?;
+        self.refused.write(sql, &mut self.figures)?;
+        self.open_calls.write(sql)?;
+        self.traces.write(sql)?;
+        self.figures.write(sql)?;
+        let deleted = self
+            .recordings
+            .iter()
+            .filter(|(_, values)| values.is_none());
+        let deleted: Vec<_> = deleted.map(|(id, _)| vec![Value::from(*id)]).collect();
+        sql.execute_each("DELETE FROM recordings WHERE id = $1", &deleted)?;
+        let kept: Vec<_> = self.recordings.into_values().flatten().collect();
+        sql.execute_each(PUT_RECORDING, &kept)?;
+        Ok(())
+    }
+}
+
+fn recording_values(writer: &wire::RecordWriter, recording: &wire::StoredRecording) -> Vec<Value> {
+    vec![
+        recording.id.as_str().into(),
+        Value::key(&recording.room),
+        recording.call_id.as_str().into(),
+        recording.started_unix_nanos.into(),
+        writer.node_id.into(),
+        writer.origin.into(),
+        recording.json.as_str().into(),
+    ]
+}

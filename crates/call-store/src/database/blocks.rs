@@ -1,0 +1,76 @@
+//! The blocks of SQLite's indexes.
+//!
+//! An insert into an ordinary index of numbers changes a random page of 4 kB, and a record has five such keys. Here each
+//! index begins with the number of a block, so that the inserts of some thousand calls share a few pages.
+
+use std::ops::RangeInclusive;
+
+use super::{StoredCall, Table};
+use crate::StoreError;
+use crate::sql::Sql;
+
+/// The calls after which a block is closed. Ten million calls then need about 1,200 look-ups for a search.
+const BLOCK_CALLS: u64 = 8_192;
+
+const ADD: &str = "INSERT INTO blocks VALUES ($1, $2, $3, $4, $5) ON CONFLICT (name, block) DO UPDATE SET \
+    calls = calls + excluded.calls, first_started_ns = min(first_started_ns, excluded.first_started_ns), \
+    last_started_ns = max(last_started_ns, excluded.last_started_ns)";
+
+pub(super) struct Block {
+    pub(super) number: u64,
+    /// The latest start of its calls, in Unix nanoseconds.
+    pub(super) last_started: u64,
+}
+
+/// Returns the block for these calls.
+pub(super) fn reserve(
+    sql: &mut dyn Sql,
+    table: Table,
+    calls: &[&StoredCall],
+) -> Result<u64, StoreError> {
+    let open =
+        "SELECT block + (calls >= $2) FROM blocks WHERE name = $1 ORDER BY block DESC LIMIT 1";
+    let block = sql
+        .number(open, &[table.name().into(), BLOCK_CALLS.into()])?
+        .unwrap_or(0);
+    let starts = calls.iter().map(|call| call.record.times.started);
+    let values = vec![
+        table.name().into(),
+        block.into(),
+        (calls.len() as u64).into(),
+        starts.clone().min().into(),
+        starts.max().into(),
+    ];
+    sql.execute(ADD, values)?;
+    Ok(block)
+}
+
+/// The blocks that may have calls which started in this time, those with the latest calls first.
+pub(super) fn within(
+    sql: &mut dyn Sql,
+    table: Table,
+    started: &RangeInclusive<u64>,
+) -> Result<Vec<Block>, StoreError> {
+    let rows = sql.query(
+        "SELECT block, last_started_ns FROM blocks WHERE name = $1 AND last_started_ns >= $2 \
+         AND first_started_ns <= $3 ORDER BY last_started_ns DESC",
+        &[
+            table.name().into(),
+            (*started.start()).into(),
+            (*started.end()).into(),
+        ],
+    )?;
+    let blocks = rows.iter().map(|row| Block {
+        number: row.number(0),
+        last_started: row.number(1),
+    });
+    Ok(blocks.collect())
+}
+
+pub(super) fn remove_empty(sql: &mut dyn Sql, table: Table) -> Result<(), StoreError> {
+    let name = table.name();
+    let remove = format!(
+        "DELETE FROM blocks WHERE name = $1 AND NOT EXISTS (SELECT 1 FROM {name} WHERE {name}.block = blocks.block)"
+    );
+    sql.execute(&remove, vec![name.into()]).map(drop)
+}

@@ -1,0 +1,116 @@
+//! Inserts records, so that each call has one and counts once in the figures.
+
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+
+use tandem_model::{CallId, ReasonCode, Timestamp};
+use tandem_wire::internal as wire;
+
+use super::columns::COLUMNS;
+use super::figures::FigureChanges;
+use super::{StoredCall, Table, blocks, key_values};
+use crate::sql::{Dialect, Sql, Value, placeholders};
+use crate::{StoreError, codec};
+
+/// Records for one table.
+pub(super) struct NewCalls {
+    table: Table,
+    /// Sorted, so that two nodes which write the same calls lock them in the same order.
+    calls: BTreeMap<(Timestamp, CallId), StoredCall>,
+}
+
+impl NewCalls {
+    pub(super) fn new(table: Table) -> Self {
+        Self {
+            table,
+            calls: BTreeMap::new(),
+        }
+    }
+
+    pub(super) fn add(&mut self, writer: &wire::RecordWriter, stored: &wire::StoredRecord) {
+        let Some(record) = codec::record::decode(stored) else {
+            tracing::warn!(
+                node = writer.node_id,
+                "a malformed call record was left out"
+            );
+            return;
+        };
+        let key = (record.times.started, record.id.clone());
+        let call = StoredCall {
+            record,
+            node_id: writer.node_id,
+            region: writer.region.clone(),
+            origin: writer.origin,
+        };
+        match self.calls.entry(key) {
+            Entry::Vacant(place) => drop(place.insert(call)),
+            Entry::Occupied(mut earlier) if replaces(&call) => drop(earlier.insert(call)),
+            Entry::Occupied(_) => {}
+        }
+    }
+
+    pub(super) fn write(
+        self,
+        sql: &mut dyn Sql,
+        figures: &mut FigureChanges,
+    ) -> Result<(), StoreError> {
+        let mut known = self.insert(sql, self.calls.values().collect(), figures)?;
+        known.retain(|call| replaces(call));
+        let delete = format!(
+            "DELETE FROM {} WHERE started_ns = $1 AND call_id = $2 RETURNING {}",
+            self.table.name(),
+            StoredCall::COLUMNS,
+        );
+        let keys = known
+            .iter()
+            .map(|call| key_values(&codec::record::key(&call.record)));
+        let replaced = sql.query_each(&delete, &keys.collect::<Vec<_>>())?;
+        for earlier in replaced.iter().filter_map(StoredCall::read) {
+            figures.remove_call(self.table, &earlier);
+        }
+        self.insert(sql, known, figures)?;
+        Ok(())
+    }
+
+    /// Returns the calls that have a record already.
+    fn insert<'a>(
+        &self,
+        sql: &mut dyn Sql,
+        calls: Vec<&'a StoredCall>,
+        figures: &mut FigureChanges,
+    ) -> Result<Vec<&'a StoredCall>, StoreError> {
+        if calls.is_empty() {
+            return Ok(calls);
+        }
+        let mut names: Vec<&str> = COLUMNS.iter().map(|(name, _)| *name).collect();
+        let mut block = None;
+        if sql.dialect() == Dialect::Sqlite {
+            names.push("block");
+            block = Some(blocks::reserve(sql, self.table, &calls)?);
+        }
+        let insert = format!(
+            "INSERT INTO {} ({}) VALUES ({}) ON CONFLICT (started_ns, call_id) DO NOTHING",
+            self.table.name(),
+            names.join(", "),
+            placeholders(names.len()),
+        );
+        let values = |call: &&StoredCall| {
+            let values = COLUMNS.iter().map(|(_, value)| value(call));
+            values.chain(block.map(Value::from)).collect()
+        };
+        let inserted = sql.execute_each(&insert, &calls.iter().map(values).collect::<Vec<_>>())?;
+        let mut known = Vec::new();
+        for (call, rows) in calls.into_iter().zip(inserted) {
+            match rows {
+                0 => known.push(call),
+                _ => figures.add_call(self.table, call),
+            }
+        }
+        Ok(known)
+    }
+}
+
+/// A node that has seen the end knows more than one that has only missed the call's node.
+fn replaces(call: &StoredCall) -> bool {
+    call.record.reason != Some(ReasonCode::NodeLost)
+}

@@ -1,0 +1,70 @@
+//! The columns of a record. They are for searches and for people: Tandem reads a record back from the column `record`.
+
+use prost::Message as _;
+use tandem_call_log::CallRecord;
+use tandem_model::{AccountId, CountryCode, DispatchRuleId, ReasonCode, RoomName, TrunkId};
+
+use super::StoredCall;
+use crate::codec;
+use crate::sql::Value;
+
+type Column = (&'static str, fn(&StoredCall) -> Value);
+
+/// docs/records.md describes each.
+#[rustfmt::skip]
+pub(super) const COLUMNS: [Column; 31] = [
+    ("started_ns", |call| call.record.times.started.into()),
+    ("call_id", |call| call.record.id.as_str().into()),
+    ("sip_call_id", |call| Value::key(&call.record.sip_call_id)),
+    ("direction", |call| call.record.direction.name().into()),
+    ("from_number", |call| Value::key(call.record.parties.from.as_str())),
+    ("to_number", |call| Value::key(call.record.parties.to.as_str())),
+    ("from_uri", |call| call.record.details.from_uri.as_deref().into()),
+    ("to_uri", |call| call.record.details.to_uri.as_deref().into()),
+    ("number_is_hidden", |call| call.record.details.is_number_hidden.into()),
+    ("country", |call| call.record.details.country.as_ref().map(CountryCode::as_str).into()),
+    ("trunk_id", |call| call.record.trunk().map(TrunkId::as_str).into()),
+    ("rule_id", |call| rule(&call.record).into()),
+    ("account_id", |call| call.record.account().map(AccountId::as_str).into()),
+    ("api_key", |call| call.record.details.api_key.as_deref().into()),
+    ("room", |call| call.record.room.as_ref().map(RoomName::as_str).into()),
+    ("identity", |call| call.record.identity.as_deref().map(Value::key).into()),
+    ("agent", |call| call.record.details.agent.as_deref().into()),
+    ("ringing_ns", |call| call.record.times.ringing.into()),
+    ("answered_ns", |call| call.record.times.answered.into()),
+    ("ended_ns", |call| call.record.times.ended.unwrap_or(call.record.times.started).into()),
+    ("duration_ms", |call| duration_millis(&call.record).into()),
+    ("end_is_estimated", |call| call.record.is_end_estimated().into()),
+    ("final_status", |call| call.record.final_status.map(u64::from).into()),
+    ("reason", |call| call.record.reason.map(ReasonCode::code).into()),
+    ("q850_cause", |call| call.record.q850_cause().map(u64::from).into()),
+    ("mos", |call| call.record.mos().map(|mos| Value::Real(mos.into())).into()),
+    ("attributes", |call| attributes(&call.record).into()),
+    ("node_id", |call| call.node_id.into()),
+    ("region", |call| call.region.as_str().into()),
+    ("origin", |call| call.origin.into()),
+    ("record", |call| Value::Blob(codec::record::encode(&call.record).encode_to_vec().into())),
+];
+
+fn rule(record: &CallRecord) -> Option<&str> {
+    record
+        .verdict
+        .as_ref()?
+        .rule
+        .as_ref()
+        .map(DispatchRuleId::as_str)
+}
+
+fn duration_millis(record: &CallRecord) -> u64 {
+    let duration = record.times.duration().unwrap_or_default();
+    duration.as_millis().try_into().unwrap_or(u64::MAX)
+}
+
+/// A JSON object; `None` if it would be empty.
+fn attributes(record: &CallRecord) -> Option<Value> {
+    let attributes = record.details.attributes.iter();
+    let object: serde_json::Map<_, _> = attributes
+        .map(|(name, value)| (name.to_string(), (**value).into()))
+        .collect();
+    (!object.is_empty()).then(|| Value::Text(serde_json::Value::Object(object).to_string()))
+}

@@ -1,0 +1,56 @@
+//! Removes the calls of one person. The figures stay, because they have no numbers.
+
+use tandem_wire::internal as wire;
+use tandem_wire::internal::record_entry::Change;
+
+use super::{Table, key_values, read_key};
+use crate::StoreError;
+use crate::sql::{Dialect, Sql, Value};
+
+/// The number that this entry erases.
+pub(super) fn number(entry: &wire::RecordEntry) -> Option<&str> {
+    let Some(Change::ErasedNumber(number)) = &entry.change else {
+        return None;
+    };
+    Some(number)
+}
+
+/// The calls from or to a whole number, which has no leading `+`.
+pub(crate) fn keys_of_number(
+    sql: &mut dyn Sql,
+    number: &str,
+) -> Result<Vec<wire::RecordKey>, StoreError> {
+    let mut keys = Vec::new();
+    for table in Table::ALL.map(Table::name) {
+        let in_any_block = match sql.dialect() {
+            Dialect::Sqlite => {
+                format!("AND block IN (SELECT block FROM blocks WHERE name = '{table}')")
+            }
+            Dialect::Postgres => String::new(),
+        };
+        for party in ["from_number", "to_number"] {
+            let select = format!(
+                "SELECT started_ns, call_id FROM {table} WHERE ltrim({party}, '+') = $1 {in_any_block}"
+            );
+            keys.extend(
+                sql.query(&select, &[Value::key(number)])?
+                    .iter()
+                    .map(read_key),
+            );
+        }
+    }
+    Ok(keys)
+}
+
+pub(super) fn erase(sql: &mut dyn Sql, number: &str) -> Result<(), StoreError> {
+    let keys: Vec<_> = keys_of_number(sql, number)?
+        .iter()
+        .map(key_values)
+        .collect();
+    tracing::debug!(calls = keys.len(), dialect = ?sql.dialect(), "the calls of a number are erased");
+    for table in ["calls", "refused_calls", "traces"] {
+        let delete = format!("DELETE FROM {table} WHERE started_ns = $1 AND call_id = $2");
+        sql.execute_each(&delete, &keys)?;
+    }
+    Ok(())
+}

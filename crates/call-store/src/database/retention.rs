@@ -1,0 +1,155 @@
+//! Deletes what is too old or takes too much space.
+//!
+//! Each limit becomes a time before which rows are deleted. So several nodes can sweep one database at once, and together
+//! delete no more than one would.
+
+use std::time::Duration;
+
+use tandem_model::Timestamp;
+
+use super::{Table, blocks};
+use crate::config::DAY;
+use crate::period::{HOUR, MINUTE, MINUTES_KEPT};
+use crate::sql::{Dialect, Sql};
+use crate::{Dimension, Retention, StoreError};
+
+/// The most rows that one step deletes, so that new records never wait long.
+const STEP_ROWS: u64 = 5_000;
+/// The most records of refused calls that belong to no trunk and no account.
+const MAX_STRANGERS: u64 = 20_000;
+const STRANGERS: &str = "trunk_id IS NULL AND account_id IS NULL";
+/// The least time for which the figures of hours are kept: a year and the month to compare with.
+const HOURS_KEPT: Duration = DAY.saturating_mul(400);
+/// The percentage of `max_bytes` for each table, and an estimate of the octets of one row with its indexes.
+const SHARES: [(&str, u64, &str); 3] = [
+    ("calls", 70, "2 * length(record) + 400"),
+    ("refused_calls", 5, "2 * length(record) + 400"),
+    ("traces", 20, "length(trace) * 5 / 4 + 100"),
+];
+
+/// The deletions that remain of one sweep.
+pub(crate) struct Sweep {
+    /// Each is a table and a condition.
+    deletions: Vec<(&'static str, String)>,
+}
+
+impl Sweep {
+    /// Deletes old figures at once, and plans the rest.
+    pub(crate) fn begin(
+        sql: &mut dyn Sql,
+        retention: Retention,
+        now: Timestamp,
+    ) -> Result<Self, StoreError> {
+        let before = |age: Duration| now.saturating_sub(age).unix_nanos;
+        let mut deletions = Vec::new();
+        for table in Table::ALL {
+            let limit = before(retention.calls);
+            deletions.push((
+                table.name(),
+                format!("started_ns < {limit} AND ended_ns < {limit}"),
+            ));
+        }
+        for has_failed in [false, true] {
+            let limit = before(retention.of_trace(has_failed));
+            deletions.push((
+                "traces",
+                format!(
+                    "has_failed = {} AND written_ns < {limit}",
+                    u8::from(has_failed)
+                ),
+            ));
+        }
+        if let Some(limit) = start_after(sql, "refused_calls", STRANGERS, MAX_STRANGERS)? {
+            deletions.push((
+                "refused_calls",
+                format!("{STRANGERS} AND started_ns <= {limit}"),
+            ));
+        }
+        if size(sql)? > retention.max_bytes {
+            deletions.extend(beyond_shares(sql, retention.max_bytes)?);
+        }
+        let minutes_kept = Duration::from_secs(MINUTES_KEPT + HOUR);
+        delete_figures(sql, MINUTE, before(minutes_kept))?;
+        delete_figures(sql, HOUR, before(HOURS_KEPT.max(retention.calls)))?;
+        Ok(Self { deletions })
+    }
+
+    /// Deletes some rows, and returns whether the sweep is done.
+    pub(crate) fn step(&mut self, sql: &mut dyn Sql) -> Result<bool, StoreError> {
+        while let Some((table, condition)) = self.deletions.last() {
+            let delete = format!(
+                "DELETE FROM {table} WHERE (started_ns, call_id) IN \
+                 (SELECT started_ns, call_id FROM {table} WHERE {condition} LIMIT {STEP_ROWS}) RETURNING started_ns",
+            );
+            let deleted = sql.query(&delete, &[])?.len() as u64;
+            if deleted == STEP_ROWS {
+                return Ok(false);
+            }
+            self.deletions.pop();
+        }
+        if sql.dialect() == Dialect::Sqlite {
+            Table::ALL
+                .into_iter()
+                .try_for_each(|table| blocks::remove_empty(sql, table))?;
+        }
+        Ok(true)
+    }
+}
+
+/// The octets in use. PostgreSQL's figure includes the space of deleted rows, so it only says when to look closer.
+fn size(sql: &mut dyn Sql) -> Result<u64, StoreError> {
+    let select = match sql.dialect() {
+        Dialect::Sqlite => {
+            "SELECT (page_count - freelist_count) * page_size FROM pragma_page_count, pragma_freelist_count, pragma_page_size"
+        }
+        Dialect::Postgres => {
+            "SELECT pg_total_relation_size('calls') + pg_total_relation_size('refused_calls') + pg_total_relation_size('traces')"
+        }
+    };
+    Ok(sql.number(select, &[])?.unwrap_or(0))
+}
+
+fn beyond_shares(
+    sql: &mut dyn Sql,
+    max_bytes: u64,
+) -> Result<Vec<(&'static str, String)>, StoreError> {
+    let mut deletions = Vec::new();
+    for (table, percent, row_bytes) in SHARES {
+        let mean = format!(
+            "SELECT CAST(avg(bytes) AS BIGINT) FROM \
+             (SELECT {row_bytes} AS bytes FROM {table} ORDER BY started_ns DESC LIMIT 1000) AS latest"
+        );
+        let Some(row_bytes) = sql.number(&mean, &[])? else {
+            continue;
+        };
+        if let Some(limit) =
+            start_after(sql, table, "1 = 1", max_bytes / 100 * percent / row_bytes)?
+        {
+            tracing::debug!(table, "the oldest rows are deleted for records.max_bytes");
+            deletions.push((table, format!("started_ns <= {limit}")));
+        }
+    }
+    Ok(deletions)
+}
+
+/// The start of the call that follows the latest `count` ones; `None` if there are no more than those.
+fn start_after(
+    sql: &mut dyn Sql,
+    table: &str,
+    condition: &str,
+    count: u64,
+) -> Result<Option<u64>, StoreError> {
+    let select = format!(
+        "SELECT started_ns FROM {table} WHERE {condition} ORDER BY started_ns DESC LIMIT 1 OFFSET $1"
+    );
+    sql.number(&select, &[count.into()])
+}
+
+fn delete_figures(sql: &mut dyn Sql, step: u64, before_nanos: u64) -> Result<(), StoreError> {
+    let before = before_nanos / 1_000_000_000;
+    let lists =
+        Dimension::ALL.map(|dimension| vec![step.into(), dimension.name().into(), before.into()]);
+    let delete =
+        "DELETE FROM figures WHERE step_seconds = $1 AND dimension = $2 AND start_seconds < $3";
+    sql.execute_each(delete, &lists).map(drop)
+}

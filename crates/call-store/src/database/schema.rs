@@ -1,0 +1,33 @@
+//! Creates and updates the tables.
+
+use crate::StoreError;
+use crate::sql::{Dialect, Sql};
+
+/// A migration only adds tables, indexes and columns with a default, because older nodes go on using the database.
+const SQLITE: [&str; 1] = [include_str!("../../migrations/sqlite/1.sql")];
+const POSTGRES: [&str; 1] = [include_str!("../../migrations/postgres/1.sql")];
+
+/// The key of the advisory lock under which nodes migrate one at a time: "tandem" in ASCII.
+const MIGRATION_LOCK: u64 = 0x7461_6e64_656d;
+
+/// Runs the migrations that the database lacks.
+pub(crate) fn migrate(sql: &mut dyn Sql) -> Result<(), StoreError> {
+    super::begin(sql)?;
+    let migrations = match sql.dialect() {
+        Dialect::Sqlite => SQLITE,
+        Dialect::Postgres => {
+            sql.script(&format!("SELECT pg_advisory_xact_lock({MIGRATION_LOCK})"))?;
+            POSTGRES
+        }
+    };
+    sql.script("CREATE TABLE IF NOT EXISTS migrations (version BIGINT PRIMARY KEY)")?;
+    let current = sql.number("SELECT max(version) FROM migrations", &[])?;
+    for (version, migration) in (1..).zip(migrations) {
+        if Some(version) > current {
+            tracing::debug!(version, dialect = ?sql.dialect(), "the tables of call records are migrated");
+            sql.script(migration)?;
+            sql.execute("INSERT INTO migrations VALUES ($1)", vec![version.into()])?;
+        }
+    }
+    sql.script("COMMIT")
+}

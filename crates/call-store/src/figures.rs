@@ -1,0 +1,296 @@
+//! What a call adds to the figures, and the ratios that follow from the sums.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use tandem_call_log::CallRecord;
+use tandem_model::{CountryCode, DispatchRuleId, ReasonCode, TrunkId};
+use tandem_wire::internal as wire;
+
+/// Final statuses that come from a person and not from the network: absent, busy, gave up, or declined (ITU-T E.425).
+const STATUSES_OF_PEOPLE: [u16; 5] = [480, 486, 487, 600, 603];
+
+/// A way to group calls.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Dimension {
+    /// One group.
+    All,
+    /// By the id of the trunk.
+    Trunk,
+    /// By the id of the dispatch rule.
+    Rule,
+    /// By the country of the peer's number.
+    Country,
+    /// By the region of the gateway.
+    Region,
+    /// By the reason code of the end.
+    Reason,
+    /// By the name of the agent.
+    Agent,
+}
+
+impl Dimension {
+    pub(crate) const ALL: [Self; 7] = [
+        Self::All,
+        Self::Trunk,
+        Self::Rule,
+        Self::Country,
+        Self::Region,
+        Self::Reason,
+        Self::Agent,
+    ];
+
+    /// The name in requests and in the table `figures`.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::All => "all",
+            Self::Trunk => "trunk",
+            Self::Rule => "rule",
+            Self::Country => "country",
+            Self::Region => "region",
+            Self::Reason => "reason",
+            Self::Agent => "agent",
+        }
+    }
+
+    /// The dimension with this name.
+    #[must_use]
+    pub fn of_name(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|one| one.name() == name)
+    }
+
+    fn key<'a>(self, record: &'a CallRecord, region: &'a str) -> Option<&'a str> {
+        match self {
+            Self::All => None,
+            Self::Trunk => record.trunk().map(TrunkId::as_str),
+            Self::Rule => record
+                .verdict
+                .as_ref()?
+                .rule
+                .as_ref()
+                .map(DispatchRuleId::as_str),
+            Self::Country => record.details.country.as_ref().map(CountryCode::as_str),
+            Self::Region => Some(region),
+            Self::Reason => record.reason.map(ReasonCode::code),
+            Self::Agent => record.details.agent.as_deref(),
+        }
+    }
+}
+
+/// The calls that are counted together. Groups are split by trunk and direction, so that a query can ask for one.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) struct Group<'a> {
+    pub(crate) dimension: &'a str,
+    pub(crate) key: &'a str,
+    pub(crate) trunk: &'a str,
+    pub(crate) direction: &'a str,
+}
+
+impl<'a> Group<'a> {
+    /// The group of a call that a gateway in `region` has handled.
+    pub(crate) fn of(dimension: Dimension, record: &'a CallRecord, region: &'a str) -> Self {
+        // The total is not split, so that its peak is that of all trunks together.
+        let trunk = record.trunk().filter(|_| dimension != Dimension::All);
+        Self {
+            dimension: dimension.name(),
+            key: dimension.key(record, region).unwrap_or_default(),
+            trunk: trunk.map_or("", TrunkId::as_str),
+            direction: record.direction.name(),
+        }
+    }
+}
+
+/// A column of the table `figures`.
+#[derive(Clone, Copy)]
+enum Sum {
+    Attempts,
+    Answered,
+    Effective,
+    DurationMillis,
+    PddMicros,
+    PddCalls,
+    MosThousandths,
+    MosCalls,
+    PacketsReceived,
+    PacketsLost,
+    FirstWordMillis,
+    FirstWordCalls,
+}
+
+/// The names of the columns, in the order of [`Sum`]. Nodes exchange the sums in this order, so add new ones at the end.
+pub(crate) const SUM_COLUMNS: [&str; 12] = [
+    "attempts",
+    "answered",
+    "effective",
+    "duration_ms",
+    "pdd_us",
+    "pdd_calls",
+    "mos_thousandths",
+    "mos_calls",
+    "packets_received",
+    "packets_lost",
+    "first_word_ms",
+    "first_word_calls",
+];
+
+/// The sums over some ended calls. They are integers, so that a replaced record can be taken out exactly.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub struct Sums([i64; SUM_COLUMNS.len()]);
+
+impl Sums {
+    pub(crate) fn of(record: &CallRecord) -> Self {
+        let mut sums = Self::default();
+        let is_answered = record.times.answered.is_some();
+        let is_personal = record
+            .final_status
+            .is_some_and(|status| STATUSES_OF_PEOPLE.contains(&status));
+        sums.set(Sum::Attempts, 1);
+        sums.set(Sum::Answered, is_answered.into());
+        sums.set(Sum::Effective, (is_answered || is_personal).into());
+        sums.set(
+            Sum::DurationMillis,
+            record.times.duration().unwrap_or_default().as_millis(),
+        );
+        if let Some(delay) = record.times.post_dial_delay() {
+            sums.set(Sum::PddMicros, delay.as_micros());
+            sums.set(Sum::PddCalls, 1);
+        }
+        if let Some(mos) = record.mos() {
+            sums.set(Sum::MosThousandths, (mos * 1000.0).round() as u128);
+            sums.set(Sum::MosCalls, 1);
+        }
+        if let Some(media) = record.media {
+            sums.set(Sum::PacketsReceived, media.packets_received.into());
+            sums.set(Sum::PacketsLost, media.packets_lost.into());
+        }
+        if let Some(delay) = record.details.first_word {
+            sums.set(Sum::FirstWordMillis, delay.as_millis());
+            sums.set(Sum::FirstWordCalls, 1);
+        }
+        sums
+    }
+
+    /// The limit keeps the sums of the database from overflowing, whatever a peer reports. It is 49 days in milliseconds.
+    fn set(&mut self, sum: Sum, value: u128) {
+        self.0[sum as usize] = u32::try_from(value).unwrap_or(u32::MAX).into();
+    }
+
+    pub(crate) fn values(&self) -> &[i64] {
+        &self.0
+    }
+
+    pub(crate) fn negated(self) -> Self {
+        Self(self.0.map(|value| -value))
+    }
+
+    pub(crate) fn add(&mut self, values: &[i64]) {
+        for (sum, value) in self.0.iter_mut().zip(values) {
+            *sum = sum.saturating_add(*value);
+        }
+    }
+
+    fn get(&self, sum: Sum) -> u64 {
+        self.0[sum as usize].try_into().unwrap_or(0)
+    }
+
+    fn mean(&self, sum: Sum, count: Sum) -> Option<f64> {
+        ratio(self.get(sum), self.get(count))
+    }
+
+    /// The number of calls.
+    #[must_use]
+    pub fn attempts(&self) -> u64 {
+        self.get(Sum::Attempts)
+    }
+
+    /// The number of answered calls.
+    #[must_use]
+    pub fn answered(&self) -> u64 {
+        self.get(Sum::Answered)
+    }
+
+    /// The answer-seizure ratio, 0 to 1 (ITU-T E.411).
+    #[must_use]
+    pub fn asr(&self) -> Option<f64> {
+        self.mean(Sum::Answered, Sum::Attempts)
+    }
+
+    /// The network effectiveness ratio, 0 to 1 (ITU-T E.425).
+    #[must_use]
+    pub fn ner(&self) -> Option<f64> {
+        self.mean(Sum::Effective, Sum::Attempts)
+    }
+
+    /// The sum of the durations.
+    #[must_use]
+    pub fn duration(&self) -> Duration {
+        Duration::from_millis(self.get(Sum::DurationMillis))
+    }
+
+    /// The mean duration of answered calls, in seconds.
+    #[must_use]
+    pub fn acd_seconds(&self) -> Option<f64> {
+        Some(self.mean(Sum::DurationMillis, Sum::Answered)? / 1e3)
+    }
+
+    /// The mean post-dial delay, in seconds.
+    #[must_use]
+    pub fn pdd_seconds(&self) -> Option<f64> {
+        Some(self.mean(Sum::PddMicros, Sum::PddCalls)? / 1e6)
+    }
+
+    /// The mean opinion score of the calls that had audio, 1 to 4.5.
+    #[must_use]
+    pub fn mos(&self) -> Option<f64> {
+        Some(self.mean(Sum::MosThousandths, Sum::MosCalls)? / 1e3)
+    }
+
+    /// The share of the peers' packets that were lost, 0 to 1.
+    #[must_use]
+    pub fn packet_loss(&self) -> Option<f64> {
+        let lost = self.get(Sum::PacketsLost);
+        ratio(lost, lost + self.get(Sum::PacketsReceived))
+    }
+
+    /// The mean time to an agent's first word, in seconds.
+    #[must_use]
+    pub fn first_word_seconds(&self) -> Option<f64> {
+        Some(self.mean(Sum::FirstWordMillis, Sum::FirstWordCalls)? / 1e3)
+    }
+}
+
+fn ratio(part: u64, whole: u64) -> Option<f64> {
+    (whole > 0).then(|| part as f64 / whole as f64)
+}
+
+/// The figures of one group in one period, from any number of databases.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct Figures {
+    sums: Sums,
+    /// By the beginning of the minute or hour. Peaks of different times must not be added.
+    peaks: BTreeMap<u64, u32>,
+}
+
+impl Figures {
+    /// Adds other calls.
+    pub fn add(&mut self, row: &wire::FiguresRow) {
+        self.sums.add(&row.sums);
+        for (time, calls) in &row.peaks {
+            let peak = self.peaks.entry(*time).or_default();
+            *peak = peak.saturating_add(*calls);
+        }
+    }
+
+    /// The sums, and the ratios that follow from them.
+    #[must_use]
+    pub fn sums(&self) -> &Sums {
+        &self.sums
+    }
+
+    /// The most answered calls at once.
+    #[must_use]
+    pub fn peak(&self) -> u32 {
+        self.peaks.values().copied().max().unwrap_or(0)
+    }
+}

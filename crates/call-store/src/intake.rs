@@ -1,0 +1,72 @@
+//! The queue between the SIP threads and the writer.
+
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use tandem_call_log::{CallRecord, RecordChange, RecordSink};
+use tandem_telemetry::instruments;
+
+/// The most changes that wait. The writer takes them five times a second, so only a stalled disk fills the queue.
+const MAX_QUEUED: usize = 100_000;
+/// The most refused calls among them, and the most attempts of a flood.
+const MAX_REFUSED: usize = 2_000;
+const MAX_FLOODED: usize = 200;
+
+/// Clones share the queue.
+#[derive(Clone, Default)]
+pub(crate) struct Intake(Arc<Mutex<Queue>>);
+
+#[derive(Default)]
+struct Queue {
+    /// Boxed, so that a SIP thread copies little when the queue grows.
+    changes: Vec<(RecordChange, Box<CallRecord>)>,
+    refused: usize,
+    flooded: usize,
+}
+
+impl Intake {
+    pub(crate) fn take(&self) -> Vec<(RecordChange, Box<CallRecord>)> {
+        std::mem::take(&mut *self.queue()).changes
+    }
+
+    fn queue(&self) -> MutexGuard<'_, Queue> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl RecordSink for Intake {
+    fn record_changed(&self, change: RecordChange, record: &CallRecord) {
+        let mut queue = self.queue();
+        if queue.changes.len() >= MAX_QUEUED {
+            return instruments::records("dropped", 1);
+        }
+        if let Some(change) = queue.admit(change, record) {
+            queue.changes.push((change, Box::new(record.clone())));
+        }
+    }
+}
+
+impl Queue {
+    /// The change to queue. Refused calls have budgets of their own, so that they never take the place of others.
+    fn admit(&mut self, change: RecordChange, record: &CallRecord) -> Option<RecordChange> {
+        let is_within_budget = match change {
+            RecordChange::Refused => {
+                self.refused += 1;
+                self.refused <= MAX_REFUSED
+            }
+            RecordChange::Flooded if record.is_of_stranger() => false,
+            RecordChange::Flooded => {
+                self.flooded += 1;
+                self.flooded <= MAX_FLOODED
+            }
+            RecordChange::Opened
+            | RecordChange::HandedOver
+            | RecordChange::Ended
+            | RecordChange::Amended => true,
+        };
+        if is_within_budget {
+            return Some(change);
+        }
+        // An answered call must still be closed, or it would get an estimated end.
+        record.times.answered.map(|_| RecordChange::HandedOver)
+    }
+}

@@ -1,0 +1,35 @@
+//! Keeps the records of ended calls, their SIP traces, their figures and the index of recordings in a database.
+//!
+//! A SIP thread only queues a record. One thread appends the queue to the *outbox* on disk, and others apply the outbox to
+//! the node's own SQLite database and to PostgreSQL. The API copies it to a second node. Read [`CallStore`] first.
+
+mod applier;
+mod codec;
+mod config;
+mod copies;
+mod database;
+mod entries;
+mod error;
+mod figures;
+mod intake;
+mod local;
+mod outbox;
+mod owner;
+mod peaks;
+mod period;
+mod progress;
+mod reader;
+mod sql;
+mod store;
+mod writer;
+
+pub use config::{PostgresConfig, Retention, StoreConfig};
+pub use copies::{Copies, Uncopied};
+pub use database::{AbandonedCall, CallName, Search, StoredCall, Table};
+pub use error::StoreError;
+pub use figures::{Dimension, Figures, Sums};
+pub use outbox::is_for_all_databases;
+pub use owner::{StoreNode, StoreOwner};
+pub use period::{InvalidPeriod, Period};
+pub use reader::Reader;
+pub use store::{CallStore, Scope};

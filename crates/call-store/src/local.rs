@@ -1,0 +1,57 @@
+//! The node's own database: one file of SQLite.
+
+use std::path::{Path, PathBuf};
+use std::time::Instant;
+
+use crate::sql::{Sql as _, Sqlite, set_aside};
+use crate::{StoreError, database};
+
+/// The memory for pages of the connection that writes. It holds the last block of all indexes.
+const CACHE_KIB: u32 = 4_096;
+
+/// The file `calls.db`.
+#[derive(Clone)]
+pub(crate) struct LocalFile {
+    path: PathBuf,
+}
+
+impl LocalFile {
+    pub(crate) fn in_dir(dir: &Path) -> Self {
+        Self {
+            path: dir.join("calls.db"),
+        }
+    }
+
+    pub(crate) fn for_reading(&self, deadline: Instant) -> Result<Sqlite, StoreError> {
+        Sqlite::for_reading(&self.path, Some(deadline))
+    }
+
+    /// The origin that the file has; `None` if it is missing or cannot be read.
+    pub(crate) fn origin(&self) -> Option<u64> {
+        let mut sqlite = Sqlite::for_reading(&self.path, None).ok()?;
+        sqlite.number("SELECT origin FROM identity", &[]).ok()?
+    }
+
+    /// Opens the file, or creates it with this origin.
+    pub(crate) fn for_writing(&self, origin: u64) -> Result<Sqlite, StoreError> {
+        let mut sqlite = Sqlite::for_writing(&self.path)?;
+        // Without `secure_delete`, erased numbers would stay in the free space of the file.
+        sqlite.script(&format!(
+            "PRAGMA secure_delete = ON; PRAGMA cache_size = -{CACHE_KIB};"
+        ))?;
+        database::migrate(&mut sqlite)?;
+        let introduce = "INSERT INTO identity SELECT $1 WHERE NOT EXISTS (SELECT 1 FROM identity)";
+        sqlite.execute(introduce, vec![origin.into()])?;
+        Ok(sqlite)
+    }
+
+    /// Replaces a damaged file by a new one with all records that can be read. The damaged one stays beside it.
+    pub(crate) fn repair(&self, origin: u64) -> Result<Sqlite, StoreError> {
+        let aside = set_aside(&self.path)?;
+        let mut new = self.for_writing(origin)?;
+        if let Ok(mut damaged) = Sqlite::for_reading(&aside, None) {
+            database::salvage(&mut damaged, &mut new)?;
+        }
+        Ok(new)
+    }
+}

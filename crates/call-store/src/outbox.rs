@@ -1,0 +1,217 @@
+//! The entries that a database or the second node still lacks. The file survives a crash and an absent database.
+
+use std::path::{Path, PathBuf};
+
+use prost::Message as _;
+use tandem_wire::internal as wire;
+use tandem_wire::internal::record_entry::Change;
+
+use crate::StoreError;
+use crate::sql::{Sql as _, Sqlite, Value, check_space, set_aside};
+
+/// The octets after which a read ends. It bounds the memory, and a request to the second node.
+const READ_BYTES: usize = 1 << 20;
+/// The octets after which a row ends.
+const ROW_BYTES: usize = 1 << 20;
+/// The number of free pages above which an empty file is shrunk. That is 64 MiB.
+const MAX_FREE_PAGES: u64 = 16_384;
+
+const SCHEMA: &str = "PRAGMA cache_size = -512;
+    CREATE TABLE IF NOT EXISTS outbox (sequence INTEGER PRIMARY KEY, is_copy INTEGER NOT NULL, entries BLOB NOT NULL);
+    CREATE TABLE IF NOT EXISTS positions (id INTEGER PRIMARY KEY, local INTEGER, postgres INTEGER, copied INTEGER);";
+
+/// The last row that was written, and the last that each reader is done with.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub(crate) struct Positions {
+    pub(crate) head: u64,
+    pub(crate) local: u64,
+    pub(crate) postgres: u64,
+    pub(crate) copied: u64,
+}
+
+impl Positions {
+    /// The last row that nobody needs.
+    pub(crate) fn tail(&self) -> u64 {
+        self.local.min(self.postgres).min(self.copied)
+    }
+}
+
+/// Entries that were written together.
+#[derive(Clone, PartialEq, Default, Debug)]
+pub(crate) struct Pending {
+    pub(crate) sequence: u64,
+    /// Whether they have come from another node, and so need no further copy.
+    pub(crate) is_copy: bool,
+    /// In the order in which they must be applied.
+    pub(crate) entries: Vec<wire::RecordEntry>,
+}
+
+/// Whether an entry concerns every database, wherever its writer's records are.
+#[must_use]
+pub fn is_for_all_databases(entry: &wire::RecordEntry) -> bool {
+    matches!(
+        entry.change,
+        None | Some(Change::ErasedNumber(_) | Change::DeletedRecording(_))
+    )
+}
+
+/// The file `outbox.db`.
+#[derive(Clone)]
+pub(crate) struct OutboxFile {
+    dir: PathBuf,
+    path: PathBuf,
+}
+
+impl OutboxFile {
+    pub(crate) fn in_dir(dir: &Path) -> Self {
+        Self {
+            dir: dir.to_owned(),
+            path: dir.join("outbox.db"),
+        }
+    }
+
+    /// Opens the file for its one writer. A damaged one is set aside.
+    pub(crate) fn open(&self) -> Result<Outbox, StoreError> {
+        let open = || {
+            let mut sqlite = Sqlite::for_writing(&self.path)?;
+            sqlite.script(SCHEMA)?;
+            Ok(Outbox {
+                dir: self.dir.clone(),
+                sqlite,
+            })
+        };
+        match open() {
+            Err(StoreError::Damaged) => self.set_aside().and_then(|()| open()),
+            opened => opened,
+        }
+    }
+
+    pub(crate) fn set_aside(&self) -> Result<(), StoreError> {
+        set_aside(&self.path).map(drop)
+    }
+
+    /// The next rows after `position`, up to `head`. The last one tells the new position.
+    ///
+    /// A row that is missing or damaged reads as empty, because it must not stop the later ones.
+    pub(crate) fn read(&self, position: u64, head: u64) -> Result<Vec<Pending>, StoreError> {
+        let mut sqlite = Sqlite::for_reading(&self.path, None)?;
+        let mut rows = Vec::new();
+        let mut bytes = 0;
+        for sequence in position + 1..=head {
+            let select = "SELECT is_copy, entries FROM outbox WHERE sequence = $1";
+            let found = match sqlite.query(select, &[sequence.into()]) {
+                Err(StoreError::Damaged) => Vec::new(),
+                found => found?,
+            };
+            let octets = found.first().map(|row| row.blob(1));
+            bytes += octets.as_ref().map_or(0, |octets| octets.len());
+            let message = octets.and_then(|octets| wire::CopyRecordsRequest::decode(octets).ok());
+            if message.is_none() {
+                tracing::error!(
+                    sequence,
+                    "entries of the outbox of call records are lost: check the disk"
+                );
+            }
+            rows.push(Pending {
+                sequence,
+                is_copy: found.first().is_some_and(|row| row.number(0) != 0),
+                entries: message.unwrap_or_default().entries,
+            });
+            if bytes >= READ_BYTES {
+                break;
+            }
+        }
+        Ok(rows)
+    }
+}
+
+/// The connection of the writer.
+pub(crate) struct Outbox {
+    dir: PathBuf,
+    sqlite: Sqlite,
+}
+
+impl Outbox {
+    pub(crate) fn positions(&mut self) -> Result<Positions, StoreError> {
+        let rows = self
+            .sqlite
+            .query("SELECT local, postgres, copied FROM positions", &[])?;
+        let position = |column| rows.first().map_or(0, |row| row.number(column));
+        let last_row = self
+            .sqlite
+            .number("SELECT max(sequence) FROM outbox", &[])?;
+        Ok(Positions {
+            // An empty outbox has three equal positions.
+            head: last_row.unwrap_or(position(0)),
+            local: position(0),
+            postgres: position(1),
+            copied: position(2),
+        })
+    }
+
+    /// Appends entries after the head, saves the positions, and deletes the rows that nobody needs. Returns the new head.
+    pub(crate) fn write(
+        &mut self,
+        entries: &[wire::RecordEntry],
+        is_copy: bool,
+        positions: Positions,
+    ) -> Result<u64, StoreError> {
+        if !entries.is_empty() {
+            check_space(&self.dir)?;
+        }
+        let rows: Vec<_> = (positions.head + 1..)
+            .zip(encode_rows(entries))
+            .map(|(sequence, octets)| {
+                vec![sequence.into(), is_copy.into(), Value::Blob(octets.into())]
+            })
+            .collect();
+        let saved = [positions.local, positions.postgres, positions.copied];
+        self.sqlite.script("BEGIN IMMEDIATE")?;
+        self.sqlite.execute(
+            "DELETE FROM outbox WHERE sequence <= $1",
+            vec![positions.tail().into()],
+        )?;
+        self.sqlite
+            .execute_each("REPLACE INTO outbox VALUES ($1, $2, $3)", &rows)?;
+        self.sqlite.execute(
+            "REPLACE INTO positions VALUES (1, $1, $2, $3)",
+            saved.map(Value::from).into(),
+        )?;
+        self.sqlite.script("COMMIT")?;
+        Ok(positions.head + rows.len() as u64)
+    }
+
+    /// The octets of the entries that wait.
+    pub(crate) fn size(&mut self) -> Result<u64, StoreError> {
+        let select = "SELECT (page_count - freelist_count) * page_size FROM pragma_page_count, pragma_freelist_count, pragma_page_size";
+        Ok(self.sqlite.number(select, &[])?.unwrap_or(0))
+    }
+
+    /// Whether a long wait has left much free space in the file.
+    pub(crate) fn is_bloated(&mut self) -> Result<bool, StoreError> {
+        let free_pages = self.sqlite.number("PRAGMA freelist_count", &[])?;
+        Ok(free_pages > Some(MAX_FREE_PAGES))
+    }
+
+    /// Writes the file anew, without the remains of deleted rows.
+    pub(crate) fn compact(&mut self) -> Result<(), StoreError> {
+        self.sqlite
+            .script("VACUUM; PRAGMA wal_checkpoint(TRUNCATE);")
+    }
+}
+
+/// Each row is a `CopyRecordsRequest`, whose only field has the number 1.
+fn encode_rows(entries: &[wire::RecordEntry]) -> Vec<Vec<u8>> {
+    let mut rows: Vec<Vec<u8>> = Vec::new();
+    for entry in entries {
+        match rows.last_mut() {
+            Some(row) if row.len() < ROW_BYTES => prost::encoding::message::encode(1, entry, row),
+            Some(_) | None => {
+                let mut row = Vec::new();
+                prost::encoding::message::encode(1, entry, &mut row);
+                rows.push(row);
+            }
+        }
+    }
+    rows
+}

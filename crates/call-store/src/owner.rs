@@ -1,0 +1,189 @@
+//! Starts and stops the threads of the store.
+
+use std::io;
+use std::sync::Arc;
+use std::thread::{self, JoinHandle};
+use std::time::Duration;
+
+use crossbeam_channel::bounded;
+use tandem_call_log::CallLog;
+use tandem_sip_trace::Capture;
+use tandem_wire::internal as wire;
+use tokio::runtime::Handle;
+use tokio::sync::watch;
+use tokio::task::spawn_blocking;
+
+use crate::applier::{Applier, Target};
+use crate::entries::{Author, Entries};
+use crate::intake::Intake;
+use crate::local::LocalFile;
+use crate::outbox::OutboxFile;
+use crate::progress::{Progress, State};
+use crate::reader::Databases;
+use crate::sql::Server;
+use crate::writer::{Command, Writer};
+use crate::{CallStore, Copies, StoreConfig};
+
+/// The most requests that wait for the writer.
+const MAX_COMMANDS: usize = 1_024;
+
+/// The node whose records are stored.
+pub struct StoreNode {
+    /// The node's id.
+    pub id: u64,
+    /// The node's region.
+    pub region: String,
+    /// Whether somebody sends the entries to a second node, through [`StoreOwner::copies`].
+    pub is_copied: bool,
+    /// The source of the records.
+    pub calls: CallLog,
+    /// The source of their traces.
+    pub capture: Capture,
+}
+
+/// Owns the writer of the outbox, and a thread for each database.
+pub struct StoreOwner {
+    store: CallStore,
+    outbox: OutboxFile,
+    writer: JoinHandle<()>,
+    appliers: Vec<JoinHandle<()>>,
+    running: watch::Sender<()>,
+}
+
+impl StoreOwner {
+    /// Opens the store. A database that cannot be used is reported and tried again, because calls must not depend on it.
+    ///
+    /// # Errors
+    /// If a thread cannot be started.
+    pub async fn open(config: StoreConfig, node: StoreNode) -> io::Result<Self> {
+        let runtime = Handle::current();
+        spawn_blocking(move || Self::start(&config, node, runtime)).await?
+    }
+
+    fn start(config: &StoreConfig, node: StoreNode, runtime: Handle) -> io::Result<Self> {
+        let running = watch::Sender::new(());
+        let file = LocalFile::in_dir(&config.dir);
+        let outbox = OutboxFile::in_dir(&config.dir);
+        let origin = file.origin().unwrap_or_else(random_id);
+        let author = Author {
+            writer: wire::RecordWriter {
+                node_id: node.id,
+                region: node.region,
+                origin,
+                process: random_id(),
+            },
+            postgres: config
+                .postgres
+                .as_ref()
+                .map(|postgres| postgres.location.clone()),
+        };
+        let server = config.postgres.as_ref().map(|postgres| Server {
+            config: postgres.server.clone(),
+            runtime,
+            running: running.subscribe(),
+        });
+        let progress = Arc::new(Progress::new(server.is_some(), node.is_copied));
+        let (commands, queued_commands) = bounded(MAX_COMMANDS);
+        let (wake_local, local_woken) = bounded(1);
+        let (wake_postgres, postgres_woken) = bounded(1);
+
+        let intake = Intake::default();
+        node.calls.store_in(Box::new(intake.clone()));
+        let entries = Entries::new(author.clone(), node.capture, config.retention);
+        let writer = Writer::new(
+            intake,
+            entries,
+            outbox.clone(),
+            Arc::clone(&progress),
+            wake_postgres.clone(),
+        );
+        let writer = spawn("records", move || writer.run(&queued_commands))?;
+
+        let applier = |target| {
+            Applier::new(
+                target,
+                outbox.clone(),
+                config.retention,
+                Arc::clone(&progress),
+            )
+        };
+        let mut local = applier(Target::Local {
+            file: file.clone(),
+            origin,
+            is_only_database: server.is_none(),
+        });
+        local.prepare();
+        let is_running = running.subscribe();
+        let mut appliers = vec![spawn("records-sqlite", move || {
+            local.run(&local_woken, &is_running)
+        })?];
+        if let Some(postgres) = server.clone().map(Target::Postgres).map(applier) {
+            let is_running = running.subscribe();
+            appliers.push(spawn("records-pg", move || {
+                postgres.run(&postgres_woken, &is_running)
+            })?);
+        }
+
+        let databases = Databases::new(
+            node.id,
+            config.retention,
+            Arc::clone(&progress),
+            file,
+            server,
+        );
+        let store = CallStore {
+            author: Arc::new(author),
+            commands,
+            appliers: [wake_local, wake_postgres],
+            progress,
+            databases: Arc::new(databases),
+            opened_at: tandem_telemetry::now(),
+        };
+        Ok(Self {
+            store,
+            outbox,
+            writer,
+            appliers,
+            running,
+        })
+    }
+
+    /// The handle for requests.
+    #[must_use]
+    pub fn store(&self) -> &CallStore {
+        &self.store
+    }
+
+    /// The handle for the exchange with other nodes.
+    #[must_use]
+    pub fn copies(&self) -> Copies {
+        Copies::new(self.store.clone(), self.outbox.clone())
+    }
+
+    /// Writes all records and traces to the outbox. The databases and the sender of copies then get `limit` to take them,
+    /// and the rest waits for the next start.
+    pub async fn shutdown(self, limit: Duration) {
+        let commands = self.store.commands.clone();
+        let stop_writer = spawn_blocking(move || {
+            // Both fail only if the thread has panicked, which it has reported itself.
+            let _ = commands.send(Command::Stop);
+            let _ = self.writer.join();
+        });
+        let _ = stop_writer.await;
+        self.store.wake_appliers();
+        self.store.progress.wait(limit, State::is_drained).await;
+        drop(self.running);
+        self.store.wake_appliers();
+        let _ =
+            spawn_blocking(move || self.appliers.into_iter().map(JoinHandle::join).count()).await;
+    }
+}
+
+/// Below 2^63, because databases have only signed integers.
+fn random_id() -> u64 {
+    rand::random::<u64>() >> 1
+}
+
+fn spawn(name: &str, work: impl FnOnce() + Send + 'static) -> io::Result<JoinHandle<()>> {
+    thread::Builder::new().name(name.to_owned()).spawn(work)
+}

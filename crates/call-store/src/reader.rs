@@ -1,0 +1,224 @@
+//! Reads the databases of a node for one request.
+
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+use tandem_sip_trace::Captured;
+use tandem_wire::internal as wire;
+use tokio::sync::Semaphore;
+
+use crate::local::LocalFile;
+use crate::progress::{Place, Progress};
+use crate::sql::{Postgres, Server, Sql};
+use crate::{CallName, Retention, Search, StoreError, StoredCall, Table, codec, database};
+
+/// The most reads at once of each database. Further ones wait.
+const MAX_READS: usize = 4;
+/// The longest read, with its wait for the others.
+const READ_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The rows of the outbox that a database may lack before an answer says so. A busy node writes about ten a second, and its
+/// memory has the calls of that time.
+const MAX_ROWS_BEHIND: u64 = 50;
+
+/// What all readers of a node share.
+pub(crate) struct Databases {
+    node_id: u64,
+    retention: Retention,
+    progress: Arc<Progress>,
+    local: LocalFile,
+    postgres: Option<Server>,
+    /// At most [`MAX_READS`]. SQLite needs none, because opening its file is cheap, and a repair replaces it.
+    idle: Mutex<Vec<Postgres>>,
+    local_turns: Arc<Semaphore>,
+    postgres_turns: Arc<Semaphore>,
+}
+
+impl Databases {
+    pub(crate) fn new(
+        node_id: u64,
+        retention: Retention,
+        progress: Arc<Progress>,
+        local: LocalFile,
+        postgres: Option<Server>,
+    ) -> Self {
+        Self {
+            node_id,
+            retention,
+            progress,
+            local,
+            postgres,
+            idle: Mutex::default(),
+            local_turns: Arc::new(Semaphore::new(MAX_READS)),
+            postgres_turns: Arc::new(Semaphore::new(MAX_READS)),
+        }
+    }
+
+    pub(crate) fn has_postgres(&self) -> bool {
+        self.postgres.is_some()
+    }
+
+    async fn read<T: Send + 'static>(
+        self: Arc<Self>,
+        place: Place,
+        read: impl Read<T>,
+    ) -> Result<T, StoreError> {
+        let deadline = Instant::now() + READ_TIMEOUT;
+        let turns = match place {
+            Place::Postgres => &self.postgres_turns,
+            Place::Local | Place::Outbox => &self.local_turns,
+        };
+        let turn = tokio::time::timeout(READ_TIMEOUT, Arc::clone(turns).acquire_owned()).await;
+        let turn = turn.map_err(|_| StoreError::TooSlow)?;
+        let reading = tokio::task::spawn_blocking(move || {
+            // Held by the thread, which goes on if the request is cancelled.
+            let _turn = turn;
+            match self.postgres.as_ref().filter(|_| place == Place::Postgres) {
+                Some(server) => self.read_postgres(server, &read),
+                None => self.read_local(deadline, &read),
+            }
+        });
+        reading
+            .await
+            .map_err(|error| StoreError::Other(error.to_string()))?
+    }
+
+    fn read_local<T>(&self, deadline: Instant, read: &impl Read<T>) -> Result<T, StoreError> {
+        let found = self
+            .local
+            .for_reading(deadline)
+            .and_then(|mut sqlite| read(&mut sqlite));
+        if matches!(found, Err(StoreError::Damaged)) {
+            self.progress.see_damage();
+        }
+        found
+    }
+
+    fn read_postgres<T>(&self, server: &Server, read: &impl Read<T>) -> Result<T, StoreError> {
+        let idle = || self.idle.lock().unwrap_or_else(PoisonError::into_inner);
+        // The server may have restarted since a connection was last used.
+        let open = std::iter::from_fn(|| idle().pop()).find(Postgres::is_open);
+        let mut postgres = open.map_or_else(|| server.connect(READ_TIMEOUT), Ok)?;
+        let found = read(&mut postgres)?;
+        idle().push(postgres);
+        Ok(found)
+    }
+}
+
+/// Work on either database.
+pub(crate) trait Read<T>:
+    Fn(&mut dyn Sql) -> Result<T, StoreError> + Clone + Send + 'static
+{
+}
+
+impl<T, F: Fn(&mut dyn Sql) -> Result<T, StoreError> + Clone + Send + 'static> Read<T> for F {}
+
+/// Reads for one request. A database that fails gives nothing, and is named in [`Self::problems`].
+pub struct Reader {
+    databases: Arc<Databases>,
+    /// A place is removed when it has failed, so that a request waits for it only once.
+    places: Vec<Place>,
+    problems: Vec<String>,
+}
+
+impl Reader {
+    pub(crate) fn new(databases: Arc<Databases>, mut places: Vec<Place>) -> Self {
+        let state = databases.progress.state();
+        let mut failures = state.failures.clone();
+        failures.retain(|place, _| *place == Place::Outbox || places.contains(place));
+        // A server that takes no writes would most likely make this request wait in vain. A file answers at once.
+        places.retain(|place| *place != Place::Postgres || !failures.contains_key(place));
+        for place in places
+            .iter()
+            .filter(|place| state.positions.head > state.position(**place) + MAX_ROWS_BEHIND)
+        {
+            failures.entry(*place).or_insert(StoreError::Behind);
+        }
+        let problems = failures
+            .iter()
+            .map(|(place, error)| place.describe(databases.node_id, error));
+        Self {
+            problems: problems.collect(),
+            databases,
+            places,
+        }
+    }
+
+    /// Why records may be missing from the answers so far, in sentences for the operator.
+    #[must_use]
+    pub fn problems(&self) -> &[String] {
+        &self.problems
+    }
+
+    /// One page from each database, so up to twice the limit, in no common order. It includes the copies of other nodes.
+    pub async fn search(&mut self, search: Search) -> Vec<StoredCall> {
+        // A sweep comes only once a minute.
+        let search = search
+            .ended_since(tandem_telemetry::now().saturating_sub(self.databases.retention.calls));
+        self.gather(move |sql: &mut dyn Sql| search.run(sql)).await
+    }
+
+    /// The latest call with this name.
+    pub async fn find(&mut self, name: CallName<'_>) -> Option<StoredCall> {
+        let mut found = Vec::new();
+        for table in Table::ALL {
+            found.extend(self.search(Search::named(table, name)).await);
+        }
+        found
+            .into_iter()
+            .max_by_key(|call| (call.record.times.started, !call.record.is_end_estimated()))
+    }
+
+    /// The SIP trace of an ended call.
+    pub async fn trace(&mut self, record: &tandem_call_log::CallRecord) -> Option<Captured> {
+        let key = codec::record::key(record);
+        let retention = self.databases.retention;
+        let read = move |sql: &mut dyn Sql| {
+            database::read_trace(sql, &key, retention, tandem_telemetry::now())
+        };
+        self.gather(read).await.pop()
+    }
+
+    /// The figures of all origins that the databases have.
+    pub async fn figures(&mut self, request: wire::FiguresRequest) -> Vec<wire::FiguresRow> {
+        self.gather(move |sql: &mut dyn Sql| database::read_figures(sql, &request))
+            .await
+    }
+
+    /// The calls from or to a whole number without its leading `+`. A call may be listed twice.
+    pub async fn calls_of_number(&mut self, number: String) -> Vec<wire::RecordKey> {
+        self.gather(move |sql: &mut dyn Sql| database::keys_of_number(sql, &number))
+            .await
+    }
+
+    /// Those of these calls that have a record.
+    pub async fn stored(&mut self, keys: Vec<wire::RecordKey>) -> Vec<wire::RecordKey> {
+        self.gather(move |sql: &mut dyn Sql| database::stored_keys(sql, &keys))
+            .await
+    }
+
+    pub(crate) async fn gather<T, I>(&mut self, read: impl Read<I>) -> Vec<T>
+    where
+        I: IntoIterator<Item = T> + Send + 'static,
+    {
+        let mut all = Vec::new();
+        for place in std::mem::take(&mut self.places) {
+            match Arc::clone(&self.databases).read(place, read.clone()).await {
+                Ok(found) => {
+                    all.extend(found);
+                    self.places.push(place);
+                }
+                Err(error) => self.add_problem(place, &error),
+            }
+        }
+        all
+    }
+
+    fn add_problem(&mut self, place: Place, error: &StoreError) {
+        let problem = place.describe(self.databases.node_id, error);
+        tracing::debug!(problem, "call records could not be read");
+        if !self.problems.contains(&problem) {
+            self.problems.push(problem);
+        }
+    }
+}

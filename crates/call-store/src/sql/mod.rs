@@ -1,0 +1,137 @@
+//! The little that both databases must offer, so that all statements are written once. Every method blocks.
+
+mod postgres;
+mod sqlite;
+
+use bytes::Bytes;
+use tandem_model::Timestamp;
+
+pub(crate) use self::postgres::{Postgres, Server};
+pub(crate) use self::sqlite::{Sqlite, check_space, set_aside};
+use crate::StoreError;
+
+/// The most characters of a text that is indexed. PostgreSQL refuses keys of about 2,700 octets.
+const MAX_KEY_CHARS: usize = 256;
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Dialect {
+    Sqlite,
+    Postgres,
+}
+
+/// A connection. Statements name their parameters `$1`, `$2` and so on.
+pub(crate) trait Sql: Send {
+    fn dialect(&self) -> Dialect;
+
+    /// Runs statements without parameters.
+    fn script(&mut self, sql: &str) -> Result<(), StoreError>;
+
+    /// Runs a statement whose text is seldom the same.
+    fn query(&mut self, sql: &str, parameters: &[Value]) -> Result<Vec<Row>, StoreError>;
+
+    /// Runs a statement for each list of parameters, in one round trip. Returns how many rows each has changed.
+    fn execute_each(&mut self, sql: &str, lists: &[Vec<Value>]) -> Result<Vec<u64>, StoreError>;
+
+    /// Like [`Self::execute_each`], but returns the rows of all runs.
+    fn query_each(&mut self, sql: &str, lists: &[Vec<Value>]) -> Result<Vec<Row>, StoreError>;
+
+    /// Returns the number of changed rows.
+    fn execute(&mut self, sql: &str, parameters: Vec<Value>) -> Result<u64, StoreError> {
+        Ok(self.execute_each(sql, &[parameters])?.into_iter().sum())
+    }
+
+    /// The first column of the first row; `None` if there is no row, or if it is NULL.
+    fn number(&mut self, sql: &str, parameters: &[Value]) -> Result<Option<u64>, StoreError> {
+        let rows = self.query(sql, parameters)?;
+        Ok(rows.first().and_then(|row| row.optional_number(0)))
+    }
+}
+
+/// A value of a column or a parameter.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) enum Value {
+    Null,
+    Integer(i64),
+    Real(f64),
+    Text(String),
+    Blob(Bytes),
+}
+
+impl Value {
+    /// A text that an index can hold.
+    pub(crate) fn key(text: &str) -> Self {
+        let end = text.char_indices().nth(MAX_KEY_CHARS);
+        end.map_or(text, |(end, _)| &text[..end]).into()
+    }
+}
+
+impl From<&str> for Value {
+    /// PostgreSQL refuses NUL, and a peer's text must not be able to stop all later records.
+    fn from(text: &str) -> Self {
+        Self::Text(text.replace('\0', "\u{FFFD}"))
+    }
+}
+
+impl From<u64> for Value {
+    fn from(number: u64) -> Self {
+        Self::Integer(number.try_into().unwrap_or(i64::MAX))
+    }
+}
+
+impl From<Timestamp> for Value {
+    fn from(time: Timestamp) -> Self {
+        time.unix_nanos.into()
+    }
+}
+
+impl From<bool> for Value {
+    fn from(flag: bool) -> Self {
+        Self::Integer(flag.into())
+    }
+}
+
+impl<T: Into<Self>> From<Option<T>> for Value {
+    fn from(value: Option<T>) -> Self {
+        value.map_or(Self::Null, Into::into)
+    }
+}
+
+/// A row of a result. A column of another type reads as zero or empty, because people may change the tables.
+pub(crate) struct Row(Vec<Value>);
+
+impl Row {
+    pub(crate) fn signed(&self, column: usize) -> i64 {
+        match self.0.get(column) {
+            Some(Value::Integer(number)) => *number,
+            _ => 0,
+        }
+    }
+
+    pub(crate) fn number(&self, column: usize) -> u64 {
+        self.signed(column).try_into().unwrap_or(0)
+    }
+
+    fn optional_number(&self, column: usize) -> Option<u64> {
+        matches!(self.0.get(column), Some(Value::Integer(_))).then(|| self.number(column))
+    }
+
+    pub(crate) fn text(&self, column: usize) -> &str {
+        match self.0.get(column) {
+            Some(Value::Text(text)) => text,
+            _ => "",
+        }
+    }
+
+    pub(crate) fn blob(&self, column: usize) -> Bytes {
+        match self.0.get(column) {
+            Some(Value::Blob(octets)) => octets.clone(),
+            _ => Bytes::new(),
+        }
+    }
+}
+
+/// `$1, $2, …` up to `count`.
+pub(crate) fn placeholders(count: usize) -> String {
+    let names: Vec<String> = (1..=count).map(|number| format!("${number}")).collect();
+    names.join(", ")
+}

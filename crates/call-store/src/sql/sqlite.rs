@@ -1,0 +1,147 @@
+//! A connection to a file of SQLite.
+
+use std::fs;
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+use bytes::Bytes;
+use rusqlite::types::{Assign, ValueRef};
+use rusqlite::{CachedStatement, Connection, OpenFlags, ToSql, params_from_iter};
+
+use super::{Dialect, Row, Sql, Value};
+use crate::StoreError;
+
+/// How long a statement waits for the lock of another connection.
+const BUSY_TIMEOUT: Duration = Duration::from_secs(1);
+/// The number of SQLite's instructions between two looks at the deadline.
+const DEADLINE_INTERVAL: i32 = 20_000;
+/// The number of prepared statements that a connection keeps.
+const CACHED_STATEMENTS: usize = 64;
+/// Space that is left to the replicated log, so that trunks and rules can still change.
+const RESERVED_BYTES: u64 = 64 << 20;
+
+pub(crate) struct Sqlite(Connection);
+
+impl Sqlite {
+    /// Opens or creates a file. Each transaction is on disk when it ends, and readers do not wait for it.
+    pub(crate) fn for_writing(path: &Path) -> Result<Self, StoreError> {
+        path.parent().map(fs::create_dir_all).transpose()?;
+        let mut sqlite = Self::new(Connection::open(path)?)?;
+        sqlite.script(
+            "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA journal_size_limit = 16000000;",
+        )?;
+        Ok(sqlite)
+    }
+
+    /// Opens a file that exists. Statements fail with [`StoreError::TooSlow`] after the deadline.
+    pub(crate) fn for_reading(path: &Path, deadline: Option<Instant>) -> Result<Self, StoreError> {
+        let flags = OpenFlags::SQLITE_OPEN_READ_ONLY | OpenFlags::SQLITE_OPEN_NO_MUTEX;
+        let mut connection = Connection::open_with_flags(path, flags)?;
+        let is_late = deadline.map(|deadline| move || Instant::now() > deadline);
+        connection.progress_handler(DEADLINE_INTERVAL, is_late)?;
+        Self::new(connection)
+    }
+
+    fn new(connection: Connection) -> Result<Self, StoreError> {
+        connection.busy_timeout(BUSY_TIMEOUT)?;
+        connection.set_prepared_statement_cache_capacity(CACHED_STATEMENTS);
+        Ok(Self(connection))
+    }
+
+    fn prepare(&self, sql: &str) -> Result<CachedStatement<'_>, StoreError> {
+        // SQLite reads `$2` as a name, and would number the names by their first appearance.
+        Ok(self.0.prepare_cached(&sql.replace('$', "?"))?)
+    }
+}
+
+impl Sql for Sqlite {
+    fn dialect(&self) -> Dialect {
+        Dialect::Sqlite
+    }
+
+    fn script(&mut self, sql: &str) -> Result<(), StoreError> {
+        Ok(self.0.execute_batch(sql)?)
+    }
+
+    fn query(&mut self, sql: &str, parameters: &[Value]) -> Result<Vec<Row>, StoreError> {
+        rows(&mut self.prepare(sql)?, parameters)
+    }
+
+    fn execute_each(&mut self, sql: &str, lists: &[Vec<Value>]) -> Result<Vec<u64>, StoreError> {
+        let mut statement = self.prepare(sql)?;
+        let run = |list| Ok(statement.execute(params_from_iter(list))? as u64);
+        lists.iter().map(run).collect()
+    }
+
+    fn query_each(&mut self, sql: &str, lists: &[Vec<Value>]) -> Result<Vec<Row>, StoreError> {
+        let mut statement = self.prepare(sql)?;
+        let mut all = Vec::new();
+        for list in lists {
+            all.extend(rows(&mut statement, list)?);
+        }
+        Ok(all)
+    }
+}
+
+fn rows(statement: &mut CachedStatement<'_>, parameters: &[Value]) -> Result<Vec<Row>, StoreError> {
+    let columns = statement.column_count();
+    let rows = statement.query_map(params_from_iter(parameters), |row| {
+        let values = (0..columns).map(|column| row.get_ref(column).map(value));
+        values.collect::<Result<_, _>>().map(Row)
+    })?;
+    Ok(rows.collect::<Result<_, _>>()?)
+}
+
+fn value(value: ValueRef<'_>) -> Value {
+    match value {
+        ValueRef::Null => Value::Null,
+        ValueRef::Integer(number) => Value::Integer(number),
+        ValueRef::Real(number) => Value::Real(number),
+        ValueRef::Text(text) => Value::Text(String::from_utf8_lossy(text).into_owned()),
+        ValueRef::Blob(octets) => Value::Blob(Bytes::copy_from_slice(octets)),
+    }
+}
+
+impl ToSql for Value {
+    fn to_sql(&self, parameter: Assign<'_>) -> rusqlite::Result<()> {
+        let value = match self {
+            Self::Null => ValueRef::Null,
+            Self::Integer(number) => ValueRef::Integer(*number),
+            Self::Real(number) => ValueRef::Real(*number),
+            Self::Text(text) => ValueRef::Text(text.as_bytes()),
+            Self::Blob(octets) => ValueRef::Blob(octets),
+        };
+        value.to_sql(parameter)
+    }
+}
+
+/// Fails if the disk of this folder has only its reserve left. A small disk reserves a twentieth.
+pub(crate) fn check_space(dir: &Path) -> Result<(), StoreError> {
+    let disk = nix::sys::statvfs::statvfs(dir).map_err(std::io::Error::from)?;
+    let free = disk.blocks_available().saturating_mul(disk.fragment_size());
+    let total = disk.blocks().saturating_mul(disk.fragment_size());
+    if free < RESERVED_BYTES.min(total / 20) {
+        return Err(StoreError::DiskFull);
+    }
+    Ok(())
+}
+
+/// Renames a damaged database together with its write-ahead log, and returns the new path.
+pub(crate) fn set_aside(path: &Path) -> Result<PathBuf, StoreError> {
+    let seconds = tandem_telemetry::now().unix_nanos / 1_000_000_000;
+    let aside = path.with_extension(format!("damaged-{seconds}.db"));
+    for suffix in ["", "-wal", "-shm"] {
+        let with_suffix = |path: &Path| {
+            let mut name = path.as_os_str().to_owned();
+            name.push(suffix);
+            name
+        };
+        match fs::rename(with_suffix(path), with_suffix(&aside)) {
+            Err(error) if error.kind() != ErrorKind::NotFound => return Err(error.into()),
+            Ok(()) | Err(_) => {}
+        }
+    }
+    tracing::error!(file = %aside.display(), "a damaged file of call records was set aside: check the disk");
+    Ok(aside)
+}

@@ -1,0 +1,215 @@
+//! The thread that appends to the outbox.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use crossbeam_channel::{Receiver, RecvTimeoutError, Sender};
+use tandem_telemetry::instruments;
+use tandem_wire::internal as wire;
+use tandem_wire::internal::record_entry::Change;
+use tokio::sync::oneshot;
+
+use crate::StoreError;
+use crate::entries::{Circumstances, Entries};
+use crate::intake::Intake;
+use crate::outbox::{Outbox, OutboxFile, Positions};
+use crate::progress::{Place, Progress};
+
+/// The longest time for which a record is only in memory.
+const FLUSH_INTERVAL: Duration = Duration::from_millis(200);
+/// The most entries that wait in memory while the outbox cannot be written. They take about 1 kB each.
+const MAX_UNSAVED: usize = 200_000;
+/// The size of the outbox above which refused calls and traces are left out, and the second node is not waited for.
+const BACKLOG_BYTES: u64 = 256 << 20;
+
+pub(crate) enum Command {
+    /// Writes the queued changes, and then these entries.
+    Append(Append),
+    /// Writes all that waits, and ends the thread.
+    Stop,
+}
+
+pub(crate) struct Append {
+    pub(crate) entries: Vec<wire::RecordEntry>,
+    pub(crate) is_copy: bool,
+    /// Gets the last row when all is on disk. After an error, the entries were not taken.
+    pub(crate) done: oneshot::Sender<Result<u64, StoreError>>,
+}
+
+pub(crate) struct Writer {
+    intake: Intake,
+    entries: Entries,
+    file: OpenFile,
+    /// The entries that the outbox has refused so far.
+    unsaved: Vec<wire::RecordEntry>,
+    progress: Arc<Progress>,
+    /// Wakes the applier of PostgreSQL, if there is one.
+    postgres: Sender<()>,
+}
+
+impl Writer {
+    /// Reads the saved positions, which the other threads need before they start.
+    pub(crate) fn new(
+        intake: Intake,
+        entries: Entries,
+        file: OutboxFile,
+        progress: Arc<Progress>,
+        postgres: Sender<()>,
+    ) -> Self {
+        let mut file = OpenFile::new(file, Arc::clone(&progress));
+        progress.report(Place::Outbox, file.outbox().map(drop));
+        Self {
+            intake,
+            entries,
+            file,
+            unsaved: Vec::new(),
+            progress,
+            postgres,
+        }
+    }
+
+    pub(crate) fn run(mut self, commands: &Receiver<Command>) {
+        let mut due = Instant::now() + FLUSH_INTERVAL;
+        loop {
+            match commands.recv_deadline(due) {
+                Ok(Command::Append(append)) => self.append(append),
+                Err(RecvTimeoutError::Timeout) => {}
+                Ok(Command::Stop) | Err(RecvTimeoutError::Disconnected) => return self.flush(true),
+            }
+            if Instant::now() >= due {
+                due = Instant::now() + FLUSH_INTERVAL;
+                self.flush(false);
+            }
+        }
+    }
+
+    fn append(&mut self, append: Append) {
+        // Copies need no order with this node's calls, and each flush is a write to the disk.
+        if !append.is_copy {
+            self.flush(false);
+        }
+        let written = match self.progress.state().failures.remove(&Place::Outbox) {
+            Some(error) => Err(error),
+            None => self.write(&append.entries, append.is_copy),
+        };
+        let head = self.progress.state().positions.head;
+        // The requester may have given up.
+        let _ = append.done.send(written.map(|()| head));
+    }
+
+    fn flush(&mut self, is_last: bool) {
+        let circumstances = Circumstances {
+            must_reopen: self.progress.take_reopening(),
+            is_backlogged: self.progress.state().is_backlogged || !self.unsaved.is_empty(),
+            is_last,
+        };
+        let mut entries = std::mem::take(&mut self.unsaved);
+        entries.extend(self.entries.make(self.intake.take(), circumstances));
+        if self.write(&entries, false).is_ok() {
+            return;
+        }
+        let dropped = entries.drain(MAX_UNSAVED.min(entries.len())..);
+        let records = dropped.filter(|entry| matches!(entry.change, Some(Change::Ended(_))));
+        instruments::records("dropped", records.count() as u64);
+        self.unsaved = entries;
+    }
+
+    fn write(&mut self, entries: &[wire::RecordEntry], is_copy: bool) -> Result<(), StoreError> {
+        let written = self.file.write(entries, is_copy);
+        self.progress.report(Place::Outbox, written.clone());
+        if !entries.is_empty() {
+            // A full queue means that it is woken already.
+            let _ = self.postgres.try_send(());
+        }
+        written
+    }
+}
+
+/// The outbox, which is opened again after each error.
+struct OpenFile {
+    file: OutboxFile,
+    outbox: Option<Outbox>,
+    /// The positions on disk; `None` until the file has been opened once.
+    saved: Option<Positions>,
+    /// The row of an erasure. The file is compacted when that row is gone, because its free pages still have the number.
+    erasure: Option<u64>,
+    progress: Arc<Progress>,
+}
+
+impl OpenFile {
+    fn new(file: OutboxFile, progress: Arc<Progress>) -> Self {
+        Self {
+            file,
+            outbox: None,
+            saved: None,
+            erasure: None,
+            progress,
+        }
+    }
+
+    fn outbox(&mut self) -> Result<&mut Outbox, StoreError> {
+        let mut outbox = match self.outbox.take() {
+            Some(outbox) => outbox,
+            None => self.file.open()?,
+        };
+        if self.saved.is_none() {
+            let saved = outbox.positions()?;
+            self.progress.restore(saved);
+            self.saved = Some(saved);
+        }
+        Ok(self.outbox.insert(outbox))
+    }
+
+    fn write(&mut self, entries: &[wire::RecordEntry], is_copy: bool) -> Result<(), StoreError> {
+        let written = self.try_write(entries, is_copy);
+        if written.is_err() {
+            self.outbox = None;
+        }
+        if written == Err(StoreError::Damaged) {
+            self.file.set_aside()?;
+        }
+        written
+    }
+
+    fn try_write(
+        &mut self,
+        entries: &[wire::RecordEntry],
+        is_copy: bool,
+    ) -> Result<(), StoreError> {
+        self.outbox()?;
+        let positions = self.progress.state().positions;
+        if entries.is_empty() && self.saved == Some(positions) {
+            return Ok(());
+        }
+        let head = self.outbox()?.write(entries, is_copy, positions)?;
+        self.saved = Some(Positions { head, ..positions });
+        self.progress.advance(|positions| positions.head = head);
+        if entries
+            .iter()
+            .any(|entry| matches!(entry.change, Some(Change::ErasedNumber(_))))
+        {
+            self.erasure = Some(head);
+        }
+        // The entries are on disk, so a failure of the upkeep must not make the caller repeat them.
+        if let Err(error) = self.tidy(positions.tail(), head) {
+            tracing::warn!(%error, "the outbox of call records could not be compacted");
+        }
+        Ok(())
+    }
+
+    fn tidy(&mut self, tail: u64, head: u64) -> Result<(), StoreError> {
+        let size = if tail == head {
+            0
+        } else {
+            self.outbox()?.size()?
+        };
+        instruments::records_waiting(size);
+        self.progress.set_backlogged(size > BACKLOG_BYTES);
+        let is_erased = self.erasure.take_if(|row| *row <= tail).is_some();
+        let outbox = self.outbox()?;
+        if is_erased || (tail == head && outbox.is_bloated()?) {
+            outbox.compact()?;
+        }
+        Ok(())
+    }
+}

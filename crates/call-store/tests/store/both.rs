@@ -1,0 +1,514 @@
+//! What both databases must do alike.
+
+use std::time::{Duration, Instant};
+
+use bytes::Bytes;
+use tandem_call_log::{
+    CallDetails, CallKey, CallQuery, CallRecord, CallState, DialAttempt, Direction, Impairment,
+    KeyExchange, MediaReport, QualitySample, SentQuality, TransferRecord,
+};
+use tandem_call_store::{CallName, Search, Table};
+use tandem_model::{
+    CountryCode, PhoneNumber, PinInput, PinTag, ReasonCode, Region, Residency, RoomName,
+};
+use tandem_sip_proto::{Flow, Transport};
+use tandem_sip_trace::{MediaFact, TraceEvent};
+use tandem_test_kit::until_async;
+
+use crate::records::{call, failed, later, number_of, trunk};
+use crate::support::Node;
+
+macro_rules! with_both_databases {
+    ($($test:ident),+ $(,)?) => {
+        mod sqlite {
+            $(#[tokio::test(flavor = "multi_thread")]
+            async fn $test() {
+                super::$test(super::Node::start(None).await).await;
+            })+
+        }
+
+        mod postgres {
+            $(#[tokio::test(flavor = "multi_thread")]
+            #[ignore = "needs PostgreSQL"]
+            async fn $test() {
+                super::$test(super::Node::start(Some(tandem_test_kit::PostgresServer::start())).await).await;
+            })+
+        }
+    };
+}
+
+with_both_databases!(
+    record_and_trace_survive_a_restart,
+    filters,
+    pages_across_blocks,
+    figures_of_a_trunk,
+    abandoned_call_gets_an_estimated_end,
+    erasure,
+    retention_by_age_and_size,
+    hostile_texts_are_stored,
+);
+
+fn full_record() -> CallRecord {
+    let mut record = call(1);
+    let started = record.times.started;
+    let impairment = Some(Impairment {
+        loss: 0.25,
+        jitter_ms: 3.0,
+    });
+    record.verdict.as_mut().unwrap().pin = PinInput::Entered(PinTag([7; 16]));
+    CallRecord {
+        peer_reason: Some("Q.850;cause=16".into()),
+        room: RoomName::try_new("desk").ok(),
+        identity: Some("sip_1".into()),
+        media_encryption: Some(KeyExchange::Dtls),
+        media: Some(MediaReport {
+            packets_received: 9,
+            mos: 4.0,
+            level_dbov: Some(-20.0),
+            ..MediaReport::default()
+        }),
+        notices: vec![ReasonCode::ForeignMedia],
+        former_sip_call_ids: vec!["former@carrier.test".into()],
+        details: CallDetails {
+            from_uri: Some("sip:030123@carrier.test".into()),
+            to_uri: Some("sip:100@tandem.test".into()),
+            is_number_hidden: true,
+            country: CountryCode::try_new("DE").ok(),
+            api_key: Some("billing".into()),
+            agent: Some("clerk".into()),
+            first_word: Some(Duration::from_millis(300)),
+            residency: Residency::within(["eu", "us"].map(|name| Region::try_new(name).unwrap())),
+            attempts: vec![DialAttempt {
+                started,
+                target: "127.0.0.1:5060".into(),
+                status: Some(503),
+            }],
+            transfers: vec![TransferRecord {
+                started,
+                target: "tel:+15550111".into(),
+                status: None,
+            }],
+            attributes: vec![("customer".into(), "42".into())],
+            sent_quality: Some(SentQuality {
+                packets_lost: 2,
+                jitter_ms: 1.0,
+                round_trip_ms: Some(80.0),
+                mos: 3.5,
+            }),
+            quality: vec![QualitySample {
+                offset: Duration::from_secs(5),
+                received: impairment,
+                sent: None,
+            }],
+        },
+        ..record
+    }
+}
+
+fn trace(node: &Node, record: &CallRecord) -> Bytes {
+    let bye = Bytes::from(format!(
+        "BYE sip:a@b SIP/2.0\r\nCall-ID: {}\r\n\r\n",
+        record.sip_call_id
+    ));
+    let address = record.parties.source;
+    node.capture.sent(
+        &bye,
+        Flow::new(Transport::Tcp, address, address),
+        Instant::now(),
+    );
+    node.capture.note(
+        record.sip_call_id.as_bytes(),
+        MediaFact::Latched { peer: address },
+        Instant::now(),
+    );
+    bye
+}
+
+async fn record_and_trace_survive_a_restart(node: Node) {
+    let mut record = full_record();
+    let bye = trace(&node, &record);
+    node.end(&record);
+    node.calls
+        .notice_after_end(&record.id, ReasonCode::SiprecFailed);
+    record.notice(ReasonCode::SiprecFailed);
+
+    let node = node.restart().await;
+    let mut reader = node.reader().await;
+    let participant = CallKey::Participant {
+        identity: "sip_1",
+        room: Some("desk"),
+    };
+    let names = [
+        CallName::Id(record.id.as_str()),
+        CallName::Key(CallKey::SipCallId(&record.sip_call_id)),
+        CallName::Key(participant),
+    ];
+    for name in names {
+        let found = reader.find(name).await.unwrap();
+        assert_eq!(
+            (&found.record, found.node_id, &*found.region),
+            (&record, 1, "eu")
+        );
+    }
+    let events: Vec<_> = reader
+        .trace(&record)
+        .await
+        .unwrap()
+        .entries
+        .into_iter()
+        .map(|entry| entry.event)
+        .collect();
+    assert!(
+        matches!(&events[..], [TraceEvent::Message(sent), TraceEvent::Media(MediaFact::Latched { .. })] if sent.octets == bye)
+    );
+    assert_eq!(node.figures("all", "").await.sums().attempts(), 1);
+}
+
+async fn filters(node: Node) {
+    let mut outbound = failed(2, 486);
+    outbound.direction = Direction::Outbound;
+    outbound.parties.to = PhoneNumber::new("49300000003");
+    outbound.verdict.as_mut().unwrap().trunk = Some(trunk(2));
+    outbound.reason = Some(ReasonCode::Cancelled);
+    for record in [full_record(), outbound, call(3)] {
+        node.end(&record);
+    }
+    let all = CallQuery::default;
+    let other_trunk = trunk(2);
+    let cases: [(CallQuery<'_>, &[u64]); 17] = [
+        (
+            CallQuery {
+                from: "+4930".into(),
+                ..all()
+            },
+            &[3, 2, 1],
+        ),
+        (
+            CallQuery {
+                from: "+930".into(),
+                ..all()
+            },
+            &[],
+        ),
+        (
+            CallQuery {
+                from: "0002".into(),
+                ..all()
+            },
+            &[2],
+        ),
+        (
+            CallQuery {
+                number: "+49300000003".into(),
+                ..all()
+            },
+            &[3, 2],
+        ),
+        (
+            CallQuery {
+                number: "+4930".into(),
+                hides_numbers: true,
+                ..all()
+            },
+            &[3, 2],
+        ),
+        (
+            CallQuery {
+                to: "+1555".into(),
+                hides_numbers: true,
+                ..all()
+            },
+            &[3, 1],
+        ),
+        (
+            CallQuery {
+                sip_call_id: "3@carrier.test",
+                ..all()
+            },
+            &[3],
+        ),
+        (
+            CallQuery {
+                trunk: other_trunk.as_str(),
+                ..all()
+            },
+            &[2],
+        ),
+        (
+            CallQuery {
+                direction: Some(Direction::Inbound),
+                ..all()
+            },
+            &[3, 1],
+        ),
+        (
+            CallQuery {
+                statuses: Some(400..=499),
+                ..all()
+            },
+            &[2],
+        ),
+        (
+            CallQuery {
+                reason: Some(ReasonCode::Cancelled),
+                ..all()
+            },
+            &[2],
+        ),
+        (
+            CallQuery {
+                max_mos: Some(3.5),
+                ..all()
+            },
+            &[1],
+        ),
+        (
+            CallQuery {
+                agent: "clerk",
+                room: "desk",
+                ..all()
+            },
+            &[1],
+        ),
+        (
+            CallQuery {
+                since: call(2).times.ended,
+                ..all()
+            },
+            &[3, 2],
+        ),
+        (
+            CallQuery {
+                until: Some(call(2).times.started),
+                ..all()
+            },
+            &[2, 1],
+        ),
+        (
+            CallQuery {
+                states: &[CallState::Active],
+                ..all()
+            },
+            &[],
+        ),
+        (
+            CallQuery {
+                sip_call_id: "' OR 1 = 1 --",
+                ..all()
+            },
+            &[],
+        ),
+    ];
+    for (index, (query, expected)) in cases.iter().enumerate() {
+        assert_eq!(
+            node.list(Table::Calls, query).await,
+            *expected,
+            "case {index}"
+        );
+        let in_memory: Vec<_> = node
+            .calls
+            .search(query, None, 10)
+            .iter()
+            .map(number_of)
+            .collect();
+        assert_eq!(in_memory, *expected, "case {index} in memory");
+    }
+}
+
+async fn pages_across_blocks(node: Node) {
+    // Early calls end last, as long ones do. So the order of the blocks is not that of the starts.
+    for part in [500..9_000, 9_000..9_500, 0..500] {
+        part.for_each(|number| node.end(&call(number)));
+        node.reader().await;
+    }
+    let query = CallQuery {
+        from: "+4930".into(),
+        ..CallQuery::default()
+    };
+    let mut listed: Vec<CallRecord> = Vec::new();
+    for _ in 0..4 {
+        let before = listed
+            .last()
+            .map(|last| (last.times.started, last.id.as_str()));
+        let page = node
+            .reader()
+            .await
+            .search(Search::new(Table::Calls, &query, before, 3_000))
+            .await;
+        listed.extend(page.into_iter().map(|call| call.record));
+    }
+    assert!(listed.iter().map(number_of).eq((0..9_500).rev()));
+}
+
+async fn figures_of_a_trunk(node: Node) {
+    let answered = [full_record(), call(2)];
+    for record in &answered {
+        node.calls.resume(record.clone());
+    }
+    for record in &answered {
+        node.calls
+            .end(&record.id, record.times.ended.unwrap(), |_| {});
+    }
+    node.end(&failed(3, 486));
+    node.calls
+        .refuse(failed(4, 503), call(4).times.started, |_| {});
+    let stranger = CallRecord {
+        verdict: None,
+        ..failed(5, 404)
+    };
+    node.calls.refuse(stranger, call(5).times.started, |_| {});
+
+    assert_eq!(
+        node.list(Table::Refused, &CallQuery::default()).await,
+        [5, 4]
+    );
+    for (dimension, key) in [("all", ""), ("trunk", trunk(1).as_str()), ("region", "eu")] {
+        let figures = node.figures(dimension, key).await;
+        let sums = figures.sums();
+        assert_eq!(
+            (sums.attempts(), sums.asr(), sums.ner()),
+            (4, Some(0.5), Some(0.75))
+        );
+        assert_eq!(
+            (sums.acd_seconds(), sums.pdd_seconds()),
+            (Some(60.0), Some(0.5))
+        );
+        assert_eq!(
+            (sums.mos(), sums.first_word_seconds(), figures.peak()),
+            (Some(3.5), Some(0.3), 2)
+        );
+    }
+    assert_eq!(node.figures("country", "DE").await.sums().attempts(), 1);
+    assert_eq!(node.figures("agent", "clerk").await.peak(), 1);
+}
+
+async fn abandoned_call_gets_an_estimated_end(node: Node) {
+    for number in 1..=3 {
+        node.calls.resume(call(number));
+    }
+    node.reader().await;
+    node.calls.hand_over(&call(3).id);
+    assert_eq!(node.store().abandoned(Duration::ZERO).await, []);
+
+    let stopped = tandem_telemetry::now();
+    let node = node.restart().await;
+    node.reader().await;
+    let abandoned = node.store().abandoned(Duration::MAX).await;
+    assert_eq!(abandoned.len(), 2);
+    let (lost, known) = abandoned
+        .into_iter()
+        .partition(|one| one.key().call_id == call(1).id.as_str());
+    node.store().close_abandoned(lost, known).await.unwrap();
+    assert_eq!(node.all().await, [1]);
+    assert_eq!(node.store().abandoned(Duration::ZERO).await, []);
+    let estimated = node
+        .reader()
+        .await
+        .find(CallName::Id(call(1).id.as_str()))
+        .await
+        .unwrap()
+        .record;
+    assert!(estimated.is_end_estimated());
+    assert!(later(estimated.times.ended.unwrap(), Duration::from_secs(30)) > stopped);
+
+    // The true end replaces the estimate, also in the figures. A later estimate changes nothing.
+    node.end(&call(1));
+    node.reader().await;
+    node.end(&estimated);
+    assert_eq!(node.all().await, [1]);
+    let figures = node.figures("all", "").await;
+    assert_eq!(
+        (figures.sums().attempts(), figures.sums().acd_seconds()),
+        (1, Some(60.0))
+    );
+}
+
+async fn erasure(node: Node) {
+    let mut to_person = call(2);
+    to_person.parties.to = PhoneNumber::new("49300000001");
+    trace(&node, &call(1));
+    for record in [call(1), to_person, call(10)] {
+        node.end(&record);
+    }
+    let node = node.restart().await;
+    assert!(node.reader().await.trace(&call(1)).await.is_some());
+    node.store().erase("49300000001".to_owned()).await.unwrap();
+
+    assert_eq!(node.all().await, [10]);
+    assert!(node.reader().await.trace(&call(1)).await.is_none());
+    assert_eq!(node.figures("all", "").await.sums().attempts(), 3);
+    let is_in_a_file = || {
+        let files = std::fs::read_dir(node.file("")).unwrap().flatten();
+        let mut contents = files.filter_map(|file| std::fs::read(file.path()).ok());
+        contents.any(|octets| octets.windows(11).any(|part| part == b"49300000001"))
+    };
+    until_async("no file has the number", async || {
+        (!is_in_a_file()).then_some(())
+    })
+    .await;
+}
+
+async fn retention_by_age_and_size(node: Node) {
+    let mut rejected = failed(3_000, 503);
+    rejected.reason = Some(ReasonCode::Internal);
+    trace(&node, &call(2_999));
+    trace(&node, &rejected);
+    node.end(&call(2_999));
+    node.end(&rejected);
+    (0..2_999).for_each(|number| node.end(&call(number)));
+    let node = node.restart().await;
+    assert_eq!(node.all().await.len(), 3_001);
+
+    let node = node.restart_after(|config| {
+        config.retention.max_bytes = 1_000_000;
+        config.retention.traces = Duration::from_nanos(1);
+    });
+    let node = node.await;
+    let kept = until_async("the oldest calls are deleted", async || {
+        Some(node.all().await).filter(|all| all.len() < 3_001)
+    })
+    .await;
+    assert!(
+        (500..1_500).contains(&kept.len()) && kept[0] == 3_000,
+        "{}",
+        kept.len()
+    );
+    assert!(node.reader().await.trace(&call(2_999)).await.is_none());
+    assert!(node.reader().await.trace(&rejected).await.is_some());
+
+    let node = node
+        .restart_after(|config| config.retention.calls = Duration::from_secs(60))
+        .await;
+    assert_eq!(node.all().await, [0; 0]);
+    // Unlike a search, this read also sees the expired calls that are not deleted yet.
+    let stored = async || {
+        node.reader()
+            .await
+            .calls_of_number("15550100".to_owned())
+            .await
+    };
+    until_async("all calls are deleted", async || {
+        stored().await.is_empty().then_some(())
+    })
+    .await;
+    assert_eq!(node.figures("all", "").await.sums().attempts(), 3_001);
+}
+
+async fn hostile_texts_are_stored(node: Node) {
+    // PostgreSQL compresses keys, so the text must not repeat itself.
+    let long: String = (0..9_000_u32)
+        .map(|at| at.wrapping_mul(2_654_435_761).to_string())
+        .collect();
+    let mut record = call(1);
+    record.sip_call_id = format!("1@\0{long}").into();
+    record.identity = Some(long.clone().into());
+    record.details.agent = Some(long.into());
+    record.details.attributes = vec![("a\0".into(), "\0".into())];
+    node.end(&record);
+    let found = node
+        .reader()
+        .await
+        .find(CallName::Key(CallKey::SipCallId(&record.sip_call_id)))
+        .await;
+    assert_eq!(found.unwrap().record, record);
+}

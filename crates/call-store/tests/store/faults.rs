@@ -1,0 +1,202 @@
+//! Databases that are locked, damaged or away, and the copies at a second node.
+
+use std::fs;
+use std::os::unix::fs::FileExt as _;
+use std::time::Duration;
+
+use tandem_call_log::{CallQuery, CallRecord};
+use tandem_call_store::{Scope, Search, Table};
+use tandem_model::{Region, Residency};
+use tandem_test_kit::{PostgresServer, TIMEOUT, until_async};
+
+use crate::records::{call, failed};
+use crate::support::Node;
+
+async fn problem(node: &Node) -> String {
+    let first = async || {
+        node.store()
+            .reader(Scope::All)
+            .await
+            .problems()
+            .first()
+            .cloned()
+    };
+    until_async("a problem is reported", first).await
+}
+
+async fn recovery(node: &Node) {
+    let is_settled = async || node.store().settle(Scope::All, TIMEOUT).await.ok();
+    until_async("the database works again", is_settled).await;
+}
+
+/// Passes the next entries of one node to another, and returns their number.
+async fn copy(from: &Node, to: &Node) -> usize {
+    let copies = from.owner.copies();
+    let uncopied = copies.next().await.unwrap();
+    to.owner
+        .copies()
+        .keep(uncopied.entries.clone())
+        .await
+        .unwrap();
+    copies.confirm(&uncopied);
+    uncopied.entries.len()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn records_wait_while_the_file_is_locked() {
+    let node = Node::start(None).await;
+    let other = rusqlite::Connection::open(node.file("calls.db")).unwrap();
+    other.execute_batch("BEGIN IMMEDIATE").unwrap();
+    node.end(&call(1));
+    assert!(problem(&node).await.contains("locked"));
+    let node = node.restart().await;
+    drop(other);
+    recovery(&node).await;
+    assert_eq!(node.all().await, [1]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn damaged_page_costs_only_its_own_records() {
+    let node = Node::start(None).await;
+    (0..1_000).for_each(|number| node.end(&call(number)));
+    let origin = node.store().origin();
+    let path = node.file("calls.db");
+    let node = node.restart_after(|_| {
+        let octets = fs::read(&path).unwrap();
+        let is_of_table = |page: &[u8]| {
+            page[0] == 0x0d && page.windows(16).any(|part| part == b"500@carrier.test")
+        };
+        let page = octets.chunks(4_096).position(is_of_table).unwrap();
+        let file = fs::File::options().write(true).open(&path).unwrap();
+        file.write_all_at(&[0xff; 4_096], page as u64 * 4_096)
+            .unwrap();
+    });
+    let node = node.await;
+    let search = Search::new(Table::Calls, &CallQuery::default(), None, 2_000);
+    let mut reader = node.store().reader(Scope::All).await;
+    reader.search(search.clone()).await;
+    assert!(reader.problems()[0].contains("damaged"));
+
+    let salvaged = async || {
+        Some(
+            node.store()
+                .reader(Scope::All)
+                .await
+                .search(search.clone())
+                .await
+                .len(),
+        )
+        .filter(|count| *count > 0)
+    };
+    assert!((970..1_000).contains(&until_async("the file is repaired", salvaged).await));
+    assert_eq!(node.restart().await.store().origin(), origin);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn files_of_garbage_are_set_aside() {
+    let node = Node::start(None).await;
+    let origin = node.store().origin();
+    let files = ["calls.db", "outbox.db"].map(|name| node.file(name));
+    let node = node
+        .restart_after(|_| {
+            files
+                .iter()
+                .for_each(|file| fs::write(file, [b'x'; 8_192]).unwrap())
+        })
+        .await;
+    node.end(&call(1));
+    recovery(&node).await;
+    assert_eq!(node.all().await, [1]);
+    // The copies of the lost records must count in the figures from now on.
+    assert_ne!(node.store().origin(), origin);
+    let names = fs::read_dir(node.file(""))
+        .unwrap()
+        .flatten()
+        .map(|file| file.file_name());
+    let aside = names.filter(|name| {
+        name.to_string_lossy().contains("damaged") && name.to_string_lossy().ends_with(".db")
+    });
+    assert_eq!(aside.count(), 2);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn scan_displaces_no_refusal_of_a_trunk() {
+    let node = Node::start(None).await;
+    let refuse = |record: CallRecord| node.calls.refuse(record, call(0).times.started, |_| {});
+    refuse(failed(0, 404));
+    for number in 1..=21_000 {
+        refuse(CallRecord {
+            verdict: None,
+            ..failed(number, 404)
+        });
+        if number % 1_500 == 0 {
+            node.reader().await;
+        }
+    }
+    let node = node.restart().await;
+    let swept = async || {
+        Some(node.list(Table::Refused, &CallQuery::default()).await)
+            .filter(|all| all.len() == 20_001)
+    };
+    assert_eq!(
+        until_async("the oldest strangers are deleted", swept).await[19_999..],
+        [1_001, 0]
+    );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn second_node_closes_the_calls_of_a_lost_one() {
+    let lost = Node::start_with(None, true).await;
+    let holder = Node::start(None).await;
+    lost.end(&call(1));
+    lost.calls.resume(call(2));
+    lost.reader().await;
+    copy(&lost, &holder).await;
+    assert_eq!(holder.all().await, [1]);
+    assert_eq!(holder.store().abandoned(Duration::from_secs(60)).await, []);
+    let abandoned = holder.store().abandoned(Duration::ZERO).await;
+    holder
+        .store()
+        .close_abandoned(abandoned, Vec::new())
+        .await
+        .unwrap();
+    assert_eq!(holder.all().await, [2, 1]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL"]
+async fn records_wait_on_disk_and_at_a_second_node_while_postgres_is_away() {
+    let mut node = Node::start_with(Some(PostgresServer::start()), true).await;
+    let holder = Node::start(None).await;
+    node.end(&call(1));
+    node.reader().await;
+    assert_eq!(copy(&node, &holder).await, 0);
+
+    node.postgres.as_mut().unwrap().stop();
+    node.end(&call(2));
+    assert!(problem(&node).await.contains("PostgreSQL"));
+    copy(&node, &holder).await;
+    assert_eq!(holder.all().await, [2]);
+
+    let mut node = node.restart().await;
+    node.postgres.as_mut().unwrap().resume();
+    recovery(&node).await;
+    assert_eq!(node.all().await, [2, 1]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL"]
+async fn bound_record_stays_out_of_postgres_in_another_region() {
+    let node = Node::start(Some(PostgresServer::start())).await;
+    let mut bound = call(1);
+    bound.details.residency = Residency::within([Region::try_new("eu").unwrap()]);
+    node.end(&bound);
+    node.end(&call(2));
+    assert_eq!(node.all().await, [1, 2]);
+    let stored = node
+        .postgres
+        .as_ref()
+        .unwrap()
+        .query("SELECT from_number, duration_ms FROM calls");
+    assert_eq!(stored, "+49300000002|60000");
+}

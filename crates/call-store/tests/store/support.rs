@@ -1,0 +1,141 @@
+//! A node with a store.
+
+use std::path::PathBuf;
+
+use tandem_call_log::{CallLog, CallQuery, CallRecord};
+use tandem_call_store::{
+    CallStore, Figures, PostgresConfig, Reader, Scope, Search, StoreConfig, StoreNode, StoreOwner,
+    Table,
+};
+use tandem_model::Region;
+use tandem_sip_trace::{Bounds, Capture};
+use tandem_test_kit::{PostgresServer, TIMEOUT};
+use tandem_wire::internal::FiguresRequest;
+use tempfile::TempDir;
+
+use crate::records::number_of;
+
+pub(crate) struct Node {
+    pub(crate) config: StoreConfig,
+    pub(crate) calls: CallLog,
+    pub(crate) capture: Capture,
+    pub(crate) owner: StoreOwner,
+    pub(crate) postgres: Option<PostgresServer>,
+    is_copied: bool,
+    dir: TempDir,
+}
+
+impl Node {
+    /// PostgreSQL is in the region `us`.
+    pub(crate) async fn start(postgres: Option<PostgresServer>) -> Self {
+        Self::start_with(postgres, false).await
+    }
+
+    pub(crate) async fn start_with(postgres: Option<PostgresServer>, is_copied: bool) -> Self {
+        let dir = tempfile::tempdir().unwrap();
+        let server = |server: &PostgresServer| {
+            PostgresConfig::new(&server.url(), Region::try_new("us").ok()).unwrap()
+        };
+        let config = StoreConfig {
+            postgres: postgres.as_ref().map(server),
+            ..StoreConfig::new(dir.path().to_owned())
+        };
+        Self::open(config, postgres, is_copied, dir).await
+    }
+
+    async fn open(
+        config: StoreConfig,
+        postgres: Option<PostgresServer>,
+        is_copied: bool,
+        dir: TempDir,
+    ) -> Self {
+        let calls = CallLog::new(10, 10);
+        let capture = Capture::new(Bounds::default());
+        let node = StoreNode {
+            id: 1,
+            region: "eu".to_owned(),
+            is_copied,
+            calls: calls.clone(),
+            capture: capture.clone(),
+        };
+        let owner = StoreOwner::open(config.clone(), node).await.unwrap();
+        Self {
+            config,
+            calls,
+            capture,
+            owner,
+            postgres,
+            is_copied,
+            dir,
+        }
+    }
+
+    pub(crate) async fn restart(self) -> Self {
+        self.restart_after(|_| {}).await
+    }
+
+    /// `change` runs while the store is closed.
+    pub(crate) async fn restart_after(mut self, change: impl FnOnce(&mut StoreConfig)) -> Self {
+        self.owner.shutdown(TIMEOUT).await;
+        change(&mut self.config);
+        Self::open(self.config, self.postgres, self.is_copied, self.dir).await
+    }
+
+    pub(crate) fn store(&self) -> &CallStore {
+        self.owner.store()
+    }
+
+    pub(crate) fn file(&self, name: &str) -> PathBuf {
+        self.dir.path().join(name)
+    }
+
+    /// Ends a call as its record says.
+    pub(crate) fn end(&self, record: &CallRecord) {
+        self.calls.begin(record.clone());
+        self.calls
+            .end(&record.id, record.times.ended.unwrap(), |_| {});
+    }
+
+    /// A reader that sees all calls so far, however slow the machine is.
+    pub(crate) async fn reader(&self) -> Reader {
+        self.store().settle(Scope::All, TIMEOUT).await.unwrap();
+        self.store().reader(Scope::All).await
+    }
+
+    /// The numbers of the matching calls, the latest first.
+    pub(crate) async fn list(&self, table: Table, query: &CallQuery<'_>) -> Vec<u64> {
+        let mut reader = self.reader().await;
+        let found = reader
+            .search(Search::new(table, query, None, 100_000))
+            .await;
+        assert_eq!(reader.problems(), [""; 0]);
+        found.iter().map(|call| number_of(&call.record)).collect()
+    }
+
+    pub(crate) async fn all(&self) -> Vec<u64> {
+        self.list(Table::Calls, &CallQuery::default()).await
+    }
+
+    /// The figures of one group in the last and the next day.
+    pub(crate) async fn figures(&self, dimension: &str, key: &str) -> Figures {
+        let minute = tandem_telemetry::now().unix_nanos / 60_000_000_000 * 60;
+        let request = FiguresRequest {
+            dimension: dimension.to_owned(),
+            since_unix_seconds: minute - 86_400,
+            until_unix_seconds: minute + 86_400,
+            ..FiguresRequest::default()
+        };
+        let mut reader = self.reader().await;
+        let mut figures = Figures::default();
+        for row in reader
+            .figures(request)
+            .await
+            .iter()
+            .filter(|row| row.key == key)
+        {
+            figures.add(row);
+        }
+        assert_eq!(reader.problems(), [""; 0]);
+        figures
+    }
+}

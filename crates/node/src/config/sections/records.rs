@@ -1,0 +1,93 @@
+//! The section `[records]`.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_call_store::{PostgresConfig, Retention, StoreConfig, StoreError};
+use tandem_model::Region;
+
+use super::failover::Failover;
+use super::limits::Limits;
+use super::storage::Storage;
+use crate::config::duration::{Between, DAY};
+use crate::config::syntax::region_name;
+use crate::config::values::Secret;
+
+/// The database of call records, SIP traces and figures. `limits.call_retention` says how long records are kept.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct Records {
+    /// Directory of this node's database, and of the records that wait for PostgreSQL; by default `records` in `storage.dir`.
+    #[schemars(length(min = 1))]
+    pub dir: Option<PathBuf>,
+    /// One database for all nodes, such as `postgres://tandem:PASSWORD@db.example.com/tandem?sslmode=require`. Set the same
+    /// on all nodes. Without it, each node keeps its records in SQLite, and a second node keeps a copy.
+    pub postgres_url: Option<Secret>,
+    /// The `node.region` that PostgreSQL is in. Records of calls that are bound to regions go there only if this is one of
+    /// them, and else stay on the nodes.
+    #[serde(deserialize_with = "region_name")]
+    pub postgres_location: Option<String>,
+    /// Approximate size of a database above which its oldest records and traces are deleted. A record takes about 1 kB.
+    #[schemars(range(min = 1_000_000, max = 1_000_000_000_000_000_u64))]
+    pub max_bytes: u64,
+    /// How long the SIP trace of a call that ended normally is kept; `0s` stores none.
+    #[serde(with = "Between::<0, { 100 * 365 * DAY }>")]
+    pub trace_retention: Duration,
+    /// How long the SIP trace of a failed call is kept; `0s` stores none.
+    #[serde(with = "Between::<0, { 100 * 365 * DAY }>")]
+    pub failed_trace_retention: Duration,
+}
+
+impl Default for Records {
+    fn default() -> Self {
+        let retention = Retention::default();
+        Self {
+            dir: None,
+            postgres_url: None,
+            postgres_location: None,
+            max_bytes: retention.max_bytes,
+            trace_retention: retention.traces,
+            failed_trace_retention: retention.failed_traces,
+        }
+    }
+}
+
+impl Records {
+    /// Returns the section in the form that the store takes.
+    ///
+    /// # Errors
+    /// If `postgres_url` is malformed.
+    pub fn to_store(
+        &self,
+        storage: &Storage,
+        limits: &Limits,
+        failover: &Failover,
+    ) -> Result<StoreConfig, StoreError> {
+        Ok(StoreConfig {
+            dir: self
+                .dir
+                .clone()
+                .unwrap_or_else(|| storage.dir.join("records")),
+            postgres: self.postgres()?,
+            retention: Retention {
+                calls: limits.call_retention,
+                traces: self.trace_retention,
+                failed_traces: self.failed_trace_retention,
+                max_bytes: self.max_bytes,
+            },
+            max_outage: failover.max_outage,
+        })
+    }
+
+    pub(crate) fn postgres(&self) -> Result<Option<PostgresConfig>, StoreError> {
+        let location = self
+            .postgres_location
+            .as_deref()
+            .and_then(|name| Region::try_new(name).ok());
+        let url = self.postgres_url.as_ref();
+        url.map(|url| PostgresConfig::new(url.reveal(), location))
+            .transpose()
+    }
+}
