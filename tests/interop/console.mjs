@@ -2,10 +2,14 @@
 // after "tokens", node 3 must be killed. If SCREENSHOTS names a folder, every page is checked in both themes at both
 // widths, and its pictures are written there. Exits with 0 if all checks pass.
 import assert from "node:assert/strict";
+import {once} from "node:events";
+import {createServer} from "node:http";
+import {until} from "./clients.mjs";
 import {
   browser,
   button,
   dialog,
+  download,
   expecting,
   field,
   follow,
@@ -17,11 +21,12 @@ import {
   see,
 } from "./console/browser.mjs";
 import {register} from "./console/phone.mjs";
-import {MARKUP, api, provision, startCalls, tokenWith} from "./console/traffic.mjs";
+import {MARKUP, api, provision, startCall, startCalls, tokenWith} from "./console/traffic.mjs";
 
 const review = () => pressUntil(button("Review changes"), "The reason for this change");
 const confirm = (verb, result) => pressUntil(button(verb, dialog), result);
 const storedRule = async (name) => (await api("ListSIPDispatchRule")).items.find((rule) => rule.name === name);
+const row = (text) => page.getByRole("row").filter({hasText: text}).first();
 const storage = () => page.evaluate(() => JSON.stringify([sessionStorage, localStorage]));
 
 async function signInWithKey(secret) {
@@ -83,6 +88,11 @@ async function calls() {
   await see("Rejected with 403");
   await see("203.0.113.0/24");
   await inspect("call-rejected");
+  const headings = await page.getByRole("heading", {level: 2}).allInnerTexts();
+  assert.deepEqual(headings.slice(0, 3), ["Explanation", "Messages", "Trunks and rules"]);
+  const pcap = await download("Download pcap");
+  assert.equal(pcap.readUInt32LE(), 0xa1b23c4d);
+  assert(pcap.includes("INVITE sip:+12125550100@") && pcap.includes("SIP/2.0 403"));
   await follow("Repeat as dry run");
   await field("Source address").waitFor();
   await see("Rejected with 403");
@@ -121,6 +131,47 @@ async function lists() {
   }
   await openObject("Trunks", "Carrier");
   await see("health_interval");
+}
+
+async function search() {
+  await open("calls");
+  await see("Failed 404");
+  await field("Number").fill("+1212 555");
+  await page.getByText("Failed 404").first().waitFor({state: "detached"});
+  await field("Status").selectOption("403");
+  await field("Time").selectOption("1h");
+  await page.reload();
+  await see("Failed 403");
+  assert.equal(await field("Status").inputValue(), "403");
+  await inspect("search");
+  const [header, ...lines] = String(await download("CSV")).trimEnd().split("\r\n");
+  assert.match(header, /^call_id,sip_call_id,direction,from,to,/);
+  assert(lines.length > 0 && lines.every((line) => line.includes(",+12125550100,")));
+  const [first] = String(await download("JSON lines")).split("\n");
+  assert.equal(JSON.parse(first).reason, "source-not-allowed");
+  await field("Status").selectOption("5");
+  await field("Quality").selectOption("3.6");
+  await see("No call matches these filters.");
+}
+
+/** The lossy trunk is added to real responses, because SIPp's calls lose no packets. */
+async function figures() {
+  await follow("Trunks");
+  await row("Berlin hotline").getByRole("cell", {name: /^\d+\s%$/}).waitFor();
+  await page.route("**/GetCallStats", async (route) => {
+    const stats = await api("GetCallStats", route.request().postDataJSON());
+    for (const {figures} of stats.groups) Object.assign(figures, {attempts: "3", answered: "3", ner: 1, packet_loss: 0.09});
+    await route.fulfill({json: {...stats, problems: ["the database does not answer"]}});
+  });
+  await follow("Overview");
+  await button("7 d").click();
+  await see("Packet loss 9 % in 3 calls of the last 7 days");
+  await see("The database does not answer");
+  assert.match(await field("Trunks that need attention").innerText(), /Berlin hotline/);
+  await field("Calls over time").press("Home");
+  await see(/^From \d+ \w+/);
+  await inspect("overview-trouble");
+  await page.unrouteAll({behavior: "wait"});
 }
 
 async function editing() {
@@ -223,6 +274,81 @@ async function nestedSettings() {
   assert.deepEqual((await storedRule("Support")).attributes, {"tandem.ring.accounts": "desk200"});
 }
 
+async function agentRule() {
+  const trunk = {name: "Front desk", numbers: ["+493055503"], allowed_addresses: ["127.0.0.0/8"]};
+  const {sip_trunk_id} = await api("CreateSIPInboundTrunk", {trunk});
+  await api("CreateSIPDispatchRule", {
+    dispatch_rule: {
+      name: "Reception",
+      trunk_ids: [sip_trunk_id],
+      rule: {dispatch_rule_direct: {room_name: "lobby"}},
+      room_config: {max_participants: 9, agents: [{agent_name: "porter", metadata: "German"}]},
+    },
+  });
+  await openObject("Rules", "Reception");
+  await follow("Edit");
+  await field("Agent").fill("");
+  await field("Agent").fill("receptionist");
+  await field("Music").fill("default");
+  await field("Record calls").check();
+  await inspect("rule-editor");
+  await review();
+  await confirm("Save", "Compare with now");
+  const {attributes, room_config} = await storedRule("Reception");
+  assert.deepEqual(attributes, {"sip.recording": "true", "tandem.wait.music": "default"});
+  assert.equal(room_config.max_participants, 9);
+  assert.deepEqual(room_config.agents.map(({agent_name, metadata}) => [agent_name, metadata]), [["receptionist", "German"]]);
+  await follow("Rules");
+  await row("Reception").getByText("receptionist").waitFor();
+}
+
+/** Follows one call through the pages of agents, rooms, recordings and webhooks. */
+async function recordedCall() {
+  let deliveries = 0;
+  const receiver = createServer((_, response) => response.end(String(++deliveries))).listen(0, "127.0.0.1").unref();
+  await once(receiver, "listening");
+  const webhook = {url: `http://127.0.0.1:${receiver.address().port}/`, events: ["call-hangup"]};
+  const {revision} = await api("Apply", {draft: {objects: [{webhook}]}});
+  await until("replication", async () => (await api("ClusterStatus")).members[0].load.revision === revision);
+  const call = await startCall(members[0], "+493055503");
+
+  await follow("Agents");
+  await row("lobby").getByText("receptionist").waitFor();
+  await inspect("jobs");
+  await follow("lobby");
+  await row(call.participant_identity).getByText("Phone").waitFor();
+  await button("List all").click();
+  await field("Secret of the API key devkey").fill("secret");
+  await button("List", dialog).click();
+  await button("List all").waitFor({state: "detached"});
+  await inspect("room");
+  assert.doesNotMatch(await storage(), /secret/);
+  await follow(call.participant_identity);
+  await button("Hang up").click();
+  await confirm("Hang up", /^BYE$/);
+
+  await button("Play").click();
+  await until("the recording", () => page.locator("audio").evaluate((audio) => audio.duration > 0));
+  await inspect("call-recorded");
+  await follow("Recordings");
+  await field("Recordings").getByRole("link", {name: "lobby"}).waitFor();
+  await inspect("recordings");
+
+  await follow("Webhooks");
+  await row("Delivered").getByRole("button", {name: "Show"}).click();
+  await dialog.getByText(/"call-hangup"/).waitFor();
+  await inspect("webhook");
+  const before = deliveries;
+  await confirm("Send again", "Queued 1 event again.");
+  await until("the second delivery", () => deliveries > before);
+  await inspect("webhooks");
+
+  await follow("Usage");
+  await row("Carrier").getByText("of 500").waitFor();
+  await field("Calls by trunk").getByText("Berlin hotline").waitFor();
+  await inspect("usage");
+}
+
 async function drain() {
   await follow("Cluster");
   await see("GB free");
@@ -265,6 +391,8 @@ async function tokens() {
   await button("Sign out").click();
   await signInWithToken({sip: {read: true}});
   await see("Read-only");
+  await open("recordings");
+  await see("This page needs the grant video.roomRecord.");
   await openCall("reason=source-not-allowed");
   await see("Rejected with 403");
   await openObject("Rules", "Board meeting");
@@ -306,8 +434,25 @@ async function lostNode() {
   await inspect("lost-node");
 }
 
-await startCalls(await provision());
-const parts = [signIn, calls, lists, editing, history, accounts, nestedSettings, drain, faults, tokens, lostNode];
+const members = await provision();
+await startCalls(members);
+const parts = [
+  signIn,
+  calls,
+  lists,
+  search,
+  figures,
+  editing,
+  history,
+  accounts,
+  nestedSettings,
+  agentRule,
+  recordedCall,
+  drain,
+  faults,
+  tokens,
+  lostNode,
+];
 try {
   for (const part of parts) {
     await part();

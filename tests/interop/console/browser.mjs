@@ -37,6 +37,12 @@ export const button = (name, within = page) => within.getByRole("button", {name,
 export const follow = (name) => page.getByRole("link", {name, exact: true}).first().press("Enter");
 export const dialog = page.getByRole("dialog");
 
+/** Presses a button, and returns the file that it saves. */
+export async function download(name) {
+  const [file] = await Promise.all([page.waitForEvent("download"), button(name).click()]);
+  return readFileSync(await file.path());
+}
+
 /** Runs steps that make requests fail on purpose. */
 export async function expecting(error, steps) {
   expectedError = error;

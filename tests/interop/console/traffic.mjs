@@ -77,6 +77,13 @@ export function startCalls(members) {
   ]);
 }
 
+/** Places a lasting call to a number at a node, and returns its record. */
+export async function startCall({http}, number) {
+  const filter = {which: "active", to: number};
+  await callUntil(filter, () => sipp(http.split(":")[0], number, SIPP_SECONDS, 1));
+  return (await api("ListCalls", filter)).calls[0];
+}
+
 /** Calls again until a record matches the filter, because a node on a busy machine may answer with 503. */
 function callUntil(filter, call) {
   let polls = 0;
@@ -87,9 +94,9 @@ function callUntil(filter, call) {
 }
 
 /** Each SIPp has an address of its own in the network of the nodes, so its ports are free. */
-function sipp(node, number, seconds) {
+function sipp(node, number, seconds, calls = 2) {
   const own = node.replace(/\d+$/, nextHost++);
-  const options = `-sn uac ${node}:5060 -i ${own} -mi ${own} -ci ${own} -p 5070 -mp 6100 -s ${number} -rtp_echo -m 2`;
+  const options = `-sn uac ${node}:5060 -i ${own} -mi ${own} -ci ${own} -p 5070 -mp 6100 -s ${number} -rtp_echo -m ${calls}`;
   const limits = `-d ${seconds * 1000} -timeout ${SIPP_SECONDS} -nostdin`;
   const child = spawn("sipp", `${options} ${limits}`.split(" "), {stdio: "ignore"});
   child.unref();

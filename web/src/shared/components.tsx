@@ -101,13 +101,15 @@ export interface FieldProps {
   maxLength?: number;
   autocomplete?: string;
   secret?: boolean;
+  /** Makes a picker for a local date and time. */
+  dateTime?: boolean;
   /** Makes a text area. */
   rows?: number;
-  /** Makes a selection: labels by value. */
-  options?: Record<string, string>;
+  /** Makes a selection: labels by value. Pairs keep their order even if the values are numbers. */
+  options?: Record<string, string> | [string, string][];
 }
 
-export function Field({label, hint, error, onValue, secret, rows, options, ...rest}: FieldProps) {
+export function Field({label, hint, error, onValue, secret, dateTime, rows, options, ...rest}: FieldProps) {
   const id = useId();
   const note = error ?? hint;
   const control = {
@@ -123,12 +125,13 @@ export function Field({label, hint, error, onValue, secret, rows, options, ...re
     if (options)
       return (
         <select {...control}>
-          {Object.entries(options).map(([value, text]) => (
+          {(Array.isArray(options) ? options : Object.entries(options)).map(([value, text]) => (
             <option value={value}>{text}</option>
           ))}
         </select>
       );
     if (rows) return <textarea rows={rows} {...control} />;
+    if (dateTime) return <input type="datetime-local" {...control} />;
     return secret ? <input type="password" {...control} /> : <input {...control} />;
   };
   return (

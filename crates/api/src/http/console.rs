@@ -8,10 +8,11 @@ use http::header::{
 };
 
 /// The console shows text that any caller can choose, and holds an operator's token. Trusted Types without a policy
-/// make the browser refuse every conversion of a string to markup. The images in `data:` are Bootstrap's icons.
+/// make the browser refuse every conversion of a string to markup. The images in `data:` are Bootstrap's icons, and the
+/// media in `blob:` are recordings that the console has loaded.
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; font-src 'self'; \
-    img-src 'self' data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; \
-    require-trusted-types-for 'script'; trusted-types 'none'";
+    img-src 'self' data:; media-src blob:; connect-src 'self'; base-uri 'none'; form-action 'none'; \
+    frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 
 /// `GET /console`.
 pub(super) async fn index() -> Response {

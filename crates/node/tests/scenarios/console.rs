@@ -13,7 +13,7 @@ fn require_packages() {
     require(&format!("{WEB}/node_modules/.bin/esbuild"));
 }
 
-/// Also checks the types and the format of the sources.
+/// Also checks the types and the format of the sources, and runs their unit tests.
 #[test]
 #[ignore = "needs Node.js"]
 fn built_files_are_current() {
@@ -39,7 +39,17 @@ fn every_page_on_a_cluster_with_calls() {
     // A follower, so that the console must wait for its own writes.
     let http = cluster.http(1);
     let mut script = Script::start_behind(http, http, cluster.path(), "console.mjs", "");
-    for line in ["calls", "lists", "editing", "history", "tokens"] {
+    let parts = [
+        "calls",
+        "lists",
+        "figures",
+        "editing",
+        "history",
+        "agentRule",
+        "recordedCall",
+        "tokens",
+    ];
+    for line in parts {
         script.wait_for(line);
     }
     cluster.kill(2);

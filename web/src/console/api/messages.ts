@@ -3,6 +3,12 @@
 /** JSON carries 64-bit integers as text. */
 type Uint64 = string;
 
+/** The parts of a response that say what it lacks. */
+export interface Gaps {
+  unreachable_nodes: number;
+  problems?: string[];
+}
+
 export interface Call {
   sip_account_id: string;
   call_id: string;
@@ -27,6 +33,80 @@ export interface Call {
   peer_reason: string;
   held_by: string;
   media?: Media;
+  trunk_id: string;
+  rule_id: string;
+  ring_time?: string;
+  duration_seconds: number;
+  end_is_estimated: boolean;
+  from_uri: string;
+  to_uri: string;
+  number_is_hidden: boolean;
+  country: string;
+  api_key: string;
+  region: string;
+  agent_name: string;
+  first_word_seconds?: number;
+  q850_cause: number;
+  attempts: CallStep[];
+  transfers: CallStep[];
+  attributes: Record<string, string>;
+  sent_quality?: SentQuality;
+  quality: QualitySample[];
+  recording_ids: string[];
+}
+
+/** A DialAttempt or a CallTransfer. */
+export interface CallStep {
+  start_time?: string;
+  target: string;
+  status: number;
+}
+
+export interface SentQuality {
+  packets_lost: Uint64;
+  jitter_ms: number;
+  round_trip_ms?: number;
+  mos: number;
+}
+
+export interface Impairment {
+  loss: number;
+  jitter_ms: number;
+}
+
+export interface QualitySample {
+  offset_seconds: number;
+  received?: Impairment;
+  sent?: Impairment;
+}
+
+export interface CallFigures {
+  attempts: Uint64;
+  answered: Uint64;
+  asr?: number;
+  ner?: number;
+  acd_seconds?: number;
+  pdd_seconds?: number;
+  minutes: number;
+  peak_calls: number;
+  mos?: number;
+  packet_loss?: number;
+  first_word_seconds?: number;
+}
+
+export interface CallStatsGroup {
+  key: string;
+  name: string;
+  figures: CallFigures;
+  steps: {start_time: string; figures: CallFigures}[];
+}
+
+export interface CallStats extends Gaps {
+  since: string;
+  until: string;
+  total?: CallStatsGroup;
+  groups: CallStatsGroup[];
+  groups_left_out: number;
 }
 
 export interface Media {
@@ -62,7 +142,7 @@ export interface MediaFact {
 
 export interface CallTrace {
   node_id: Uint64;
-  entries: {at: string; message?: SipMessage; media?: MediaFact}[];
+  entries: {at: string; unix_nanos: Uint64; message?: SipMessage; media?: MediaFact}[];
   left_out: number;
 }
 
@@ -109,10 +189,9 @@ export interface Placement {
   parts: {part: string; regions: string[]; why: string}[];
 }
 
-export interface WhatIf {
+export interface WhatIf extends Gaps {
   replayed: number;
   changed: number;
-  unreachable_nodes: number;
   calls: {call_id: string; from: string; to: string; before: CallRouting; after: CallRouting}[];
 }
 
@@ -194,6 +273,8 @@ export interface ClusterStatus {
 }
 
 export interface TrunkHealth {
+  trunk_id: string;
+  name: string;
   node_id: Uint64;
   fault: string;
   targets: {transport: string; address: string; state: string; round_trip_ms: number}[];
@@ -206,6 +287,71 @@ export interface Room {
   num_participants: number;
   creation_time: Uint64;
   active_recording: boolean;
+}
+
+export interface Participant {
+  identity: string;
+  name: string;
+  kind: string;
+  state: string;
+  joined_at: Uint64;
+  tracks: {type: string; muted: boolean}[];
+  attributes: Record<string, string>;
+}
+
+export interface AgentWorker {
+  id: string;
+  agent_name: string;
+  deployment: string;
+  full: boolean;
+  load_percent: number;
+  jobs: number;
+}
+
+export interface Job {
+  id: string;
+  agent_name: string;
+  room?: Room;
+  state?: {status: string; error: string; started_at: Uint64; participant_identity: string; worker_id: string};
+}
+
+/** LiveKit's EgressInfo. */
+export interface Recording {
+  egress_id: string;
+  room_name: string;
+  status: string;
+  started_at: Uint64;
+  file?: {filename: string; duration: Uint64; size: Uint64};
+  error: string;
+  details: string;
+  paused: boolean;
+  /** Tandem's id of the call, not its Call-ID. */
+  sip_call_id: string;
+  download_url: string;
+}
+
+export interface WebhookEvent {
+  id: string;
+  event: string;
+  created_at: string;
+  room_name: string;
+  call_id: string;
+  receiver: string;
+  node_id: Uint64;
+  state: string;
+  attempts: number;
+  error: string;
+  body?: string;
+}
+
+export interface Usage {
+  kind: string;
+  id: string;
+  limits?: {calls_per_day: number; minutes_per_day: number; calls_at_once: number};
+  calls_today: number;
+  seconds_today: number;
+  calls_now: number;
+  known_destinations: string[];
 }
 
 export interface Contact {
@@ -243,13 +389,18 @@ export interface AdminResponses {
   Explain: Explanation;
   ExplainPlacement: Placement;
   GetCall: Call;
+  GetCallStats: CallStats;
   GetObjects: {objects: CatalogObject[]; next_page_token: string; revision: Uint64};
   HangUpCall: object;
-  ListCalls: {calls: Call[]; next_page_token: string; unreachable_nodes: number};
+  ListAgents: {workers: AgentWorker[]; jobs: Job[]} & Gaps;
+  ListCalls: {calls: Call[]; next_page_token: string} & Gaps;
   ListHistory: {entries: HistoryEntry[]; next_page_token: string};
   ListSIPPresence: {items: Presence[]; next_page?: {after_id: string}};
   ListSIPServer: {items: SipServer[]};
   ListTrunkHealth: {items: TrunkHealth[]; unreachable_nodes: number};
+  ListUsage: {items: Usage[]};
+  ListWebhookEvents: {events: WebhookEvent[]} & Gaps;
+  ResendWebhookEvents: {queued: number} & Gaps;
   Rollback: Plan;
   TraceCall: CallTrace;
   Undrain: ClusterStatus;

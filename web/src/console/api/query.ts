@@ -6,6 +6,10 @@ import {revision} from "./client";
 import {tokenProblem} from "./session";
 
 const POLL_INTERVAL_MS = 2000;
+/** For requests that read the stored calls, which cost the nodes far more than live state does. */
+const SLOW_INTERVAL_MS = 20_000;
+/** A pause in typing after which a search is sent. */
+const SETTLE_MS = 300;
 
 /** Freezes live lists, so that they can be read (WCAG 2.2.2). */
 export const isPaused = signal(false);
@@ -23,8 +27,8 @@ export interface Query<T> {
 /** Repeating a request does not help if the request itself is wrong. */
 const isFinal = (error: Error) => error instanceof ApiError && ["invalid_argument", "malformed"].includes(error.code);
 
-/** When a query loads again: at each poll, at each poll unless paused, or at each new revision. */
-type Refresh = "always" | "live" | "revision";
+/** When a query loads again: at each poll, at each poll or every 20 s unless paused, or at each new revision. */
+type Refresh = "always" | "live" | "slow" | "revision";
 
 /** Loads data, anew for other `inputs`. At most one request is open at a time; a failed one is repeated at each poll. */
 export function useQuery<T>(refresh: Refresh, load: () => Promise<T>, inputs: unknown[] = []): Query<T> {
@@ -34,7 +38,14 @@ export function useQuery<T>(refresh: Refresh, load: () => Promise<T>, inputs: un
     let [isCurrent, isLoading] = [true, false];
     let loadedRevision: number | undefined;
     let result: Query<T> = {};
-    const isDue = () => ({always: true, live: !isPaused.value, revision: loadedRevision !== revision.value})[refresh];
+    let loadedAt = 0;
+    const isDue = () =>
+      ({
+        always: true,
+        live: !isPaused.value,
+        slow: !isPaused.value && performance.now() - loadedAt >= SLOW_INTERVAL_MS,
+        revision: loadedRevision !== revision.value,
+      })[refresh];
     const update = async () => {
       const isNeeded = result.error ? !isFinal(result.error) : !result.data || isDue();
       if (isLoading || tokenProblem.value || !isNeeded) return;
@@ -44,6 +55,7 @@ export function useQuery<T>(refresh: Refresh, load: () => Promise<T>, inputs: un
         (error) => ({data: result.data, error}),
       );
       isLoading = false;
+      loadedAt = performance.now();
       if (isCurrent) setState({key, ...result});
     };
     const subscriptions = [poll, revision, tokenProblem].map((source) => source.subscribe(update));
@@ -53,6 +65,16 @@ export function useQuery<T>(refresh: Refresh, load: () => Promise<T>, inputs: un
     };
   }, [key]);
   return state.key === key ? state : {};
+}
+
+/** Follows a value once it has stopped changing, so that not every keystroke starts a search. */
+export function useSettled<T>(value: T) {
+  const [settled, setSettled] = useState(value);
+  useEffect(() => {
+    const timer = setTimeout(() => setSettled(value), SETTLE_MS);
+    return () => clearTimeout(timer);
+  }, [JSON.stringify(value)]);
+  return settled;
 }
 
 /** Runs an action at the user's request, never twice at once. */

@@ -13,7 +13,12 @@ export const claims = computed(() => claimsOf(token.value) ?? {});
 export const may = computed(() => permissions(claims.value));
 
 function permissions({sip, video}: Claims) {
-  return {read: Boolean(sip?.admin || sip?.read), write: Boolean(sip?.admin), listRooms: Boolean(video?.roomList)};
+  return {
+    read: Boolean(sip?.admin || sip?.read),
+    write: Boolean(sip?.admin),
+    listRooms: Boolean(video?.roomList),
+    listen: Boolean(video?.roomRecord),
+  };
 }
 
 /** Puts an error with the code "invalid_token" into the user's words. */

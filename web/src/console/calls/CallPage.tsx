@@ -1,25 +1,24 @@
-import {FlaskConical, PhoneOff} from "lucide-preact";
-import {Card} from "../../shared/components";
-import {admin} from "../api/client";
-import type {Call} from "../api/messages";
+import {Download, FlaskConical, PhoneOff} from "lucide-preact";
+import {Alert, Button, Card} from "../../shared/components";
+import {admin, now} from "../api/client";
+import type {Call, CallTrace} from "../api/messages";
 import {pollNow, useQuery} from "../api/query";
 import {may} from "../api/session";
+import {CallRecordings} from "../recordings/CallRecordings";
 import {link} from "../shell/location";
 import {Confirm, DialogButton} from "../ui/dialogs";
 import {Loaded, toast} from "../ui/feedback";
-import {capitalized, dateAndTime} from "../ui/format";
-import {Facts, Page} from "../ui/layout";
-import {CallState, durationOf, partiesOf} from "./CallTable";
-import {ExplanationView} from "./ExplanationView";
+import {saveFile} from "../ui/files";
+import {Page} from "../ui/layout";
+import {CallDetails} from "./CallDetails";
+import {CallState, partiesOf} from "./CallTable";
+import {Candidates, Decision} from "./ExplanationView";
 import {Ladder} from "./Ladder";
-import {Quality} from "./Quality";
+import {pcapOf} from "./pcap";
+import {Quality, QualityOverTime, isPoor} from "./Quality";
 
-const ENCRYPTION: Record<string, string> = {
-  "": "None",
-  dtls: "DTLS-SRTP",
-  sdes: "SRTP",
-  "sdes-in-clear": "SRTP, keys sent without TLS",
-};
+/** A call that ended this long ago hardly changes any more. */
+const SETTLED_MS = 60_000;
 
 const withoutPort = (address: string) => address.replace(/^\[?(.*?)\]?:\d+$/, "$1");
 
@@ -59,36 +58,43 @@ function Actions({call}: {call: Call}) {
   );
 }
 
+function PcapButton({call, trace}: {call: Call; trace?: CallTrace}) {
+  if (!trace?.entries.some((entry) => entry.message)) return null;
+  const save = () => saveFile(`${call.call_id}.pcap`, "application/vnd.tcpdump.pcap", [pcapOf(trace)]);
+  return (
+    <div class="actions">
+      <small>Select a message to read it</small>
+      <Button icon={Download} onClick={save}>
+        Download pcap
+      </Button>
+    </div>
+  );
+}
+
 function Panels({call}: {call: Call}) {
-  const trace = useQuery("live", () => admin("TraceCall", {call: call.call_id}));
-  const explanation = useQuery("live", () => admin("Explain", {call_id: call.call_id}));
-  const facts = {
-    Direction: capitalized(call.direction),
-    Started: dateAndTime(call.started_at),
-    Duration: durationOf(call),
-    Peer: `${call.source} ${call.transport}`,
-    Participant: call.participant_identity,
-    "Held by": capitalized(call.held_by),
-    Codec: call.codec,
-    Encryption: call.codec && ENCRYPTION[call.media_encryption],
-    "Peer's reason": call.peer_reason,
-    "Call-ID": <code>{call.sip_call_id}</code>,
-  };
+  const refresh = now() - Date.parse(call.ended_at) > SETTLED_MS ? "slow" : "live";
+  const trace = useQuery(refresh, () => admin("TraceCall", {call: call.call_id}));
+  const explanation = useQuery(refresh, () => admin("Explain", {call_id: call.call_id}));
   return (
     <div class="columns">
       <div class="vstack gap-3">
         <Card title="Explanation">
-          <Loaded query={explanation}>{(data) => <ExplanationView explanation={data} />}</Loaded>
+          <Loaded query={explanation}>{(data) => <Decision explanation={data} isPoor={isPoor(call)} />}</Loaded>
         </Card>
-        <Card title="Messages" aside={<small>Select a message to read it</small>}>
+        <CallRecordings ids={call.recording_ids} />
+        <QualityOverTime samples={call.quality} />
+        <Card title="Messages" aside={<PcapButton call={call} trace={trace.data} />}>
           <Loaded query={trace}>{(data) => <Ladder trace={data} />}</Loaded>
         </Card>
+        {explanation.data && explanation.data.considered.length > 0 && (
+          <Card title="Trunks and rules">
+            <Candidates explanation={explanation.data} />
+          </Card>
+        )}
       </div>
       <div class="vstack gap-3">
         <Quality call={call} />
-        <Card title="Details">
-          <Facts facts={facts} />
-        </Card>
+        <CallDetails call={call} />
       </div>
     </div>
   );
@@ -108,6 +114,11 @@ export function CallPage({id}: {id: string}) {
       }
       actions={call && <Actions call={call} />}
     >
+      {call?.end_is_estimated && (
+        <Alert tone="warning" title="The end of this call is estimated">
+          Its node was lost, so nobody saw the end. The real duration may differ.
+        </Alert>
+      )}
       <Loaded query={query}>{(call) => <Panels call={call} />}</Loaded>
     </Page>
   );

@@ -2,13 +2,16 @@ import {PhoneIncoming, PhoneOutgoing} from "lucide-preact";
 import {Badge} from "../../shared/components";
 import {now} from "../api/client";
 import type {Call} from "../api/messages";
+import {useTrunks, type Trunks} from "../catalog/objects";
 import {regionOf} from "../cluster/status";
 import {link} from "../shell/location";
-import {Age} from "../ui/format";
+import {Age, dayAndTime, duration} from "../ui/format";
 import {Table, type Column} from "../ui/layout";
-import {ScoreBadge} from "./Quality";
+import {ScoreBadge, isPoor, worseScore} from "./Quality";
 
 const REQUEST_TERMINATED = 487;
+/** Older calls show their date, because "3d ago" does not find a call. */
+const MAX_AGE_MS = 3_600_000;
 
 /** A call that its caller cancelled has not failed. */
 export const hasFailed = (call: Call) =>
@@ -30,10 +33,10 @@ export const CallLink = ({call}: {call: Call}) => (
 );
 
 /** Minutes and seconds since the answer. Empty without one. */
-export function durationOf({answered_at, ended_at}: Call) {
+export function durationOf({answered_at, ended_at, end_is_estimated}: Call) {
   if (!answered_at) return "";
-  const seconds = Math.max(0, Math.round(((ended_at ? Date.parse(ended_at) : now()) - Date.parse(answered_at)) / 1000));
-  return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}`;
+  const end = ended_at ? Date.parse(ended_at) : now();
+  return (end_is_estimated ? "about " : "") + duration((end - Date.parse(answered_at)) / 1000);
 }
 
 export function CallState({call}: {call: Call}) {
@@ -45,6 +48,7 @@ export function CallState({call}: {call: Call}) {
 }
 
 function callCell(call: Call) {
+  const isRecent = now() - Date.parse(call.started_at) < MAX_AGE_MS;
   const Icon = call.direction === "inbound" ? PhoneIncoming : PhoneOutgoing;
   return (
     <div class="hstack gap-3">
@@ -52,30 +56,48 @@ function callCell(call: Call) {
       <div>
         <CallLink call={call} />
         <small>
-          <Age at={call.started_at} /> · {call.reason || call.source}
+          {isRecent ? <Age at={call.started_at} /> : dayAndTime(call.started_at)} · {call.reason || call.source}
         </small>
       </div>
     </div>
   );
 }
 
-const COLUMNS: Column<Call>[] = [
+const stateCell = (call: Call) => (
+  <>
+    <CallState call={call} />
+    {isPoor(call) && <small class="narrow-only text-danger-emphasis text-nowrap">Poor audio</small>}
+  </>
+);
+
+const columnsFor = (trunks: Trunks): Column<Call>[] => [
   {title: "Call", cell: callCell},
-  {title: "State", cell: (call) => <CallState call={call} />},
-  {title: "Room", optional: true, cell: (call) => call.room_name},
+  {title: "State", cell: stateCell},
+  {
+    title: "Trunk",
+    optional: true,
+    cell: ({trunk_id, room_name}) =>
+      (trunk_id || room_name) && (
+        <>
+          {trunks.get(trunk_id)?.name ?? trunk_id}
+          <small class="wide-only">{room_name}</small>
+        </>
+      ),
+  },
   {
     title: "Node",
-    optional: true,
+    wideOnly: true,
     cell: (call) => (
       <span class="text-nowrap">
-        {call.node_id} · {regionOf(call.node_id)}
+        {call.node_id} · {call.region || regionOf(call.node_id)}
       </span>
     ),
   },
-  {title: "Audio", optional: true, cell: (call) => call.media?.mos && <ScoreBadge mos={call.media.mos} />},
-  {title: "Duration", optional: true, cell: durationOf},
+  {title: "Audio", optional: true, cell: (call) => <ScoreBadge mos={worseScore(call)} />},
+  {title: "Duration", optional: true, numeric: true, cell: durationOf},
 ];
 
 export function CallTable({calls, empty}: {calls: Call[]; empty: string}) {
-  return <Table label="Calls" columns={COLUMNS} rows={calls} keyOf={(call) => call.call_id} empty={empty} />;
+  const columns = columnsFor(useTrunks());
+  return <Table label="Calls" columns={columns} rows={calls} keyOf={(call) => call.call_id} empty={empty} />;
 }

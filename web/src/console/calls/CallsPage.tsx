@@ -1,51 +1,40 @@
-import {X} from "lucide-preact";
-import {Button, Card, Field, Segments} from "../../shared/components";
+import {Card, Segments} from "../../shared/components";
 import {admin} from "../api/client";
-import {useQuery} from "../api/query";
-import {bindParameter, route, setParameters} from "../shell/location";
-import {Loaded, MissingCalls} from "../ui/feedback";
+import {useQuery, useSettled} from "../api/query";
+import {bindParameter, route, type Parameters} from "../shell/location";
+import {Loaded, Missing} from "../ui/feedback";
 import {Page, Pager} from "../ui/layout";
+import {CallSearch, requestOf} from "./CallSearch";
 import {CallTable} from "./CallTable";
+import {useExport} from "./Export";
 
 const PAGE_SIZE = 50;
-/** Filters that links on other pages set. */
-const LINKED_FILTERS = {reason: "Reason", room_name: "Room", trunk_id: "Trunk", rule_id: "Rule", node_id: "Node"};
+const LIVE_STATES = ["live", "ringing", "active"];
 
 export function CallsPage() {
-  const {page, ...filter} = route.value.parameters;
-  const query = useQuery("live", () => admin("ListCalls", {...filter, page_token: page, limit: PAGE_SIZE}), [
-    filter,
-    page,
-  ]);
-  const empty = Object.keys(filter).length > 0 ? "No call matches these filters." : "No calls yet.";
+  const {page: page_token, number, sip_call_id, ...chosen} = route.value.parameters;
+  const filter: Parameters = {...chosen, ...useSettled({number, sip_call_id})};
+  const isFiltered = Object.values(filter).some(Boolean);
+  // A search may read millions of stored calls, so it is repeated less often.
+  const refresh = isFiltered && !LIVE_STATES.includes(filter.which ?? "") ? "slow" : "live";
+  const load = () => admin("ListCalls", {...requestOf(filter), page_token, limit: PAGE_SIZE});
+  const query = useQuery(refresh, load, [filter, page_token]);
+  const exporting = useExport(() => requestOf({...chosen, number, sip_call_id}));
+  const empty = isFiltered ? "No call matches these filters." : "No calls yet.";
   return (
     <Page
       title="Calls"
       summary="The calls of all nodes, the latest first."
       actions={
-        <Segments label="State" options={{"": "All", live: "Live", ended: "Ended"}} {...bindParameter("which")} />
+        <>
+          <Segments label="State" options={{"": "All", live: "Live", ended: "Ended"}} {...bindParameter("which")} />
+          {exporting.buttons}
+        </>
       }
     >
-      <div class="filters" role="search">
-        <Field label="From" placeholder="Part of a number" {...bindParameter("from")} />
-        <Field label="To" placeholder="Part of a number" {...bindParameter("to")} />
-        <Field
-          label="Direction"
-          options={{"": "Both", inbound: "Inbound", outbound: "Outbound"}}
-          {...bindParameter("direction")}
-        />
-        {Object.entries(LINKED_FILTERS).map(
-          ([name, title]) =>
-            filter[name] && (
-              <Button icon={X} title="Remove this filter" onClick={() => setParameters({[name]: ""})}>
-                <span class="text-wrap">
-                  {title}: {filter[name]}
-                </span>
-              </Button>
-            ),
-        )}
-      </div>
-      <MissingCalls nodes={query.data?.unreachable_nodes} />
+      <CallSearch listed={query.data?.calls ?? []} />
+      {exporting.report}
+      <Missing gaps={query.data} />
       <Card flush>
         <Loaded query={query}>{({calls}) => <CallTable calls={calls} empty={empty} />}</Loaded>
       </Card>

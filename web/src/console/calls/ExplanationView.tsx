@@ -1,6 +1,6 @@
 // The routing decision for a recorded call or a dry run.
 import {Check, Minus, X} from "lucide-preact";
-import {Alert, Badge, type Tone} from "../../shared/components";
+import {Alert, Badge, type Parent, type Tone} from "../../shared/components";
 import type {CallRouting, Candidate, Explanation} from "../api/messages";
 import {ObjectLink} from "../catalog/ObjectLink";
 import {link} from "../shell/location";
@@ -19,8 +19,11 @@ export function describeRouting({verdict, room_name, trunk_name, trunk_id}: Call
   return trunk ? `${outcome}, over ${trunk}` : outcome;
 }
 
-function headline({verdict, status, reason}: Explanation): [Tone, string] {
+const trunkKindOf = ({verdict}: Explanation) => (verdict === "place" ? "outbound_trunk" : "inbound_trunk");
+
+function headline({verdict, status, reason}: Explanation, isPoor = false): [Tone, string] {
   const isRouted = verdict in VERDICTS;
+  if (isRouted && isPoor) return ["warning", `${VERDICTS[verdict][1]}, with poor audio`];
   if (isRouted && (status < 300 || !reason)) return VERDICTS[verdict];
   return ["danger", `${isRouted ? "Ended" : "Rejected"}${status ? ` with ${status}` : ""}: ${reason || verdict}`];
 }
@@ -54,15 +57,15 @@ function CandidateRow({
   );
 }
 
-export function ExplanationView({explanation}: {explanation: Explanation}) {
-  const {considered, candidates_left_out, trunk_id, rule_id, revision, remedy, now} = explanation;
-  const [tone, title] = headline(explanation);
-  const trunkKind = explanation.verdict === "place" ? "outbound_trunk" : "inbound_trunk";
+/** The outcome, its cause and its remedy. With `isPoor`, a routed call is not shown as a success. */
+export function Decision({explanation, isPoor, children}: Parent & {explanation: Explanation; isPoor?: boolean}) {
+  const {considered, trunk_id, rule_id, revision, remedy, now} = explanation;
+  const [tone, title] = headline(explanation, isPoor);
   const chosen = (kind: string, id: string) =>
     id && <ObjectLink kind={kind} id={id} name={considered.find((other) => other.id === id)?.name} />;
   const account = chosen("account", explanation.sip_account_id);
   const steps = {
-    ...(account ? {Account: account} : {Trunk: chosen(trunkKind, trunk_id)}),
+    ...(account ? {Account: account} : {Trunk: chosen(trunkKindOf(explanation), trunk_id)}),
     Rule: chosen("dispatch_rule", rule_id),
     Room: explanation.room_name,
   };
@@ -94,20 +97,34 @@ export function ExplanationView({explanation}: {explanation: Explanation}) {
           </li>
         ))}
       </ol>
-      {considered.length > 0 && (
-        <details open={tone !== "success"}>
-          <summary>{count(considered.length + candidates_left_out, "candidate")}</summary>
-          <ul class="list-group mt-2">
-            {considered.map((candidate) => (
-              <CandidateRow candidate={candidate} trunkKind={trunkKind} />
-            ))}
-          </ul>
-          {candidates_left_out > 0 && <small class="mt-2">Only the nearest {considered.length} are listed.</small>}
-        </details>
-      )}
+      {children}
       <a class="small" href={link("history", {until: revision})}>
         Decided at revision {revision}
       </a>
     </>
   );
 }
+
+/** The trunks and rules that were considered. The list is open unless the call was routed. */
+export function Candidates({explanation}: {explanation: Explanation}) {
+  const {considered, candidates_left_out} = explanation;
+  const [tone] = headline(explanation);
+  if (considered.length === 0) return null;
+  return (
+    <details open={tone !== "success"}>
+      <summary>{count(considered.length + candidates_left_out, "candidate")}</summary>
+      <ul class="list-group mt-2">
+        {considered.map((candidate) => (
+          <CandidateRow candidate={candidate} trunkKind={trunkKindOf(explanation)} />
+        ))}
+      </ul>
+      {candidates_left_out > 0 && <small class="mt-2">Only the nearest {considered.length} are listed.</small>}
+    </details>
+  );
+}
+
+export const ExplanationView = ({explanation}: {explanation: Explanation}) => (
+  <Decision explanation={explanation}>
+    <Candidates explanation={explanation} />
+  </Decision>
+);

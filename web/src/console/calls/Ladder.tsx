@@ -62,8 +62,7 @@ export function Ladder({trace: {entries, node_id, left_out}}: {trace: CallTrace}
   if (!first)
     return (
       <Empty>
-        The node does not have the messages of this call. The section [capture] of its configuration sets how many it
-        keeps.
+        The messages of this call were not captured, or have expired. They are kept for a shorter time than its record.
       </Empty>
     );
   const offsetOf = (at: string) => `${((Date.parse(at) - Date.parse(entries[0].at)) / 1000).toFixed(3)} s`;

@@ -7,7 +7,7 @@ import {CommentField, Confirm} from "../ui/dialogs";
 import {Failure, Loaded, problemsOf, toast} from "../ui/feedback";
 import {Page} from "../ui/layout";
 import {finish, parseDraft, toText, useDraft, type Draft} from "./draft";
-import {isWithin, objectLink, readSetting, withSetting, type Kind} from "./kinds";
+import {isWithin, objectLink, valueOf, withValue, type Kind} from "./kinds";
 import {loadObject, titleOf, useTrunkNames} from "./objects";
 import {ReviewView, review, save, type Review} from "./Review";
 import {SettingField} from "./SettingField";
@@ -42,9 +42,9 @@ function SettingFields({
             <SettingField
               setting={setting}
               trunks={trunks}
-              value={readSetting(object[kind.name], setting)}
+              value={valueOf(kind, object, setting)}
               error={problems.find(({field}) => isWithin(field ?? "", setting))?.text}
-              onValue={(value) => onChange({...object, [kind.name]: withSetting(object[kind.name], setting, value)})}
+              onValue={(value) => onChange(withValue(kind, object, setting, value))}
             />
           ))}
       </div>

@@ -1,5 +1,6 @@
 import {Plus} from "lucide-preact";
-import {Card, Field} from "../../shared/components";
+import type {ComponentChild} from "preact";
+import {Card, Field, type Parent} from "../../shared/components";
 import type {CatalogObject} from "../api/messages";
 import {useQuery} from "../api/query";
 import {may} from "../api/session";
@@ -23,7 +24,10 @@ export const CreateLink = ({kind}: {kind: Kind}) =>
     </a>
   );
 
-function ObjectList({kind}: {kind: Kind}) {
+/** Columns after the settings. They receive the id of an object. */
+type MoreColumns = Column<string>[];
+
+function ObjectList({kind, more}: {kind: Kind; more: MoreColumns}) {
   const query = useQuery("revision", () => loadObjects(kind));
   const trunks = useTrunkNames(kind);
   const id = (object: CatalogObject) => idOf(kind, object);
@@ -41,9 +45,10 @@ function ObjectList({kind}: {kind: Kind}) {
       .filter(({listed}) => listed)
       .map((setting, index) => ({
         title: setting.label,
-        optional: index > 0,
+        optional: (index > 0 && setting.type !== "agents") || more.length > 0,
         cell: (object: CatalogObject) => showSetting(kind, object, setting, trunks, VALUES_PER_CELL),
       })),
+    ...more.map((column) => ({...column, cell: (object: CatalogObject) => column.cell(id(object))})),
   ];
   const title = `${capitalized(kind.label)}s`;
   return (
@@ -59,14 +64,28 @@ function ObjectList({kind}: {kind: Kind}) {
   );
 }
 
-export function ListPage({title, summary, kinds}: {title: string; summary: string; kinds: Kind[]}) {
+export interface ListProps {
+  title: string;
+  summary: string;
+  kinds: Kind[];
+}
+
+export function ListPage({
+  title,
+  summary,
+  kinds,
+  actions,
+  more = [],
+  children,
+}: ListProps & Parent & {actions?: ComponentChild; more?: MoreColumns}) {
   return (
-    <Page title={title} summary={summary}>
+    <Page title={title} summary={summary} actions={actions}>
       <div class="filters" role="search">
         <Field label="Search" placeholder="Name, id or any value" {...bindParameter("search")} />
       </div>
+      {children}
       {kinds.map((kind) => (
-        <ObjectList key={kind.name} kind={kind} />
+        <ObjectList key={kind.name} kind={kind} more={more} />
       ))}
     </Page>
   );

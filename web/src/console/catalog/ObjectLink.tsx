@@ -1,4 +1,5 @@
 import {KINDS, objectLink} from "./kinds";
+import type {Trunks} from "./objects";
 
 /** Plain text for a kind that has no page, such as a webhook. */
 export function ObjectLink({kind, id, name}: {kind: string; id: string; name?: string}) {
@@ -10,4 +11,10 @@ export function ObjectLink({kind, id, name}: {kind: string; id: string; name?: s
   ) : (
     <strong>{name || id}</strong>
   );
+}
+
+/** Calls and figures name a trunk without its direction. A deleted trunk is shown as its id. */
+export function TrunkLink({id, trunks}: {id: string; trunks: Trunks}) {
+  const trunk = trunks.get(id);
+  return <ObjectLink kind={trunk?.kind ?? ""} id={id} name={trunk?.name} />;
 }

@@ -5,6 +5,8 @@ import {admin, noteWrite, request} from "../api/client";
 import type {CatalogObject, TrunkHealth} from "../api/messages";
 import {useQuery} from "../api/query";
 import {may} from "../api/session";
+import {PeriodPicker} from "../figures/period";
+import {TrunkFigures} from "../figures/TrunkFigures";
 import {Timeline} from "../history/Timeline";
 import {link} from "../shell/location";
 import {CommentField, Confirm, DialogButton} from "../ui/dialogs";
@@ -67,8 +69,13 @@ function SettingList({kind, object}: {kind: Kind; object: CatalogObject}) {
     showSetting(kind, object, setting, trunks, MAX_LIST_VALUES),
   ]);
   const omitted = [kind.idField, "created_at", "updated_at"];
+  // Of an agent, the known setting shows only the name.
+  const isShown = (path: string) =>
+    kind.settings.some(
+      (setting) => isWithin(path, setting) && (setting.type !== "agents" || path.endsWith(".agent_name")),
+    );
   const others = flatten({...object[kind.name], terms: object.trunk_terms ?? object.rule_terms}).filter(
-    ([path]) => !omitted.includes(path) && !kind.settings.some((setting) => isWithin(path, setting)),
+    ([path]) => !omitted.includes(path) && !isShown(path),
   );
   return <Facts facts={Object.fromEntries([...known, ...others])} />;
 }
@@ -107,8 +114,10 @@ export function ObjectPage({kind, id}: {kind: Kind; id: string}) {
   const query = useQuery("revision", () => loadObject(kind, id));
   const object = query.data?.object;
   const title = object ? titleOf(kind, object) : id;
+  const isTrunk = kind.section === "trunks";
   const actions = (
     <>
+      {object && isTrunk && <PeriodPicker />}
       {kind.callFilter && (
         <a class="btn btn-plain" href={link("calls", {[kind.callFilter]: id})}>
           <Phone size={16} />
@@ -129,6 +138,7 @@ export function ObjectPage({kind, id}: {kind: Kind; id: string}) {
       actions={actions}
     >
       {object?.account && <Phones id={id} />}
+      {object && isTrunk && <TrunkFigures id={id} />}
       <div class="columns narrow-first">
         <div class="vstack gap-3">
           <Card title="Settings">

@@ -7,7 +7,7 @@ import {useQuery} from "../api/query";
 import {partiesOf} from "../calls/CallTable";
 import {describeRouting} from "../calls/ExplanationView";
 import {Changes} from "../history/Changes";
-import {Loaded, MissingCalls} from "../ui/feedback";
+import {Loaded, Missing} from "../ui/feedback";
 import {Prose, count, number} from "../ui/format";
 import type {Kind} from "./kinds";
 
@@ -50,7 +50,7 @@ export async function save({draft, plan}: Review, comment: string) {
   throw new Error("Another change was saved after this review. Your input is kept: cancel, and review it again.");
 }
 
-function Effect({effect: {changed, replayed, calls, unreachable_nodes}}: {effect: WhatIf}) {
+function Effect({effect: {changed, replayed, calls, ...gaps}}: {effect: WhatIf}) {
   const title =
     replayed > 0
       ? `${changed > 0 ? number(changed) : "None"} of ${count(replayed, "recent call")} would be routed differently`
@@ -65,7 +65,7 @@ function Effect({effect: {changed, replayed, calls, unreachable_nodes}}: {effect
           </div>
         ))}
       </Alert>
-      <MissingCalls nodes={unreachable_nodes} />
+      <Missing gaps={gaps} />
     </>
   );
 }

@@ -113,6 +113,22 @@ function TrunkChoice({trunks, value = [], onValue}: Binding<string[]> & {trunks:
   );
 }
 
+/** An emptied name becomes null, so that the agent keeps its metadata while the user types another name. */
+function AgentFields({label, hint, value, error, onValue}: Binding<Settings[]> & {label: string; hint?: string}) {
+  const agents = value?.length ? value : [{}];
+  return agents.map((agent, index) => (
+    <Field
+      label={index > 0 ? `${label} ${index + 1}` : label}
+      hint={hint}
+      error={error}
+      autocomplete="off"
+      placeholder={agent?.agent_name === "" ? "Unnamed" : "None"}
+      value={agent?.agent_name ?? ""}
+      onValue={(name) => onValue(agents.with(index, {...agent, agent_name: name || null}))}
+    />
+  ));
+}
+
 export function SettingField({
   setting,
   trunks,
@@ -139,7 +155,10 @@ export function SettingField({
           onValue={(text) => onValue(Number(text.replace(/\D/g, "")))}
         />
       );
+    case "agents":
+      return <AgentFields label={label} hint={hint} {...binding} />;
     case "flag":
+    case "recording":
       return <Checkbox label={label} checked={Boolean(value)} onValue={onValue} />;
     case "list":
       return (

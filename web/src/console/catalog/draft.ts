@@ -1,7 +1,7 @@
 // Unsaved input of the editor. A draft survives other pages, a new sign-in and a reload, until the tab is closed.
 import {useState} from "preact/hooks";
 import type {CatalogObject, Settings} from "../api/messages";
-import {readSetting, withSetting, type Kind} from "./kinds";
+import {readSetting, withSetting, type Kind, type Setting} from "./kinds";
 import {STORED} from "./objects";
 
 export interface Draft {
@@ -14,6 +14,8 @@ export interface Draft {
 
 const SECRET_FIELD =
   /("(?:pin|url|\w*(?:password|secret|credentials|(?:access|account|signing)_?key|session_?token))"\s*:\s*")(?:[^"\\\n]|\\.)+/gi;
+
+const LIST_TYPES: Setting["type"][] = ["list", "trunks", "agents"];
 
 /** Drafts with their secrets. Browsers may write session storage to disk, so the copies there have none. */
 const drafts = new Map<string, Draft>();
@@ -52,18 +54,21 @@ export function parseDraft(kind: Kind, text: string): CatalogObject | Error {
   const settings = object?.[kind.name];
   if (!(settings instanceof Object)) return new Error(`The settings are missing: put them into "${kind.name}".`);
   const wrong = kind.settings.find(
-    (setting) =>
-      (setting.type === "list" || setting.type === "trunks") && !Array.isArray(readSetting(settings, setting) ?? []),
+    (setting) => LIST_TYPES.includes(setting.type) && !Array.isArray(readSetting(settings, setting) ?? []),
   );
   return wrong ? new Error(`"${wrong.name}" is not a list: put its values between [ and ].`) : object;
 }
 
-/** The object to send: without the blank lines of lists, and with the id of the edited object. */
+/** The object to send: without the blank lines of lists and the emptied agents, and with the id of the edited object. */
 export function finish(kind: Kind, id: string, object: CatalogObject): CatalogObject {
   let settings: Settings = {...object[kind.name], ...(id && {[kind.idField]: id})};
   for (const setting of kind.settings.filter(({type}) => type === "list")) {
     const lines = readSetting(settings, setting)?.map((line: unknown) => String(line).trim());
     if (lines) settings = withSetting(settings, setting, lines.filter(Boolean));
+  }
+  for (const setting of kind.settings.filter(({type}) => type === "agents")) {
+    const agents = readSetting(settings, setting)?.filter((agent?: Settings) => agent?.agent_name !== null);
+    if (agents) settings = withSetting(settings, setting, agents);
   }
   return {...object, [kind.name]: settings};
 }

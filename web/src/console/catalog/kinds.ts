@@ -1,5 +1,5 @@
 // The kinds of objects in the catalog. Lists, detail pages and the editor are all driven by this table.
-import type {Settings} from "../api/messages";
+import type {CatalogObject, Settings} from "../api/messages";
 import {link} from "../shell/location";
 
 export interface Setting {
@@ -11,7 +11,7 @@ export interface Setting {
   group?: string;
   label: string;
   /** Text by default. A password is a secret that is required, and that the form can generate. */
-  type?: "list" | "count" | "secret" | "password" | "flag" | "room" | "trunks";
+  type?: "list" | "count" | "secret" | "password" | "flag" | "room" | "trunks" | "agents" | "recording";
   options?: Record<string, string>;
   /** The meaning of an empty value. */
   unset?: string;
@@ -48,7 +48,6 @@ const SECURITY: Setting[] = [
   {
     name: "media_encryption",
     label: "Media encryption",
-    listed: true,
     options: {
       SIP_MEDIA_ENCRYPT_DISABLE: "Disabled",
       SIP_MEDIA_ENCRYPT_ALLOW: "Allowed",
@@ -111,6 +110,35 @@ const RINGING: Setting[] = [
   },
 ];
 
+const WAIT = {parent: "attributes", group: "Waiting for an agent or a person"};
+const WAITING: Setting[] = [
+  {
+    ...WAIT,
+    name: "tandem.wait.announcement",
+    label: "Announcement",
+    hint: 'Played once: "default", or a name in [sounds].',
+  },
+  {
+    ...WAIT,
+    name: "tandem.wait.music",
+    label: "Music",
+    hint: '"default", or a name in [sounds]. Without it, the call rings.',
+  },
+  {...WAIT, name: "tandem.wait.timeout", label: "Wait for", hint: "From 1s to 24h, such as 30s or 5m."},
+  {
+    ...WAIT,
+    name: "tandem.wait.fallback",
+    label: "After the wait",
+    hint: "agent:NAME, account:USER, room:NAME or number:NUMBER. Without it, the call ends.",
+  },
+  {
+    ...WAIT,
+    name: "tandem.wait.trunk",
+    label: "Trunk after the wait",
+    hint: "The name or id of the outbound trunk for a number.",
+  },
+];
+
 export const ACCOUNT: Kind = {
   name: "account",
   label: "account",
@@ -151,38 +179,40 @@ export const INBOUND_TRUNK: Kind = {
   ],
 };
 
+export const OUTBOUND_TRUNK: Kind = {
+  ...TRUNK,
+  name: "outbound_trunk",
+  label: "outbound trunk",
+  settings: [
+    NAME,
+    {name: "numbers", label: "Numbers", type: "list", listed: true},
+    {
+      name: "address",
+      label: "Address",
+      hint: "The provider's host, with an optional port.",
+      required: true,
+      listed: true,
+    },
+    {
+      name: "transport",
+      label: "Transport",
+      options: {
+        SIP_TRANSPORT_AUTO: "Automatic",
+        SIP_TRANSPORT_UDP: "UDP",
+        SIP_TRANSPORT_TCP: "TCP",
+        SIP_TRANSPORT_TLS: "TLS",
+      },
+    },
+    {name: "destination_country", label: "Destination country", hint: "A code such as DE, which selects a route."},
+    ...SECURITY,
+    ...LIMITS,
+  ],
+};
+
 export const KINDS: Kind[] = [
   ACCOUNT,
   INBOUND_TRUNK,
-  {
-    ...TRUNK,
-    name: "outbound_trunk",
-    label: "outbound trunk",
-    settings: [
-      NAME,
-      {name: "numbers", label: "Numbers", type: "list", listed: true},
-      {
-        name: "address",
-        label: "Address",
-        hint: "The provider's host, with an optional port.",
-        required: true,
-        listed: true,
-      },
-      {
-        name: "transport",
-        label: "Transport",
-        options: {
-          SIP_TRANSPORT_AUTO: "Automatic",
-          SIP_TRANSPORT_UDP: "UDP",
-          SIP_TRANSPORT_TCP: "TCP",
-          SIP_TRANSPORT_TLS: "TLS",
-        },
-      },
-      {name: "destination_country", label: "Destination country", hint: "A code such as DE, which selects a route."},
-      ...SECURITY,
-      ...LIMITS,
-    ],
-  },
+  OUTBOUND_TRUNK,
   {
     name: "dispatch_rule",
     label: "dispatch rule",
@@ -194,11 +224,21 @@ export const KINDS: Kind[] = [
     settings: [
       NAME,
       {name: "rule", label: "Room", type: "room", listed: true},
+      {
+        parent: "room_config",
+        name: "agents",
+        label: "Agent",
+        type: "agents",
+        hint: "The name that its workers register with.",
+        listed: true,
+      },
       {name: "trunk_ids", label: "Trunks", type: "trunks", unset: "Any trunk", listed: true},
       {name: "numbers", label: "Called numbers", type: "list", unset: "Any number", listed: true},
       {name: "inbound_numbers", label: "Allowed callers", type: "list", unset: "Any caller"},
       {name: "hide_phone_number", label: "Hide the caller's number", type: "flag"},
+      {parent: "attributes", name: "sip.recording", label: "Record calls", type: "recording"},
       REGIONS,
+      ...WAITING,
       ...RINGING,
     ],
   },
@@ -261,6 +301,19 @@ export function withSetting(settings: Settings, {name, parent}: Setting, value: 
   return isOverridden(settings, name)
     ? {...settings, media: {...settings.media, encryption: value}}
     : {...settings, [name]: value};
+}
+
+/** A rule records by its attribute, or by the term that VideoSDK's API sets. */
+export function valueOf(kind: Kind, object: CatalogObject, setting: Setting) {
+  const value = readSetting(object[kind.name], setting);
+  return setting.type === "recording" ? value === "true" || object.rule_terms?.recording : value;
+}
+
+export function withValue(kind: Kind, object: CatalogObject, setting: Setting, value: unknown): CatalogObject {
+  const isRecording = setting.type === "recording";
+  const settings = withSetting(object[kind.name], setting, isRecording ? value && "true" : value);
+  const endsTerm = isRecording && object.rule_terms?.recording;
+  return {...object, [kind.name]: settings, ...(endsTerm && {rule_terms: {...object.rule_terms, recording: false}})};
 }
 
 export const objectLink = (kind: Kind, ...rest: string[]) => link([kind.section, kind.name, ...rest].join("/"));

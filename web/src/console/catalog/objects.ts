@@ -4,7 +4,7 @@ import {ApiError} from "../../shared/twirp";
 import {admin} from "../api/client";
 import type {CatalogObject, Settings} from "../api/messages";
 import {useQuery} from "../api/query";
-import {INBOUND_TRUNK, type Kind} from "./kinds";
+import {INBOUND_TRUNK, OUTBOUND_TRUNK, type Kind} from "./kinds";
 
 /** The largest page that a node returns. */
 const PAGE_SIZE = 1000;
@@ -12,6 +12,9 @@ const PAGE_SIZE = 1000;
 const ACCOUNTS_TRUNK = "accounts";
 /** Stands for a secret that the node has. Sending it back keeps the secret. */
 export const STORED = "${stored}";
+
+/** The first values of enums, which a message has if nothing was set. */
+const DEFAULTS = ["SIP_NO_HEADERS", "SIP_MEDIA_ENCRYPT_DISABLE", "JRP_ON_FAILURE"];
 
 export const idOf = (kind: Kind, object: CatalogObject): string => object[kind.name][kind.idField];
 export const titleOf = (kind: Kind, object: CatalogObject): string =>
@@ -57,10 +60,23 @@ export function useTrunkNames(kind: Kind): TrunkNames {
   );
 }
 
+async function loadTrunks(kind: Kind) {
+  const trunks = await loadObjects(kind);
+  return trunks.map((trunk) => ({id: idOf(kind, trunk), kind: kind.name, name: titleOf(kind, trunk)}));
+}
+
+/** The trunks of both directions by id. Empty while they load. */
+export function useTrunks() {
+  const {data} = useQuery("revision", () => Promise.all([INBOUND_TRUNK, OUTBOUND_TRUNK].map(loadTrunks)));
+  return useMemo(() => new Map(data?.flat().map((trunk) => [trunk.id, trunk])), [data]);
+}
+
+export type Trunks = ReturnType<typeof useTrunks>;
+
 /** The values that are set, by their dotted path. */
 export function flatten(settings: Settings, prefix = ""): [string, string][] {
   return Object.entries(settings).flatMap(([name, value]): [string, string][] => {
-    if (!value || value === "SIP_NO_HEADERS" || value === "SIP_MEDIA_ENCRYPT_DISABLE") return [];
+    if (!value || DEFAULTS.includes(value)) return [];
     return typeof value === "object" ? flatten(value, `${prefix}${name}.`) : [[prefix + name, String(value)]];
   });
 }

@@ -1,12 +1,12 @@
 import {Badge} from "../../shared/components";
-import type {CatalogObject} from "../api/messages";
+import type {CatalogObject, Settings} from "../api/messages";
 import {abridged} from "../ui/format";
-import {ROOM_MODES, readSetting, roomOf, type Kind, type Setting} from "./kinds";
+import {ROOM_MODES, roomOf, valueOf, type Kind, type Setting} from "./kinds";
 import type {TrunkNames} from "./objects";
 
 /** A setting for reading, with up to `shown` values of a list. */
 export function showSetting(kind: Kind, object: CatalogObject, setting: Setting, trunks: TrunkNames, shown: number) {
-  const value = readSetting(object[kind.name], setting);
+  const value = valueOf(kind, object, setting);
   const terms = object.trunk_terms ?? object.rule_terms;
   if (setting.name === "numbers" && terms?.idle) return <Badge tone="warning">None: idle</Badge>;
   const isCallers = setting.name === "allowed_numbers" || setting.name === "inbound_numbers";
@@ -20,10 +20,16 @@ export function showSetting(kind: Kind, object: CatalogObject, setting: Setting,
         value.map((id: string) => trunks.get(id) ?? id),
         shown,
       );
+    case "agents":
+      return abridged(
+        value.map((agent: Settings) => agent.agent_name || "Unnamed"),
+        shown,
+      );
     case "secret":
     case "password":
       return "Stored";
     case "flag":
+    case "recording":
       return "Yes";
     case "room": {
       const {mode, room, name} = roomOf(value);

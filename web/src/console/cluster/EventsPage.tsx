@@ -7,7 +7,7 @@ import {useQuery} from "../api/query";
 import {CallLink, hasFailed} from "../calls/CallTable";
 import {authorOf, summarize} from "../history/Changes";
 import {bindParameter, link} from "../shell/location";
-import {Loaded, MissingCalls} from "../ui/feedback";
+import {Loaded, Missing} from "../ui/feedback";
 import {Age, Prose, timeOfDay} from "../ui/format";
 import {Page} from "../ui/layout";
 import {nodeEvents} from "./status";
@@ -53,7 +53,7 @@ function changeEvent(entry: HistoryEntry): FeedEvent {
 }
 
 async function loadFeed() {
-  const [{calls, unreachable_nodes}, {entries}] = await Promise.all([
+  const [{calls, ...gaps}, {entries}] = await Promise.all([
     admin("ListCalls", {limit: MAX_EVENTS}),
     admin("ListHistory", {limit: MAX_REVISIONS}),
   ]);
@@ -62,7 +62,7 @@ async function loadFeed() {
     changes: entries.map(changeEvent),
     nodes: nodeEvents.value.map(({at, tone, text}) => ({key: at + text, at, tone, label: "Node", subject: text})),
   };
-  return {bySource, unreachable_nodes};
+  return {bySource, gaps};
 }
 
 function Feed({events}: {events: FeedEvent[]}) {
@@ -103,7 +103,7 @@ export function EventsPage() {
         />
       }
     >
-      <MissingCalls nodes={query.data?.unreachable_nodes} />
+      <Missing gaps={query.data?.gaps} />
       <Card flush>
         <Loaded query={query}>
           {({bySource}) => <Feed events={bySource[source.value] ?? Object.values(bySource).flat()} />}

@@ -1,17 +1,20 @@
 import {Alert, Card, Empty} from "../../shared/components";
 import {admin} from "../api/client";
-import type {Call, HistoryEntry, Member} from "../api/messages";
+import type {Call, CallFigures, HistoryEntry, Member} from "../api/messages";
 import {useQuery} from "../api/query";
 import {CallTable, hasFailed} from "../calls/CallTable";
+import {PeriodPicker} from "../figures/period";
+import {PeriodCharts, PeriodFigures, useSteps} from "../figures/PeriodFigures";
+import {TroubledTrunks} from "../figures/TroubledTrunks";
 import {authorOf, summarize} from "../history/Changes";
 import {link} from "../shell/location";
-import {Loaded, MissingCalls} from "../ui/feedback";
+import {Loaded, Missing} from "../ui/feedback";
 import {Age, NONE, Prose, count, number} from "../ui/format";
 import {Bar, Figure, Page, Table, type Column} from "../ui/layout";
 import {liveCalls, readyNodes} from "./ClusterPage";
 import {NodeState, cluster} from "./status";
 
-/** The number of recent calls that the figures describe. */
+/** The number of recent calls whose failures are grouped by reason. */
 const SAMPLE_SIZE = 200;
 const SHOWN_CALLS = 7;
 const SHOWN_REASONS = 4;
@@ -32,22 +35,12 @@ const NODE_COLUMNS: Column<Member>[] = [
   {title: "Lag", cell: (member) => member.lag},
 ];
 
-function Figures({calls}: {calls?: Call[]}) {
+function Figures({figures}: {figures?: CallFigures}) {
   const members = cluster.value?.members;
-  const scores = calls?.flatMap((call) => call.media?.mos || []).sort((one, other) => one - other) ?? [];
   return (
-    <div class="figures">
+    <div class="figures six">
       <Figure label="Live calls" value={members ? number(liveCalls(members)) : NONE} note="On all reachable nodes" />
-      <Figure
-        label="Failed calls"
-        value={calls?.filter(hasFailed).length ?? NONE}
-        note={calls && `Among ${count(calls.length, "recent call")}`}
-      />
-      <Figure
-        label="Audio quality"
-        value={scores[Math.floor(scores.length / 2)]?.toFixed(1) ?? NONE}
-        note={`Median MOS of ${count(scores.length, "call")}`}
-      />
+      <PeriodFigures figures={figures} />
       <Figure
         label="Ready nodes"
         value={members ? readyNodes(members) : NONE}
@@ -115,8 +108,9 @@ function LatestChanges() {
 
 export function OverviewPage() {
   const query = useQuery("live", () => admin("ListCalls", {limit: SAMPLE_SIZE}));
+  const stats = useSteps();
   return (
-    <Page title="Overview" summary="Calls, failures and changes across the cluster.">
+    <Page title="Overview" summary="Calls, failures and changes across the cluster." actions={<PeriodPicker />}>
       {cluster.value?.revision === "0" && (
         <Alert tone="primary" title="Route your first call">
           Create a{" "}
@@ -130,8 +124,10 @@ export function OverviewPage() {
           that selects a room.
         </Alert>
       )}
-      <MissingCalls nodes={query.data?.unreachable_nodes} />
-      <Figures calls={query.data?.calls} />
+      <Missing gaps={stats.data?.problems?.length ? stats.data : query.data} />
+      <Figures figures={stats.data?.total?.figures} />
+      <TroubledTrunks />
+      <PeriodCharts query={stats} />
       <div class="columns">
         <div class="vstack gap-3">
           <Card title="Latest calls" aside={<a href={link("calls")}>All calls</a>} flush>
@@ -148,7 +144,10 @@ export function OverviewPage() {
           </Card>
         </div>
         <div class="vstack gap-3">
-          <Card title="Why calls fail">
+          <Card
+            title="Why calls fail"
+            aside={query.data && <small>Among {count(query.data.calls.length, "recent call")}</small>}
+          >
             <Loaded query={query}>{({calls}) => <Reasons failed={calls.filter(hasFailed)} />}</Loaded>
           </Card>
           <LatestChanges />

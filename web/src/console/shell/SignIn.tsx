@@ -5,7 +5,7 @@ import {useAction} from "../api/query";
 import {signIn} from "../api/session";
 import {Failure} from "../ui/feedback";
 
-const KEY_CLAIMS = {sub: "console", sip: {admin: true, call: true}, video: {roomList: true}};
+const KEY_CLAIMS = {sub: "console", sip: {admin: true, call: true}, video: {roomList: true, roomRecord: true}};
 
 export function SignInForm() {
   const [method, setMethod] = useState("key");

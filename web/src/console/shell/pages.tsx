@@ -1,8 +1,11 @@
 // The table of pages.
 import {
   Activity,
+  Bot,
   Cable,
+  CassetteTape,
   FlaskConical,
+  Gauge,
   Globe,
   Headset,
   History,
@@ -11,16 +14,17 @@ import {
   Server,
   Split,
   Users,
+  Webhook,
   type LucideIcon,
 } from "lucide-preact";
 import type {ComponentChild} from "preact";
 import {Card, Empty} from "../../shared/components";
 import {AccountsPage} from "../accounts/AccountsPage";
+import {AgentsPage} from "../agents/AgentsPage";
 import {may} from "../api/session";
 import {CallPage} from "../calls/CallPage";
 import {CallsPage} from "../calls/CallsPage";
 import {DryRunPage} from "../calls/DryRunPage";
-import {RoomsPage} from "../calls/RoomsPage";
 import {EditorPage} from "../catalog/EditorPage";
 import {KINDS} from "../catalog/kinds";
 import {ListPage} from "../catalog/ListPage";
@@ -28,13 +32,24 @@ import {ObjectPage} from "../catalog/ObjectPage";
 import {ClusterPage} from "../cluster/ClusterPage";
 import {EventsPage} from "../cluster/EventsPage";
 import {OverviewPage} from "../cluster/OverviewPage";
+import {TrunksPage} from "../figures/TrunksPage";
 import {DiffPage, HistoryPage} from "../history/HistoryPage";
+import {RecordingsPage} from "../recordings/RecordingsPage";
+import {RoomPage} from "../rooms/RoomPage";
+import {RoomsPage} from "../rooms/RoomsPage";
 import {Page} from "../ui/layout";
+import {UsagePage} from "../usage/UsagePage";
+import {WebhooksPage} from "../webhooks/WebhooksPage";
+
+/** The grant behind each permission that a page can need. */
+const GRANTS = {read: "sip.read", listRooms: "video.roomList", listen: "video.roomRecord"};
 
 interface Section {
   path: string;
   title: string;
   icon: LucideIcon;
+  /** "read" by default. */
+  needs?: keyof typeof GRANTS;
   /** Receives the further segments of the path. */
   page(rest: string[]): ComponentChild;
 }
@@ -55,11 +70,19 @@ export const MENU: Record<string, Section[]> = {
   Traffic: [
     {path: "overview", title: "Overview", icon: LayoutDashboard, page: () => <OverviewPage />},
     {path: "calls", title: "Calls", icon: Phone, page: ([id]) => (id ? <CallPage id={id} /> : <CallsPage />)},
-    {path: "rooms", title: "Rooms", icon: Users, page: () => <RoomsPage />},
+    {
+      path: "rooms",
+      title: "Rooms",
+      icon: Users,
+      needs: "listRooms",
+      page: ([view]) => (view === "room" ? <RoomPage /> : <RoomsPage />),
+    },
+    {path: "agents", title: "Agents", icon: Bot, page: () => <AgentsPage />},
+    {path: "recordings", title: "Recordings", icon: CassetteTape, needs: "listen", page: () => <RecordingsPage />},
     {path: "events", title: "Events", icon: Activity, page: () => <EventsPage />},
   ],
   Routing: [
-    catalogSection("trunks", "Trunks", Cable, "Inbound trunks admit calls. Outbound trunks place them."),
+    catalogSection("trunks", "Trunks", Cable, "Inbound trunks admit calls. Outbound trunks place them.", TrunksPage),
     catalogSection("rules", "Rules", Split, "A dispatch rule selects the room of an admitted call."),
     catalogSection(
       "accounts",
@@ -77,7 +100,11 @@ export const MENU: Record<string, Section[]> = {
       page: ([view]) => (view === "diff" ? <DiffPage /> : <HistoryPage />),
     },
   ],
-  System: [{path: "cluster", title: "Cluster", icon: Server, page: () => <ClusterPage />}],
+  System: [
+    {path: "cluster", title: "Cluster", icon: Server, page: () => <ClusterPage />},
+    {path: "webhooks", title: "Webhooks", icon: Webhook, page: () => <WebhooksPage />},
+    {path: "usage", title: "Usage", icon: Gauge, page: () => <UsagePage />},
+  ],
 };
 
 const notice = (title: string, text: string) => (
@@ -90,7 +117,7 @@ const notice = (title: string, text: string) => (
 const forbidden = (grant: string) =>
   notice("No permission", `This page needs the grant ${grant}. Sign in with another token.`);
 
-export const isAllowed = ({path}: Section) => (path === "rooms" ? may.value.listRooms : may.value.read);
+export const isAllowed = ({needs = "read"}: Section) => may.value[needs];
 
 /** The empty path stands for the first page that the token may see. */
 export function resolve(path: string) {
@@ -99,6 +126,5 @@ export function resolve(path: string) {
     .flat()
     .find(first ? ({path}) => path === first : isAllowed);
   if (!section) return {page: notice("Page not found", "Choose a page from the menu.")};
-  const grant = first === "rooms" ? "video.roomList" : "sip.read";
-  return {section, page: isAllowed(section) ? section.page(rest) : forbidden(grant)};
+  return {section, page: isAllowed(section) ? section.page(rest) : forbidden(GRANTS[section.needs ?? "read"])};
 }

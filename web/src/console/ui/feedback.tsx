@@ -3,7 +3,7 @@ import {signal} from "@preact/signals";
 import type {ComponentChild} from "preact";
 import {Alert, Empty} from "../../shared/components";
 import {ApiError} from "../../shared/twirp";
-import type {Problem} from "../api/messages";
+import type {Gaps, Problem} from "../api/messages";
 import type {Query} from "../api/query";
 import {Prose, capitalized, count} from "./format";
 
@@ -45,15 +45,19 @@ export function Failure({error}: {error?: Error}) {
   );
 }
 
+/** The shell reports these two errors once for the whole page. */
+const isReported = (error?: Error) =>
+  error instanceof ApiError && ["disconnected", "invalid_token"].includes(error.code);
+
+export const QueryFailure = ({error}: {error?: Error}) => (isReported(error) ? null : <Failure error={error} />);
+
 /** Shows the data of a query, or why there is none. */
 export function Loaded<T>({query: {data, error}, children}: {query: Query<T>; children(data: T): ComponentChild}) {
-  // The shell reports these two once for the whole page.
-  const isReported = error instanceof ApiError && ["disconnected", "invalid_token"].includes(error.code);
   return (
     <>
-      {!isReported && <Failure error={error} />}
+      <QueryFailure error={error} />
       {data !== undefined && children(data)}
-      {data === undefined && (!error || isReported) && (
+      {data === undefined && (!error || isReported(error)) && (
         <div aria-busy>
           <Empty>{error ? "Waiting for the node…" : "Loading…"}</Empty>
         </div>
@@ -62,6 +66,25 @@ export function Loaded<T>({query: {data, error}, children}: {query: Query<T>; ch
   );
 }
 
-export function MissingCalls({nodes}: {nodes?: number}) {
-  return nodes ? <Alert tone="warning">The calls of {count(nodes, "unreachable node")} are missing.</Alert> : null;
+/** Says that a response is partial. `subject` names its items, in the plural. */
+export function Missing({subject = "calls", gaps}: {subject?: string; gaps?: Gaps}) {
+  const {unreachable_nodes: nodes = 0, problems = []} = gaps ?? {};
+  return (
+    <>
+      {nodes > 0 && (
+        <Alert tone="warning">
+          The {subject} of {count(nodes, "unreachable node")} may be missing.
+        </Alert>
+      )}
+      {problems.length > 0 && (
+        <Alert tone="warning" title={`Some stored ${subject} are missing`}>
+          {problems.map((problem) => (
+            <div>
+              <Prose text={capitalized(problem)} />
+            </div>
+          ))}
+        </Alert>
+      )}
+    </>
+  );
 }

@@ -6,10 +6,29 @@ export const NONE = "–";
 export const number = (value: number | string) => Number(value).toLocaleString("en");
 export const count = (value: number, one: string, many = `${one}s`) => `${number(value)} ${value === 1 ? one : many}`;
 export const gigabytes = (bytes = "0") => `${number((Number(bytes) / 1e9).toFixed(1))} GB`;
+export const megabytes = (bytes: string) => `${number((Number(bytes) / 1e6).toFixed(1))} MB`;
+/** `share` is 0 to 1. Small shares get a decimal, because 0.4 % of lost packets differs from none. */
+export const percent = (share: number) => `${Number((100 * share).toFixed(share < 0.1 ? 1 : 0))}\u00a0%`;
+export const seconds = (value: number) => `${value.toFixed(1)}\u00a0s`;
+export const score = (mos: number) => mos.toFixed(1);
+/** Formats a value that a message may lack. */
+export const ifSet = (value: number | undefined, format: (value: number) => string) =>
+  value == null ? "" : format(value);
+export const millisecondsOf = (nanoseconds: string) => Number(nanoseconds) / 1e6;
 export const capitalized = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
 export const timeOfDay = (at: string | number) => new Date(at).toLocaleTimeString("en-GB");
 export const dateAndTime = (at: string | number) =>
   new Date(at).toLocaleString("en-GB", {dateStyle: "medium", timeStyle: "long"});
+
+/** A day and a time without year and zone: "27 Dec, 09:30". */
+export const dayAndTime = (at: string | number) =>
+  new Date(at).toLocaleString("en-GB", {day: "numeric", month: "short", hour: "2-digit", minute: "2-digit"});
+
+/** Minutes and seconds: "3:07". */
+export function duration(seconds: number) {
+  const whole = Math.max(0, Math.round(seconds));
+  return `${Math.floor(whole / 60)}:${String(whole % 60).padStart(2, "0")}`;
+}
 
 /** A duration in its largest unit, as the command line prints it: "3m". */
 export function age(milliseconds: number) {

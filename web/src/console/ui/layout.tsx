@@ -45,6 +45,10 @@ export interface Column<T> {
   cell(row: T): ComponentChild;
   /** Left out where the table is narrow. */
   optional?: boolean;
+  /** Shown only where the table has the whole width of a large screen. */
+  wideOnly?: boolean;
+  /** Aligned to the right, and never wrapped. */
+  numeric?: boolean;
 }
 
 export function Table<T>({
@@ -61,7 +65,10 @@ export function Table<T>({
   empty: string;
 }) {
   if (rows.length === 0) return <Empty>{empty}</Empty>;
-  const classOf = (column: Column<T>) => (column.optional ? "optional" : undefined);
+  const classOf = (column: Column<T>) =>
+    [column.optional && "optional", column.wideOnly && "wide-only", column.numeric && "numeric"]
+      .filter(Boolean)
+      .join(" ");
   return (
     <table class="table table-hover align-middle mb-0" aria-label={label}>
       <thead>

@@ -2,25 +2,19 @@ import {Alert, Badge, Card, Field} from "../../shared/components";
 import {request} from "../api/client";
 import type {Room} from "../api/messages";
 import {useQuery} from "../api/query";
-import {may} from "../api/session";
-import {bindParameter, link} from "../shell/location";
+import {bindParameter} from "../shell/location";
 import {Loaded} from "../ui/feedback";
 import {Age, number} from "../ui/format";
 import {Page, type Column} from "../ui/layout";
 import {SearchedTable} from "../ui/SearchedTable";
+import {RoomLink} from "./RoomLink";
 
 const COLUMNS: Column<Room>[] = [
   {
     title: "Room",
     cell: ({name, sid}) => (
       <>
-        {may.value.read ? (
-          <a class="fw-medium" href={link("calls", {room_name: name})}>
-            {name}
-          </a>
-        ) : (
-          name
-        )}
+        <RoomLink name={name} />
         <small>{sid}</small>
       </>
     ),

@@ -1,0 +1,161 @@
+// The search for calls. Its parameters have the names of ListCallsRequest, apart from `period`.
+import {X} from "lucide-preact";
+import {Button, Field} from "../../shared/components";
+import {admin} from "../api/client";
+import type {Call} from "../api/messages";
+import {useQuery} from "../api/query";
+import {useTrunks} from "../catalog/objects";
+import {DAY_MS, PERIODS, ago, findPeriod} from "../figures/period";
+import {bindParameter, link, route, setParameters, type Parameters} from "../shell/location";
+import {capitalized} from "../ui/format";
+import {FAIR_SCORE, GOOD_SCORE} from "./Quality";
+
+type Options = [string, string][];
+
+/** The reasons of this time are offered. */
+const REASONS_MS = 30 * DAY_MS;
+/** The value of `period` with which `since` and `until` are shown. */
+const RANGE = "range";
+/** Filters that links on other pages set. */
+const LINKED_FILTERS = {
+  from: "From",
+  to: "To",
+  room_name: "Room",
+  rule_id: "Rule",
+  agent_name: "Agent",
+  node_id: "Node",
+};
+const TIMES: Options = [
+  ...PERIODS.map(({key, words}): Options[0] => [key, capitalized(words)]),
+  [RANGE, "Since and until"],
+];
+const DIRECTIONS: Options = [
+  ["inbound", "Inbound"],
+  ["outbound", "Outbound"],
+];
+const QUALITIES: Options = [
+  [`${GOOD_SCORE}`, `MOS up to ${GOOD_SCORE}`],
+  [`${FAIR_SCORE}`, `Poor: up to ${FAIR_SCORE}`],
+];
+const STATUSES: Options = [
+  ["2", "2xx Answered"],
+  ["4", "4xx Refused"],
+  ["403", "403 Forbidden"],
+  ["404", "404 Not Found"],
+  ["408", "408 Timeout"],
+  ["480", "480 Unavailable"],
+  ["486", "486 Busy"],
+  ["487", "487 Cancelled"],
+  ["488", "488 Not Acceptable"],
+  ["5", "5xx Server failure"],
+  ["503", "503 Unavailable"],
+  ["6", "6xx Global failure"],
+];
+
+/** The fields of a ListCallsRequest. A period ends now, so each call of this function may give another start. */
+export function requestOf({period, number, sip_call_id, final_status, max_mos, ...others}: Parameters) {
+  const lengthMs = findPeriod(period)?.lengthMs;
+  return {
+    ...others,
+    ...(lengthMs && {since: ago(lengthMs)}),
+    // People paste numbers with spaces.
+    number: number?.replace(/\s/g, ""),
+    sip_call_id: sip_call_id?.trim(),
+    final_status: final_status && Number(final_status),
+    max_mos: max_mos && Number(max_mos),
+  };
+}
+
+/** A selection that also shows a value of the URL that is not among its options. */
+function Choice({label, name, options}: {label: string; name: string; options: Options}) {
+  const binding = bindParameter(name);
+  const all = new Map([["", "Any"], ...options]);
+  if (!all.has(binding.value)) all.set(binding.value, binding.value);
+  return <Field label={label} options={[...all]} {...binding} />;
+}
+
+/** Shows local time. The URL has UTC, so that a shared link means the same everywhere. */
+function TimeField({label, name}: {label: string; name: string}) {
+  const time = new Date(route.value.parameters[name] ?? "");
+  const local = new Date(time.getTime() - time.getTimezoneOffset() * 60_000).toJSON()?.slice(0, 16);
+  // Without `value`, a render does not wipe a date that is only half typed.
+  return (
+    <Field
+      label={label}
+      dateTime
+      defaultValue={local}
+      onValue={(text) => setParameters({period: RANGE, [name]: new Date(text).toJSON() ?? ""})}
+    />
+  );
+}
+
+function TimeFields() {
+  const {period, since, until} = route.value.parameters;
+  const value = period ?? (since || until ? RANGE : "");
+  return (
+    <>
+      <Field
+        label="Time"
+        options={[["", "Any"], ...TIMES]}
+        value={value}
+        onValue={(period) => setParameters({period, since: "", until: ""})}
+      />
+      {value === RANGE && (
+        <>
+          <TimeField label="Since" name="since" />
+          <TimeField label="Until" name="until" />
+        </>
+      )}
+    </>
+  );
+}
+
+/** The figures lack the refused calls of strangers, so the reasons of the listed calls are added. */
+function useReasons(listed: Call[]): Options {
+  const {data} = useQuery("revision", () => admin("GetCallStats", {by: "reason", since: ago(REASONS_MS)}));
+  const reasons = new Set([...(data?.groups.map(({key}) => key) ?? []), ...listed.map(({reason}) => reason)]);
+  return [...reasons]
+    .filter(Boolean)
+    .sort()
+    .map((reason) => [reason, reason]);
+}
+
+export function CallSearch({listed}: {listed: Call[]}) {
+  const {parameters} = route.value;
+  const trunks = [...useTrunks().values()].map(({id, name, kind}): Options[0] => [
+    id,
+    `${name} (${kind.replace("_trunk", "")})`,
+  ]);
+  const reasons = useReasons(listed);
+  return (
+    <div class="vstack gap-2 flex-grow-0" role="search">
+      <div class="search-fields">
+        <Field label="Number" placeholder="+4930… or a part" {...bindParameter("number")} />
+        <Field label="Call-ID" {...bindParameter("sip_call_id")} />
+        <Choice label="Trunk" name="trunk_id" options={trunks} />
+        <Choice label="Direction" name="direction" options={DIRECTIONS} />
+        <Choice label="Status" name="final_status" options={STATUSES} />
+        <Choice label="Reason" name="reason" options={reasons} />
+        <Choice label="Quality" name="max_mos" options={QUALITIES} />
+        <TimeFields />
+      </div>
+      {Object.keys(parameters).some((name) => name !== "page") && (
+        <div class="actions">
+          {Object.entries(LINKED_FILTERS).map(
+            ([name, title]) =>
+              parameters[name] && (
+                <Button icon={X} title="Remove this filter" onClick={() => setParameters({[name]: ""})}>
+                  <span class="text-wrap">
+                    {title}: {parameters[name]}
+                  </span>
+                </Button>
+              ),
+          )}
+          <a class="py-1" href={link("calls")}>
+            Clear the search
+          </a>
+        </div>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,80 @@
+// The figures of the chosen period, in groups.
+import type {ComponentChild} from "preact";
+import {Card} from "../../shared/components";
+import {admin} from "../api/client";
+import type {CallFigures, CallStatsGroup} from "../api/messages";
+import {useQuery} from "../api/query";
+import {ScoreBadge} from "../calls/Quality";
+import {link} from "../shell/location";
+import {Loaded, Missing} from "../ui/feedback";
+import {capitalized, count, duration, ifSet, number, percent, seconds} from "../ui/format";
+import {Table, type Column} from "../ui/layout";
+import {ago, chosenPeriod} from "./period";
+
+/** The field of ListCallsRequest that selects the calls of a group. */
+const CALL_FILTERS: Record<string, string> = {
+  trunk: "trunk_id",
+  rule: "rule_id",
+  reason: "reason",
+  agent: "agent_name",
+};
+
+const column = (
+  title: string,
+  cell: (figures: CallFigures) => ComponentChild,
+  optional = true,
+): Column<CallStatsGroup> => ({
+  title,
+  optional,
+  numeric: true,
+  cell: ({figures}) => cell(figures),
+});
+
+const FIGURES = [
+  column("Calls", ({attempts}) => number(attempts), false),
+  column("Minutes", ({minutes}) => number(Math.round(minutes)), false),
+  column("Peak", ({peak_calls}) => peak_calls && number(peak_calls)),
+  column("ASR", ({asr}) => ifSet(asr, percent)),
+  column("NER", ({ner}) => ifSet(ner, percent)),
+  column("ACD", ({acd_seconds}) => ifSet(acd_seconds, duration)),
+  column("First word", ({first_word_seconds}) => ifSet(first_word_seconds, seconds)),
+  column("MOS", ({mos}) => <ScoreBadge mos={mos} />),
+];
+
+function groupCell(by: string, {key, name}: CallStatsGroup) {
+  if (!key) return <span class="text-body-secondary">No {by}</span>;
+  if (!CALL_FILTERS[by]) return key;
+  return (
+    <a class="fw-medium" href={link("calls", {[CALL_FILTERS[by]]: key, period: chosenPeriod().key})}>
+      {name || key}
+    </a>
+  );
+}
+
+/** `by` is as in GetCallStatsRequest. */
+export function GroupTable({by, aside}: {by: string; aside: ComponentChild}) {
+  const {key, lengthMs, words} = chosenPeriod();
+  const query = useQuery("slow", () => admin("GetCallStats", {by, since: ago(lengthMs)}), [by, key]);
+  const columns = [{title: capitalized(by), cell: (group: CallStatsGroup) => groupCell(by, group)}, ...FIGURES];
+  const title = `Calls by ${by}`;
+  const leftOut = query.data?.groups_left_out ?? 0;
+  return (
+    <>
+      <Missing gaps={query.data} />
+      <Card title={title} aside={aside} flush>
+        <Loaded query={query}>
+          {({groups}) => (
+            <Table
+              label={title}
+              columns={columns}
+              rows={groups}
+              keyOf={({key}) => key}
+              empty={`No call has ended in the ${words}.`}
+            />
+          )}
+        </Loaded>
+        {leftOut > 0 && <small class="card-footer">Left out: {count(leftOut, "group")} with fewer calls.</small>}
+      </Card>
+    </>
+  );
+}

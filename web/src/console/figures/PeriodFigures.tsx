@@ -1,0 +1,128 @@
+// The figures of a period, as totals and as charts.
+import {Card, Empty} from "../../shared/components";
+import {admin} from "../api/client";
+import type {CallFigures, CallStats} from "../api/messages";
+import {useQuery, type Query} from "../api/query";
+import {BEST_SCORE} from "../calls/Quality";
+import {Chart, type Axis, type Series} from "../ui/Chart";
+import {Loaded} from "../ui/feedback";
+import {NONE, count, dayAndTime, duration, ifSet, number, percent, score, seconds} from "../ui/format";
+import {Figure} from "../ui/layout";
+import {ago, chosenPeriod, type Period} from "./period";
+
+/** The figures of the chosen period in steps, of all calls or of one trunk. */
+export function useSteps(trunk_id?: string) {
+  const {key, lengthMs, stepMs} = chosenPeriod();
+  const load = () => admin("GetCallStats", {since: ago(lengthMs), step_seconds: stepMs / 1000, trunk_id});
+  return useQuery("slow", load, [key, trunk_id]);
+}
+
+export function PeriodFigures({figures}: {figures?: CallFigures}) {
+  const {attempts, minutes, asr, ner, pdd_seconds, acd_seconds, mos, packet_loss} = figures ?? {};
+  return (
+    <>
+      <Figure
+        label="Ended calls"
+        value={attempts ? number(attempts) : NONE}
+        note={ifSet(minutes, (sum) => count(Math.round(sum), "minute"))}
+      />
+      <Figure
+        label="Answered (ASR)"
+        value={ifSet(asr, percent) || NONE}
+        note={ifSet(ner, (share) => `NER ${percent(share)}`)}
+      />
+      <Figure
+        label="Until ringing (PDD)"
+        value={ifSet(pdd_seconds, seconds) || NONE}
+        note={ifSet(acd_seconds, (mean) => `Mean duration ${duration(mean)}`)}
+      />
+      <Figure
+        label="Audio (MOS)"
+        value={ifSet(mos, score) || NONE}
+        note={ifSet(packet_loss, (share) => `${percent(share)} of packets lost`)}
+      />
+    </>
+  );
+}
+
+/** All steps of the period. A response has only those with calls. */
+function axisOf({since, until}: CallStats, {stepMs, ticks}: Period): Axis {
+  const first = Math.floor(Date.parse(since) / stepMs);
+  const steps = Math.ceil(Date.parse(until) / stepMs) - first;
+  const edges = Array.from({length: steps + 1}, (_, step) => (first + step) * stepMs);
+  return {
+    edges,
+    tick: (at) => new Date(at).toLocaleString("en-GB", ticks),
+    name: (step) => `From ${dayAndTime(edges[step])}`,
+  };
+}
+
+function Charts({stats}: {stats: CallStats}) {
+  const axis = axisOf(stats, chosenPeriod());
+  const byStart = new Map(stats.total?.steps.map((step) => [Date.parse(step.start_time), step.figures]));
+  const steps = axis.edges.slice(0, -1).map((start) => byStart.get(start));
+  const series = (
+    label: string,
+    read: (figures: CallFigures) => number | undefined,
+    look?: Partial<Series>,
+  ): Series => ({
+    label,
+    color: "blue",
+    values: steps.map((figures) => figures && read(figures)),
+    ...look,
+  });
+  const calls = [
+    series("Answered", ({answered}) => Number(answered)),
+    series("Not answered", ({attempts, answered}) => Number(attempts) - Number(answered), {color: "grey"}),
+  ];
+  const ratios = [series("ASR", ({asr}) => asr), series("NER", ({ner}) => ner, {color: "orange", isDashed: true})];
+  return (
+    <div class="charts">
+      <Chart title="Calls" axis={axis} series={calls} format={number} leastTop={4} bars />
+      <Chart title="Success" axis={axis} series={ratios} format={percent} leastTop={1} />
+      <Chart
+        title="Audio"
+        axis={axis}
+        series={[series("Mean MOS", ({mos}) => mos)]}
+        format={score}
+        bottom={1}
+        leastTop={Math.ceil(BEST_SCORE)}
+      />
+      <Chart
+        title="Calls at once"
+        axis={axis}
+        series={[series("Peak", ({peak_calls}) => peak_calls)]}
+        format={number}
+        leastTop={4}
+        bars
+      />
+      <Chart
+        title="Time until ringing"
+        axis={axis}
+        series={[series("Mean PDD", ({pdd_seconds}) => pdd_seconds)]}
+        format={seconds}
+        leastTop={2}
+      />
+      <Chart
+        title="Packet loss"
+        axis={axis}
+        series={[series("From peers", ({packet_loss}) => packet_loss)]}
+        format={percent}
+        leastTop={0.02}
+      />
+    </div>
+  );
+}
+
+export function PeriodCharts({query}: {query: Query<CallStats>}) {
+  const {words} = chosenPeriod();
+  return (
+    <Card title={`The ${words}`}>
+      <Loaded query={query}>
+        {(stats) =>
+          stats.total?.steps.length ? <Charts stats={stats} /> : <Empty>No call has ended in the {words}.</Empty>
+        }
+      </Loaded>
+    </Card>
+  );
+}

@@ -1,0 +1,24 @@
+import {Alert} from "../../shared/components";
+import {Missing} from "../ui/feedback";
+import {useConditions} from "./conditions";
+import {PeriodCharts, PeriodFigures, useSteps} from "./PeriodFigures";
+
+/** The troubles, figures and charts on the page of a trunk. */
+export function TrunkFigures({id}: {id: string}) {
+  const stats = useSteps(id);
+  const troubles = useConditions().data?.get(id)?.troubles ?? [];
+  return (
+    <>
+      <Missing gaps={stats.data} />
+      {troubles.length > 0 && (
+        <Alert tone={troubles[0].tone} title={troubles[0].label}>
+          {troubles.map(({text}) => text).join(" ")}
+        </Alert>
+      )}
+      <div class="figures">
+        <PeriodFigures figures={stats.data?.total?.figures} />
+      </div>
+      <PeriodCharts query={stats} />
+    </>
+  );
+}

@@ -1,0 +1,55 @@
+import type {CallFigures} from "../api/messages";
+import {ScoreBadge} from "../calls/Quality";
+import {ListPage, type ListProps} from "../catalog/ListPage";
+import {Missing, QueryFailure} from "../ui/feedback";
+import {count, ifSet, number, percent, score, seconds} from "../ui/format";
+import type {Column} from "../ui/layout";
+import {ConditionBadge, useConditions, type Condition} from "./conditions";
+import {PeriodPicker} from "./period";
+
+/** The figures in one line, for tables that are too narrow for their columns. */
+function summaryOf({attempts, asr, pdd_seconds, mos}: CallFigures) {
+  const parts = [
+    count(Number(attempts), "call"),
+    ifSet(asr, (value) => `ASR\u00a0${percent(value)}`),
+    ifSet(pdd_seconds, (value) => `PDD\u00a0${seconds(value)}`),
+    ifSet(mos, (value) => `MOS\u00a0${score(value)}`),
+  ];
+  return parts.filter(Boolean).join(" · ");
+}
+
+function healthCell(condition?: Condition) {
+  return (
+    <>
+      <ConditionBadge condition={condition} />
+      {condition?.figures && <small class="narrow-only">{summaryOf(condition.figures)}</small>}
+    </>
+  );
+}
+
+/** The list of trunks, with their figures. */
+export function TrunksPage(list: ListProps) {
+  const {data: conditions, error, gaps} = useConditions();
+  const figure = (title: string, cell: Column<CallFigures>["cell"]): Column<string> => ({
+    title,
+    optional: true,
+    numeric: true,
+    cell: (id) => {
+      const figures = conditions?.get(id)?.figures;
+      return figures && cell(figures);
+    },
+  });
+  const columns: Column<string>[] = [
+    {title: "Health", cell: (id) => conditions && healthCell(conditions.get(id))},
+    figure("Calls", ({attempts}) => number(attempts)),
+    figure("ASR", ({asr}) => ifSet(asr, percent)),
+    figure("PDD", ({pdd_seconds}) => ifSet(pdd_seconds, seconds)),
+    figure("MOS", ({mos}) => <ScoreBadge mos={mos} />),
+  ];
+  return (
+    <ListPage {...list} actions={<PeriodPicker />} more={columns}>
+      <QueryFailure error={error} />
+      <Missing gaps={gaps} />
+    </ListPage>
+  );
+}

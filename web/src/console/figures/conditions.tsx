@@ -1,0 +1,116 @@
+// The condition of each trunk, from its figures and its probes.
+import {useMemo} from "preact/hooks";
+import {Badge, type Tone} from "../../shared/components";
+import {admin} from "../api/client";
+import type {CallFigures, CallStats, TrunkHealth} from "../api/messages";
+import {useQuery} from "../api/query";
+import {count, percent, score, seconds} from "../ui/format";
+import {MIN_CALLS, findWorseTrunks, reachabilityOf, type Finding, type Measure, type Reachability} from "./findings";
+import {DAY_MS, HOUR_MS, PERIODS, ago, chosenPeriod, type Period} from "./period";
+
+/** The most groups that a node returns. */
+const MAX_GROUPS = 1000;
+/** The time before the period that counts as usual. A week has every weekday. */
+const PAST_MS = 7 * DAY_MS;
+
+export interface Trouble {
+  tone: Tone;
+  label: string;
+  text: string;
+  /** The parameters of the page of calls that show the trouble. */
+  filter?: Record<string, string>;
+}
+
+export interface Condition {
+  figures?: CallFigures;
+  isUp: boolean;
+  /** An outage first, then the findings of the last hour, then those of the period. */
+  troubles: Trouble[];
+}
+
+const OUTAGES: Partial<Record<Reachability, Trouble>> = {
+  down: {tone: "danger", label: "Down", text: "None of its servers answers."},
+  unregistered: {tone: "danger", label: "Not registered", text: "Its registration fails."},
+  "partly down": {
+    tone: "warning",
+    label: "Partly down",
+    text: "Some of its servers do not answer, or not to every gateway.",
+  },
+};
+
+const WORDING: Record<Measure, Omit<Trouble, "text"> & {name: string; format(value: number): string}> = {
+  ner: {tone: "danger", label: "Failing", name: "NER", format: percent},
+  asr: {tone: "warning", label: "Few answers", name: "ASR", format: percent},
+  packet_loss: {tone: "warning", label: "Loses packets", name: "Packet loss", format: percent, filter: {max_mos: "4"}},
+  mos: {tone: "warning", label: "Poor audio", name: "MOS", format: score, filter: {max_mos: "4"}},
+  pdd_seconds: {tone: "warning", label: "Slow to ring", name: "PDD", format: seconds},
+};
+
+function troubleOf({measure, value, calls, usual}: Finding, period: Period): Trouble {
+  const {tone, label, name, format, filter} = WORDING[measure];
+  const comparison = usual
+    ? `; ${usual.source === "past" ? "usually" : "other trunks have"} ${format(usual.value)}`
+    : "";
+  const text = `${name} ${format(value)} in ${count(calls, "call")} of the ${period.words}${comparison}.`;
+  return {tone, label, text, filter: {...filter, period: period.key}};
+}
+
+const byTrunk = (since: string, until?: string) =>
+  admin("GetCallStats", {by: "trunk", limit: MAX_GROUPS, since, until});
+
+/** The last hour is judged by itself too, because a day of good calls would hide a fault that has just begun. */
+async function loadFigures(period: Period) {
+  const [present, past, lastHour] = await Promise.all([
+    byTrunk(ago(period.lengthMs)),
+    byTrunk(ago(period.lengthMs + PAST_MS), ago(period.lengthMs)),
+    period.lengthMs > HOUR_MS ? byTrunk(ago(HOUR_MS)) : undefined,
+  ]);
+  const worse = findWorseTrunks(present.groups, past.groups);
+  const worseLately = findWorseTrunks(lastHour?.groups ?? [], past.groups);
+  const troublesOf = (id: string) => {
+    const lasting = worse.get(id) ?? [];
+    const recent =
+      worseLately.get(id)?.filter(({measure}) => !lasting.some((other) => other.measure === measure)) ?? [];
+    return [
+      ...recent.map((finding) => troubleOf(finding, PERIODS[0])),
+      ...lasting.map((finding) => troubleOf(finding, period)),
+    ];
+  };
+  const troubles = new Map(present.groups.map(({key}) => [key, troublesOf(key)]));
+  return {present, troubles};
+}
+
+function combine(present: CallStats, troubles: Map<string, Trouble[]>, probes: TrunkHealth[]) {
+  const figures = new Map(present.groups.map((group) => [group.key, group.figures]));
+  const ids = new Set([...figures.keys(), ...probes.map(({trunk_id}) => trunk_id)].filter(Boolean));
+  const conditionOf = (id: string): Condition => {
+    const reachability = reachabilityOf(probes.filter(({trunk_id}) => trunk_id === id));
+    const outage = reachability && OUTAGES[reachability];
+    return {
+      figures: figures.get(id),
+      isUp: reachability === "up",
+      troubles: [outage ?? [], troubles.get(id) ?? []].flat(),
+    };
+  };
+  return new Map([...ids].map((id) => [id, conditionOf(id)]));
+}
+
+/** The conditions of the trunks with calls or probes, by id, in the chosen period. */
+export function useConditions() {
+  const period = chosenPeriod();
+  const figures = useQuery("slow", () => loadFigures(period), [period.key]);
+  const health = useQuery("live", () => admin("ListTrunkHealth", {}));
+  const data = useMemo(
+    () => figures.data && health.data && combine(figures.data.present, figures.data.troubles, health.data.items),
+    [figures.data, health.data],
+  );
+  return {data, error: figures.error ?? health.error, gaps: figures.data?.present};
+}
+
+export function ConditionBadge({condition}: {condition?: Condition}) {
+  const [trouble] = condition?.troubles ?? [];
+  if (trouble) return <Badge tone={trouble.tone}>{trouble.label}</Badge>;
+  if (Number(condition?.figures?.answered) >= MIN_CALLS) return <Badge tone="success">Good</Badge>;
+  if (condition?.isUp) return <Badge tone="success">Up</Badge>;
+  return <Badge>{condition?.figures ? "Few calls" : "No calls"}</Badge>;
+}

@@ -1,0 +1,95 @@
+import {Card, Segments, type Tone} from "../../shared/components";
+import {admin} from "../api/client";
+import type {Usage} from "../api/messages";
+import {useQuery} from "../api/query";
+import {ObjectLink, TrunkLink} from "../catalog/ObjectLink";
+import {useTrunks, type Trunks} from "../catalog/objects";
+import {GroupTable} from "../figures/GroupTable";
+import {PeriodPicker} from "../figures/period";
+import {route, setParameters} from "../shell/location";
+import {Loaded} from "../ui/feedback";
+import {abridged, number} from "../ui/format";
+import {Bar, Page, type Column} from "../ui/layout";
+import {SearchedTable} from "../ui/SearchedTable";
+
+/** The share of a limit from which its bar warns. */
+const NEAR_LIMIT = 0.8;
+const SHOWN_DESTINATIONS = 6;
+const KINDS: Record<string, string> = {trunk: "Trunk", key: "API key", account: "Account"};
+const GROUPS = {trunk: "Trunk", rule: "Rule", country: "Country", region: "Region"};
+
+function toneOf(share: number): Tone {
+  if (share >= 1) return "danger";
+  return share >= NEAR_LIMIT ? "warning" : "primary";
+}
+
+/** The limit 0 stands for none. */
+function Quota({used, limit}: {used: number; limit?: number}) {
+  if (!limit) return number(used);
+  return (
+    <>
+      <span class="text-nowrap">{number(used)}</span>{" "}
+      <span class="text-body-secondary text-nowrap">of {number(limit)}</span>
+      <Bar share={Math.min(1, used / limit)} tone={toneOf(used / limit)} />
+    </>
+  );
+}
+
+const columnsFor = (trunks: Trunks): Column<Usage>[] => [
+  {
+    title: "Name",
+    cell: ({kind, id}) => (
+      <>
+        {kind === "trunk" ? <TrunkLink id={id} trunks={trunks} /> : <ObjectLink kind={kind} id={id} />}
+        <small>{KINDS[kind] ?? kind}</small>
+      </>
+    ),
+  },
+  {title: "Calls", cell: ({calls_today, limits}) => <Quota used={calls_today} limit={limits?.calls_per_day} />},
+  {
+    title: "Minutes",
+    cell: ({seconds_today, limits}) => <Quota used={Math.floor(seconds_today / 60)} limit={limits?.minutes_per_day} />,
+  },
+  {
+    title: "Calls now",
+    optional: true,
+    cell: ({calls_now, limits}) => <Quota used={calls_now} limit={limits?.calls_at_once} />,
+  },
+  {
+    title: "Has called",
+    optional: true,
+    cell: ({known_destinations}) => abridged(known_destinations, SHOWN_DESTINATIONS),
+  },
+];
+
+export function UsagePage() {
+  const {by = "trunk"} = route.value.parameters;
+  const query = useQuery("live", () => admin("ListUsage", {}));
+  const columns = columnsFor(useTrunks());
+  const controls = (
+    <div class="actions">
+      <Segments label="Group by" options={GROUPS} value={by} onValue={(by) => setParameters({by})} />
+      <PeriodPicker />
+    </div>
+  );
+  return (
+    <Page title="Usage" summary="Calls and minutes, and how near they are to their limits.">
+      <Card title="Limits today" aside={<small>A day begins at 00:00 UTC</small>} flush>
+        <div class="equal-columns">
+          <Loaded query={query}>
+            {({items}) => (
+              <SearchedTable
+                label="Limits today"
+                columns={columns}
+                rows={items}
+                keyOf={({kind, id}) => kind + id}
+                empty="No trunk, API key or account has limits."
+              />
+            )}
+          </Loaded>
+        </div>
+      </Card>
+      <GroupTable by={by} aside={controls} />
+    </Page>
+  );
+}

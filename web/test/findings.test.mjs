@@ -1,0 +1,63 @@
+import assert from "node:assert/strict";
+import {test} from "node:test";
+import {findWorseTrunks, reachabilityOf} from "../src/console/figures/findings";
+
+function trunk(key, calls, changes = {}) {
+  const good = {asr: 0.8, ner: 0.98, pdd_seconds: 1.5, mos: 4.35, packet_loss: 0.001};
+  return {key, figures: {attempts: String(calls), answered: String(calls), ...good, ...changes}};
+}
+
+const goodTrunks = (calls) => Array.from({length: 9}, (_, n) => trunk(`good${n}`, calls));
+const named = (present, past = []) =>
+  [...findWorseTrunks(present, past)].map(([id, findings]) => `${id}: ${findings.map(({measure}) => measure)}`);
+
+test("one lossy trunk among nine good ones is named after three calls, without a past", () => {
+  const present = [...goodTrunks(3), trunk("lossy", 3, {packet_loss: 0.09, mos: 3.45})];
+  assert.deepEqual(named(present), ["lossy: packet_loss,mos"]);
+  assert.deepEqual(findWorseTrunks(present, []).get("lossy")[0].usual, {value: 0.001, source: "others"});
+});
+
+test("one bad call names no trunk", () => {
+  assert.deepEqual(named([trunk("new", 1, {packet_loss: 0.5, mos: 1, ner: 0, asr: 0})]), []);
+});
+
+test("fixed limits apply even if all trunks have always been bad", () => {
+  const bad = ["a", "b", "c"].map((key) => trunk(key, 50, {packet_loss: 0.09}));
+  assert.deepEqual(named(bad, bad), ["a: packet_loss", "b: packet_loss", "c: packet_loss"]);
+});
+
+test("a trunk without answers is failing", () => {
+  const failing = trunk("failing", 12, {answered: "0", asr: 0, ner: 0, mos: undefined, packet_loss: null});
+  assert.deepEqual(named([failing]), ["failing: ner,asr"]);
+});
+
+test("a small difference needs twenty calls", () => {
+  const past = [trunk("a", 500)];
+  assert.deepEqual(named([trunk("a", 19, {ner: 0.8})], past), []);
+  assert.deepEqual(named([trunk("a", 20, {ner: 0.8})], past), ["a: ner"]);
+});
+
+test("the own past has priority over other trunks", () => {
+  const overseas = trunk("overseas", 100, {pdd_seconds: 5});
+  assert.deepEqual(named([...goodTrunks(100), overseas]), ["overseas: pdd_seconds"]);
+  assert.deepEqual(named([...goodTrunks(100), overseas], [overseas]), []);
+});
+
+test("ASR is compared only with the own past", () => {
+  const present = [...goodTrunks(100), trunk("campaign", 100, {asr: 0.3})];
+  assert.deepEqual(named(present), []);
+  assert.deepEqual(named(present, [trunk("campaign", 100)]), ["campaign: asr"]);
+});
+
+test("calls without a trunk are not judged", () => {
+  assert.deepEqual(named([trunk("", 100, {ner: 0})]), []);
+});
+
+test("probes of several gateways", () => {
+  const probe = (...states) => ({fault: "", targets: states.map((state) => ({state}))});
+  assert.equal(reachabilityOf([probe("up"), probe("unknown")]), "up");
+  assert.equal(reachabilityOf([probe("up"), probe("down")]), "partly down");
+  assert.equal(reachabilityOf([probe("down"), {...probe(), fault: "no such host"}]), "down");
+  assert.equal(reachabilityOf([{...probe("up"), registration: {state: "failed"}}]), "unregistered");
+  assert.equal(reachabilityOf([probe("unknown")]), undefined);
+});
