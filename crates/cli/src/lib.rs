@@ -13,6 +13,7 @@ mod client;
 mod commands;
 mod fault;
 mod files;
+mod gaps;
 mod input;
 mod names;
 mod output;

@@ -5,6 +5,7 @@ use tandem_model::{AccountId, DispatchRuleId, TrunkId};
 
 use crate::Fault;
 use crate::client::{Client, Connection};
+use crate::style::Style;
 
 /// A kind of object that has both an id and a name.
 pub(crate) struct Named {
@@ -69,6 +70,23 @@ impl Named {
     /// If the request fails, or several objects have the name.
     pub(crate) fn id(&self, connection: &Connection, text: &str) -> Result<String, Fault> {
         let found = self.find(connection, text)?;
+        Ok(found.unwrap_or_else(|| text.to_owned()))
+    }
+
+    /// Like [`Self::id`], for a search of calls. It warns of an unknown text, as a mistyped name would only find nothing.
+    pub(crate) fn id_in_records(
+        &self,
+        connection: &Connection,
+        text: &str,
+    ) -> Result<String, Fault> {
+        let found = self.find(connection, text)?;
+        if found.is_none() {
+            let noun = self.noun;
+            let warning = format!(
+                "no {noun} has the name or id {text:?}: it is taken as the id of a deleted one"
+            );
+            Style::Warn.report("warning", warning);
+        }
         Ok(found.unwrap_or_else(|| text.to_owned()))
     }
 

@@ -1,4 +1,5 @@
 mod fake_node;
+mod records;
 
 use std::fs;
 use std::net::TcpListener;

@@ -11,6 +11,8 @@ use serde_json::Value;
 use crate::Fault;
 use crate::args::Common;
 use crate::client::{Client, Method, Received};
+use crate::gaps::warn_of_problems;
+use crate::output::rows::RowFormat;
 use crate::output::{Output, show, show_item};
 use crate::style::{Style, is_interactive};
 
@@ -70,6 +72,18 @@ impl View {
         Ok(Client::new(&self.common.connection)?)
     }
 
+    /// The format, if it has one line for each row. Fails with `--watch`, whose results would run together.
+    pub(crate) fn row_format(&self) -> Result<Option<RowFormat>, Fault> {
+        let format = self.common.output.row_format();
+        if format.is_some() && self.watch {
+            return Err(Fault::new(
+                "--watch has neither --output csv nor --output jsonl",
+                "leave out --watch, or write -o json",
+            ));
+        }
+        Ok(format)
+    }
+
     /// Shows the result of `fetch`. While watching, a terminal is redrawn, and other readers get each new result.
     pub(crate) fn show_with<T: AsJson>(
         &self,
@@ -92,6 +106,7 @@ impl View {
         let mut answer = fetch()?;
         if !self.watch {
             show(output, answer.as_json(), out, |_| render(output, &answer))?;
+            warn_of_problems(answer.as_json());
             return Ok(answer);
         }
         let redraws = output.is_text() && is_interactive(&io::stdout());
@@ -112,6 +127,7 @@ impl View {
                 if redraws {
                     warn_if_partial(answer.as_json());
                 }
+                warn_of_problems(answer.as_json());
             }
             shown = state;
             answer = poll(&fetch)?;

@@ -21,6 +21,9 @@ use tandem_wire::admin::{
     SetMessageWaitingRequest, SipAccountInfo, SipPresence, TraceCallRequest,
     UpdateSipAccountRequest, WhatIfRequest, WhatIfResponse,
 };
+use tandem_wire::admin::{
+    EraseCallsRequest, EraseCallsResponse, GetCallStatsRequest, GetCallStatsResponse,
+};
 use tandem_wire::livekit::{
     CreateRoomRequest, CreateSipParticipantRequest, DeleteEgressRequest, DeleteRoomRequest,
     DeleteRoomResponse, EgressInfo, ListEgressRequest, ListEgressResponse, ListParticipantsRequest,
@@ -83,6 +86,10 @@ pub(crate) const REQUIRE_POLICY_TESTS: Method<PolicyTests, PolicyTests> =
 pub(crate) const LIST_CALLS: Method<ListCallsRequest, ListCallsResponse> =
     Method::new(ADMIN, "ListCalls");
 pub(crate) const GET_CALL: Method<GetCallRequest, Call> = Method::new(ADMIN, "GetCall");
+pub(crate) const GET_CALL_STATS: Method<GetCallStatsRequest, GetCallStatsResponse> =
+    Method::new(ADMIN, "GetCallStats");
+pub(crate) const ERASE_CALLS: Method<EraseCallsRequest, EraseCallsResponse> =
+    Method::new(ADMIN, "EraseCalls");
 pub(crate) const HANG_UP_CALL: Method<HangUpCallRequest, HangUpCallResponse> =
     Method::new(ADMIN, "HangUpCall");
 pub(crate) const TRACE_CALL: Method<TraceCallRequest, CallTrace> = Method::new(ADMIN, "TraceCall");

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::io::Write;
 use std::net::IpAddr;
 
-use tandem_wire::admin::{Call, Candidate, ExplainRequest, ExplainResponse};
+use tandem_wire::admin::{Candidate, ExplainRequest, ExplainResponse};
 
 use crate::Fault;
 use crate::args::Common;
@@ -22,7 +22,7 @@ const CANDIDATES: &[Column<Candidate>] = &[
 ];
 
 /// The fields that follow the facts, in a form of their own.
-const SHOWN_APART: [&str; 4] = ["cause", "remedy", "considered", "candidates_left_out"];
+pub(super) const SHOWN_APART: [&str; 4] = ["cause", "remedy", "considered", "candidates_left_out"];
 
 /// The options that describe the call of a dry run.
 const DRY_RUN: [&str; 9] = [
@@ -120,12 +120,8 @@ pub(crate) fn render(response: &Received<ExplainResponse>) -> String {
     text
 }
 
-/// Renders the record of a call like an explanation.
-pub(super) fn render_call(call: &Received<Call>) -> String {
-    record(&call.json_without(&SHOWN_APART)) + &reasons(&call.cause, &call.remedy, &call.considered)
-}
-
-fn reasons(cause: &str, remedy: &str, considered: &[Candidate]) -> String {
+/// Renders cause and remedy, then the trunks and rules that were considered.
+pub(super) fn reasons(cause: &str, remedy: &str, considered: &[Candidate]) -> String {
     let mut text = String::new();
     for (title, sentences) in [("Cause", plain(cause)), ("Remedy", plain(remedy))] {
         if !sentences.is_empty() {

@@ -17,6 +17,7 @@ mod region;
 mod resource;
 mod room;
 mod rule;
+mod stats;
 mod token;
 mod trunk;
 mod usage;
@@ -56,9 +57,11 @@ pub enum TelephonyCommand {
     WhatIf(what_if::WhatIfArgs),
     /// Check the routing with *.test.yaml files (exit code 2 if one fails), or require them on every change
     Test(policy_test::TestArgs),
-    /// List, show, place, transfer and end calls
+    /// Search, export, show, place, transfer, end and erase calls
     #[command(subcommand)]
     Call(call::CallCommand),
+    /// Show the figures of ended calls, such as ASR, ACD and MOS, by trunk or another group
+    Stats(stats::StatsArgs),
     /// List, open and close rooms
     #[command(subcommand)]
     Room(room::RoomCommand),
@@ -121,6 +124,7 @@ impl TelephonyCommand {
             Self::WhatIf(args) => what_if::run(&args, out),
             Self::Test(args) => policy_test::run(&args, out),
             Self::Call(command) => call::run(&command, out),
+            Self::Stats(args) => stats::run(&args, out),
             Self::Room(command) => room::run(&command, out),
             Self::Participant(command) => participant::run(&command, out),
             Self::Token(command) => token::run(&command, out),

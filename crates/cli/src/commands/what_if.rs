@@ -2,7 +2,7 @@
 
 use std::io::Write;
 
-use chrono::{DateTime, Utc};
+use chrono::{DateTime, SecondsFormat, Utc};
 use tandem_wire::admin::{CallRouting, ChangedCall, WhatIfRequest, WhatIfResponse};
 
 use crate::Fault;
@@ -10,6 +10,7 @@ use crate::age::{parse_time, to_timestamp};
 use crate::args::Common;
 use crate::client::{Client, methods, to_json};
 use crate::files::draft_args::DraftArgs;
+use crate::gaps::Gaps;
 use crate::output::table::{Cell, Column};
 use crate::output::{Output, show};
 use crate::progress::Progress;
@@ -66,14 +67,33 @@ pub(crate) fn run(args: &WhatIfArgs, out: &mut dyn Write) -> Result<(), Fault> {
             .call(&client, &methods::WHAT_IF, to_json(&request))
     })?;
     show(output, report.json(), out, |_| render(&report, output))?;
-    match report.unreachable_nodes {
-        0 if report.calls.is_empty() => Ok(()),
-        0 => Err(Fault::Difference),
-        // A script must not take a partial result for "no call changes".
-        count => Err(Fault::new(
-            format!("the result is incomplete: {count} of the nodes did not replay their calls"),
-            "find the nodes with `tandem cluster status`, then run the command again",
-        )),
+    // A script must take neither a partial result nor an empty one for "no call changes".
+    Gaps::new(report.unreachable_nodes, &report.problems).require_none("the result")?;
+    if report.replayed == 0 {
+        return Err(nothing_replayed(args.since));
+    }
+    if report.calls.is_empty() {
+        Ok(())
+    } else {
+        Err(Fault::Difference)
+    }
+}
+
+fn nothing_replayed(since: Option<DateTime<Utc>>) -> Fault {
+    const WITHOUT_CALLS: &str =
+        "check the files without past calls, with `tandem test -f` or `tandem explain -f`";
+    match since {
+        Some(since) => Fault::new(
+            format!(
+                "no call was replayed: no recorded call began at {} or later",
+                since.to_rfc3339_opts(SecondsFormat::Secs, true)
+            ),
+            format!("choose an earlier --since, or {WITHOUT_CALLS}"),
+        ),
+        None => Fault::new(
+            "no call was replayed: there were no calls yet, or their records have expired",
+            format!("place a call, or {WITHOUT_CALLS}"),
+        ),
     }
 }
 
@@ -85,6 +105,10 @@ fn render(report: &WhatIfResponse, output: &Output) -> String {
         calls,
         ..
     } = report;
+    if *replayed == 0 {
+        // "0 of 0 calls would change" would read as a success.
+        return String::new();
+    }
     let summary =
         format!("{changed} of {replayed} calls would change, compared with revision {revision}.\n");
     if calls.is_empty() {

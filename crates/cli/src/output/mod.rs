@@ -1,6 +1,7 @@
 //! The formats of results.
 
 pub(crate) mod plan;
+pub(crate) mod rows;
 pub(crate) mod table;
 pub(crate) mod yaml;
 
@@ -10,10 +11,14 @@ use std::io::{self, Write};
 use clap::{Args, ValueEnum};
 use serde_json::Value;
 
+use self::rows::RowFormat;
 use self::table::Column;
 use crate::Fault;
 use crate::fault::Exit;
 use crate::style::Style;
+
+/// The commands that have the formats `csv` and `jsonl`.
+const COMMANDS_WITH_ROWS: [&str; 2] = ["tandem call list", "tandem stats"];
 
 /// The format of results and errors.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug, ValueEnum)]
@@ -23,6 +28,11 @@ pub(crate) enum Format {
     Wide,
     Json,
     Yaml,
+    // Only the help pages of the commands that have these two name them.
+    #[value(hide = true)]
+    Csv,
+    #[value(hide = true)]
+    Jsonl,
 }
 
 /// Output options.
@@ -71,6 +81,31 @@ impl Output {
         matches!(self.format(), Format::Table | Format::Wide)
     }
 
+    /// Whether errors are for people. A table of rows has no form for an error.
+    pub fn has_text_errors(&self) -> bool {
+        !matches!(self.format(), Format::Json | Format::Yaml)
+    }
+
+    /// `None` unless the format has one line for each row.
+    pub(crate) fn row_format(&self) -> Option<RowFormat> {
+        match self.format() {
+            Format::Csv => Some(RowFormat::Csv),
+            Format::Jsonl => Some(RowFormat::Jsonl),
+            Format::Table | Format::Wide | Format::Json | Format::Yaml => None,
+        }
+    }
+
+    /// Checks the format of a command such as `tandem rule get`. Call it before the command changes anything.
+    ///
+    /// # Errors
+    /// If the command lacks the format.
+    pub fn check_for(&self, command: &str) -> Result<(), Fault> {
+        if self.row_format().is_some() && !COMMANDS_WITH_ROWS.contains(&command) {
+            return Err(no_rows(&format!("`{command}`")));
+        }
+        Ok(())
+    }
+
     /// Writes the fault of a command such as `tandem rule get` to standard error, and returns the exit code.
     pub fn report(&self, fault: &Fault, command: &str) -> Exit {
         let exit = fault.exit();
@@ -81,7 +116,7 @@ impl Output {
         let remedy = fault
             .remedy(command)
             .unwrap_or_else(|| format!("see `{command} --help` for options and examples"));
-        if self.is_text() {
+        if self.has_text_errors() {
             // Messages quote peers, which must not control the terminal.
             let printable = |text: &str| {
                 text.replace(|letter: char| letter.is_control() && letter != '\n', " ")
@@ -125,6 +160,7 @@ pub fn show(
         Format::Json => format!("{answer:#}\n"),
         Format::Yaml => yaml::to_string(answer),
         Format::Table | Format::Wide => render(answer),
+        Format::Csv | Format::Jsonl => return Err(no_rows("this command")),
     };
     Ok(out.write_all(text.as_bytes())?)
 }
@@ -137,10 +173,21 @@ pub(crate) fn show_item(
     render: impl FnOnce(&Value) -> String,
 ) -> Result<(), Fault> {
     let text = match output.format() {
-        Format::Json => format!("{item}\n"),
+        Format::Json | Format::Jsonl => format!("{item}\n"),
         Format::Yaml => format!("---\n{}", yaml::to_string(item)),
         Format::Table | Format::Wide => render(item),
+        Format::Csv => return Err(no_rows("this command")),
     };
     out.write_all(text.as_bytes())?;
     Ok(out.flush()?)
+}
+
+fn no_rows(command: &str) -> Fault {
+    Fault::new(
+        format!("{command} has neither --output csv nor --output jsonl"),
+        format!(
+            "write -o json, -o yaml, -o table or -o wide; only `{}` have csv and jsonl",
+            COMMANDS_WITH_ROWS.join("` and `")
+        ),
+    )
 }

@@ -33,6 +33,17 @@ impl Cell {
         Self::Text(plain(field))
     }
 
+    /// A number with this many decimal places and a unit; `-` for `None`.
+    pub(crate) fn figure(number: Option<f64>, places: usize, unit: &str) -> Self {
+        let text = number.map(|number| format!("{number:.places$}{unit}"));
+        Self::Text(text.unwrap_or_else(|| "-".to_owned()))
+    }
+
+    /// A share from 0 to 1 as a percentage; `-` for `None`.
+    pub(crate) fn percent(share: Option<f64>) -> Self {
+        Self::figure(share.map(|share| share * 100.0), 1, "%")
+    }
+
     /// Takes a timestamp, or a text in RFC 3339.
     pub(crate) fn time(field: &impl Serialize) -> Self {
         Self::Time(plain(field))

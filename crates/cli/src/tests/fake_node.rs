@@ -15,42 +15,61 @@ pub(super) struct Request {
 
 /// Starts a node that answers one request.
 pub(super) fn node(status: u16, answer: Value) -> (String, JoinHandle<Request>) {
+    let (url, listener) = listen();
+    let served = std::thread::spawn(move || serve(&listener, status, &answer));
+    (url, served)
+}
+
+/// Starts a node that answers one request with each of `answers`, and then refuses connections.
+pub(super) fn node_with_answers(answers: Vec<Value>) -> (String, JoinHandle<Vec<Request>>) {
+    let (url, listener) = listen();
+    let served = std::thread::spawn(move || {
+        let answers = answers.into_iter();
+        answers
+            .map(|answer| serve(&listener, 200, &answer))
+            .collect()
+    });
+    (url, served)
+}
+
+fn listen() -> (String, TcpListener) {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
     let url = format!("ws://{}", listener.local_addr().expect("an address"));
-    let served = std::thread::spawn(move || {
-        let (stream, _) = listener.accept().expect("a client comes");
-        let mut reader = BufReader::new(stream);
-        let mut lines = Vec::new();
-        loop {
-            let mut line = String::new();
-            reader.read_line(&mut line).expect("a line");
-            if line.trim().is_empty() {
-                break;
-            }
-            lines.push(line.trim().to_owned());
+    (url, listener)
+}
+
+fn serve(listener: &TcpListener, status: u16, answer: &Value) -> Request {
+    let (stream, _) = listener.accept().expect("a client comes");
+    let mut reader = BufReader::new(stream);
+    let mut lines = Vec::new();
+    loop {
+        let mut line = String::new();
+        reader.read_line(&mut line).expect("a line");
+        if line.trim().is_empty() {
+            break;
         }
-        let header = |name: &str| {
-            let of = |line: &String| {
-                Some(line.split_once(": ")?)
-                    .filter(|(key, _)| key.eq_ignore_ascii_case(name))
-                    .map(|(_, value)| value.to_owned())
-            };
-            lines.iter().find_map(of).expect("the header is there")
+        lines.push(line.trim().to_owned());
+    }
+    let header = |name: &str| {
+        let of = |line: &String| {
+            Some(line.split_once(": ")?)
+                .filter(|(key, _)| key.eq_ignore_ascii_case(name))
+                .map(|(_, value)| value.to_owned())
         };
-        let mut body = vec![0; header("content-length").parse().expect("a length")];
-        reader.read_exact(&mut body).expect("a body");
-        let answer = answer.to_string();
-        write!(
+        lines.iter().find_map(of).expect("the header is there")
+    };
+    let mut body = vec![0; header("content-length").parse().expect("a length")];
+    reader.read_exact(&mut body).expect("a body");
+    let answer = answer.to_string();
+    write!(
             reader.into_inner(),
-            "HTTP/1.1 {status} x\r\ncontent-type: application/json\r\ncontent-length: {}\r\n\r\n{answer}",
+            "HTTP/1.1 {status} x\r\ncontent-type: application/json\r\nconnection: close\r\ncontent-length: {}\r\n\r\n{answer}",
             answer.len()
         )
         .expect("the client listens");
-        Request {
-            path: lines[0].split(' ').nth(1).expect("a path").to_owned(),
-            authorization: header("authorization"),
-            body: serde_json::from_slice(&body).expect("JSON"),
-        }
-    });
-    (url, served)
+    Request {
+        path: lines[0].split(' ').nth(1).expect("a path").to_owned(),
+        authorization: header("authorization"),
+        body: serde_json::from_slice(&body).expect("JSON"),
+    }
 }

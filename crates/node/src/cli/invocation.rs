@@ -15,8 +15,13 @@ pub fn invoke(run: impl FnOnce(Command) -> Result<(), Fault>) -> Exit {
     // Looked up before parsing, so that an error in the arguments also comes in the requested format.
     let output = Output::find_in(&arguments);
     match parse(&arguments) {
-        Ok((command, name)) => {
-            run(command).map_or_else(|fault| output.report(&fault, &name), |()| Exit::Ok)
+        Ok(parsed) => {
+            let name = &parsed.name;
+            let outcome = parsed
+                .output
+                .check_for(name)
+                .and_then(|()| run(parsed.command));
+            outcome.map_or_else(|fault| output.report(&fault, name), |()| Exit::Ok)
         }
         Err(error) => report_usage(&error, &output),
     }
@@ -33,21 +38,32 @@ pub(super) fn definition() -> clap::Command {
     help::with_examples(Cli::command().args(common), "tandem")
 }
 
-/// Returns the command with its name, such as `tandem rule get`.
-fn parse(arguments: &[OsString]) -> Result<(Command, String), clap::Error> {
+/// Valid arguments.
+struct Parsed {
+    command: Command,
+    /// Such as `tandem rule get`.
+    name: String,
+    output: Output,
+}
+
+fn parse(arguments: &[OsString]) -> Result<Parsed, clap::Error> {
     let matches = definition().try_get_matches_from(arguments)?;
     let levels = successors(Some(("tandem", &matches)), |(_, matches)| {
         matches.subcommand()
     });
     let words: Vec<_> = levels.map(|(word, _)| word).collect();
-    Ok((Cli::from_arg_matches(&matches)?.command, words.join(" ")))
+    Ok(Parsed {
+        command: Cli::from_arg_matches(&matches)?.command,
+        name: words.join(" "),
+        output: Output::from_arg_matches(&matches)?,
+    })
 }
 
 /// Prints help, the version, or the fault in the arguments. clap's own exit code 2 would mean [`Exit::Difference`].
 fn report_usage(error: &clap::Error, output: &Output) -> Exit {
     let is_help =
         !error.use_stderr() || error.kind() == ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand;
-    if is_help || output.is_text() {
+    if is_help || output.has_text_errors() {
         // A closed output leaves nowhere to report to.
         let _ = error.print();
         return if error.use_stderr() {

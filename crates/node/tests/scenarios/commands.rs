@@ -199,6 +199,7 @@ fn closed_pipe_ends_command_silently() {
     let user = User::new();
     for line in [
         "call list",
+        "call list -o csv",
         "cluster status --json",
         "config show",
         "--help",

@@ -10,18 +10,21 @@ use clap::Args;
 use serde_json::Value;
 use tandem_wire::admin::{Call, ListCallsRequest, ListCallsResponse};
 
+use super::export::{self, Pages};
+use super::filter::Filter;
 use crate::Fault;
-use crate::age::{from_timestamp, now, parse_time, span, to_timestamp};
+use crate::age::{from_timestamp, now, span, to_timestamp};
 use crate::client::{Received, field, methods, set_field};
-use crate::names::Named;
+use crate::gaps::warn_of_problems;
+use crate::output::rows::{self, RowFormat};
 use crate::output::show_item;
 use crate::output::table::{Cell, Column, Table};
 use crate::progress::Progress;
 use crate::style::Style;
 use crate::view::{View, poll};
 
-/// The size of a page when all pages are read.
-const BULK_PAGE: u32 = 2_000;
+/// The size of the page if only one is read.
+const DEFAULT_LIMIT: u32 = 100;
 /// Polls overlap by this time, so that no call of a node with a slow clock is missed.
 const CLOCK_SKEW: TimeDelta = TimeDelta::seconds(5);
 
@@ -53,12 +56,22 @@ const WIDE: &[Column<Call>] = &[
 
 /// Arguments of `call list`.
 #[derive(Debug, Args)]
+#[command(mut_arg("output_format", rows::with_help))]
 pub struct ListArgs {
     #[command(flatten)]
-    query: Query,
+    filter: Filter,
+    /// Most calls to print [default: 100, and all with -o csv and -o jsonl]
+    #[arg(long)]
+    limit: Option<u32>,
+    /// Continue after the page that printed this token
+    #[arg(long = "page", alias = "page-token", value_name = "TOKEN")]
+    page_token: Option<String>,
     /// Read all pages
     #[arg(long, conflicts_with = "limit")]
     all: bool,
+    /// Calls in each request, when several pages are read
+    #[arg(long, value_name = "COUNT", default_value_t = 2_000, value_parser = clap::value_parser!(u32).range(1..=10_000))]
+    page_size: u32,
     /// Keep running, and print a line when a call begins, is answered or ends
     #[arg(short, long, conflicts_with_all = ["watch", "page_token", "until"])]
     follow: bool,
@@ -66,86 +79,38 @@ pub struct ListArgs {
     view: View,
 }
 
-/// Fields of the request.
-#[derive(Debug, Args)]
-struct Query {
-    /// Only calls in this state
-    #[arg(long = "state", alias = "which", value_name = "STATE")]
-    #[arg(value_parser = ["live", "ringing", "active", "ended", "all"])]
-    which: Option<String>,
-    /// Only calls in this direction
-    #[arg(long, value_parser = ["inbound", "outbound"])]
-    direction: Option<String>,
-    /// Only callers whose number contains this
-    #[arg(long, value_name = "NUMBER")]
-    from: Option<String>,
-    /// Only called numbers that contain this
-    #[arg(long, value_name = "NUMBER")]
-    to: Option<String>,
-    /// Only calls of this trunk
-    #[arg(long = "trunk", value_name = "NAME|ID")]
-    trunk_id: Option<String>,
-    /// Only calls of this dispatch rule
-    #[arg(long = "rule", value_name = "NAME|ID")]
-    rule_id: Option<String>,
-    /// Only calls in this room
-    #[arg(long = "room", value_name = "ROOM")]
-    room_name: Option<String>,
-    /// Only calls that were rejected or ended for this reason, such as no-trunk
-    #[arg(long, value_name = "CODE")]
-    reason: Option<String>,
-    /// Only calls at this gateway
-    #[arg(long = "node", value_name = "ID")]
-    node_id: Option<u64>,
-    /// Omit calls that ended before this age or time, such as 10m
-    #[arg(long, value_name = "TIME", value_parser = parse_time)]
-    since: Option<DateTime<Utc>>,
-    /// Omit calls that started after this age or time
-    #[arg(long, value_name = "TIME", value_parser = parse_time)]
-    until: Option<DateTime<Utc>>,
-    /// Calls on a page
-    #[arg(long, default_value_t = 100)]
-    limit: u32,
-    /// Continue after the page that printed this token
-    #[arg(long = "page", alias = "page-token", value_name = "TOKEN")]
-    page_token: Option<String>,
-}
-
-impl Query {
-    fn to_wire(&self) -> ListCallsRequest {
-        ListCallsRequest {
-            which: self.which.clone().unwrap_or_default(),
-            direction: self.direction.clone().unwrap_or_default(),
-            from: self.from.clone().unwrap_or_default(),
-            to: self.to.clone().unwrap_or_default(),
-            trunk_id: self.trunk_id.clone().unwrap_or_default(),
-            rule_id: self.rule_id.clone().unwrap_or_default(),
-            room_name: self.room_name.clone().unwrap_or_default(),
-            reason: self.reason.clone().unwrap_or_default(),
-            node_id: self.node_id.unwrap_or_default(),
-            since: self.since.map(to_timestamp),
-            until: self.until.map(to_timestamp),
-            limit: self.limit,
-            page_token: self.page_token.clone().unwrap_or_default(),
-            ..ListCallsRequest::default()
-        }
-    }
-}
-
 pub(super) fn run(args: &ListArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let view = &args.view;
-    let mut request = args.query.to_wire();
-    request.trunk_id = Named::TRUNK.id(&view.common.connection, &request.trunk_id)?;
-    request.rule_id = Named::RULE.id(&view.common.connection, &request.rule_id)?;
+    let row_format = view.row_format()?;
+    if args.follow && row_format == Some(RowFormat::Csv) {
+        return Err(Fault::new(
+            "--follow has no --output csv, because it prints a call several times",
+            "leave out --follow, or write -o jsonl",
+        ));
+    }
+    let request = ListCallsRequest {
+        limit: args.limit.unwrap_or(DEFAULT_LIMIT),
+        page_token: args.page_token.clone().unwrap_or_default(),
+        ..args.filter.to_wire(&view.common.connection)?
+    };
+    let bulk = ListCallsRequest {
+        limit: args.page_size,
+        ..request.clone()
+    };
+    if let Some(format) = row_format.filter(|_| !args.follow) {
+        let limit = args.limit.and_then(NonZeroU32::new);
+        let pages = Pages::new(&view.common.connection, bulk, limit)?;
+        return export::write(pages, format, out);
+    }
     let fetch = || {
         if args.all {
-            Progress::during("reading calls", || all_pages(view, &request))
+            Progress::during("reading calls", || all_pages(view, &bulk))
         } else {
             Ok(view.client()?.call(&methods::LIST_CALLS, &request)?)
         }
     };
     if args.follow {
-        return follow(view, fetch()?, request, out);
+        return follow(view, fetch()?, bulk, out);
     }
     let last = view.show_and_return(fetch, out, |output, page| {
         output.table(COLUMNS, WIDE, &page.calls)
@@ -163,10 +128,7 @@ fn all_pages(
     request: &ListCallsRequest,
 ) -> Result<Received<ListCallsResponse>, Fault> {
     let client = view.client()?;
-    let mut request = ListCallsRequest {
-        limit: BULK_PAGE,
-        ..request.clone()
-    };
+    let mut request = request.clone();
     // The result keeps the time of the first page, so that `follow` misses no call that changes between two pages.
     let mut all = client.call(&methods::LIST_CALLS, &request)?;
     let mut calls = field!(all.calls).into_items();
@@ -178,6 +140,9 @@ fn all_pages(
         // The result is incomplete if any page is.
         if page.unreachable_nodes != 0 {
             set_field!(all.unreachable_nodes, field!(page.unreachable_nodes));
+        }
+        if !page.problems.is_empty() {
+            set_field!(all.problems, field!(page.problems));
         }
     }
     // Pages are not in order of time: a node defers refused calls to later pages, so that a scan hides no real call.
@@ -199,7 +164,12 @@ fn follow(
     let began = page.listed_at.and_then(from_timestamp);
     let mut known = HashSet::new();
     let mut not_before = None;
+    let mut problems = Vec::new();
     loop {
+        if page.problems != problems {
+            warn_of_problems(page.json());
+            problems.clone_from(&page.problems);
+        }
         let changed = field!(page.calls)
             .into_items()
             .into_iter()

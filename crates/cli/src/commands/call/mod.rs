@@ -1,7 +1,13 @@
 //! Calls at all nodes.
 
 mod create;
+mod csv_columns;
+mod details;
+mod erase;
+mod export;
+mod filter;
 mod list;
+mod quality;
 mod trace;
 
 use std::io::Write;
@@ -13,7 +19,6 @@ use tandem_model::{Hold, WaitPolicy};
 use tandem_wire::admin::{GetCallRequest, HangUpCallRequest};
 use tandem_wire::livekit::UpdateParticipantRequest;
 
-use super::explain;
 use crate::Fault;
 use crate::args::Common;
 use crate::client::{Client, methods};
@@ -26,10 +31,10 @@ use crate::view::View;
 /// Commands for calls.
 #[derive(Debug, Subcommand)]
 pub enum CallCommand {
-    /// List the calls of all nodes, latest first, or follow them
+    /// Search the calls of all nodes, latest first; export or follow them
     #[command(alias = "ls")]
     List(Box<list::ListArgs>),
-    /// Show the record of a call: facts, verdict, revision
+    /// Show the record of a call: facts, verdict, attempts, transfers and audio quality
     #[command(alias = "get")]
     Show {
         /// Id of the call
@@ -67,6 +72,8 @@ pub enum CallCommand {
         #[command(flatten)]
         common: Common,
     },
+    /// Remove the records, traces and recordings of a number's ended calls, for good
+    Erase(erase::EraseArgs),
     /// Show the SIP messages and media events of a call, live or ended, at any node
     Trace(trace::TraceArgs),
 }
@@ -102,13 +109,14 @@ pub(crate) fn run(command: &CallCommand, out: &mut dyn Write) -> Result<(), Faul
                 call_id: id.clone(),
             };
             view.show(&methods::GET_CALL, &request, out, |_, call| {
-                explain::render_call(call)
+                details::render(call)
             })
         }
         CallCommand::Create(args) => create::run(args, out),
         CallCommand::Transfer(args) => transfer(args, out),
         CallCommand::Hold { id, music, common } => set_hold(id, Some(music), common, out),
         CallCommand::Unhold { id, common } => set_hold(id, None, common, out),
+        CallCommand::Erase(args) => erase::run(args, out),
         CallCommand::Hangup { ids, common } => hang_up(ids, common, out),
         CallCommand::Trace(args) => trace::run(args, out),
     }

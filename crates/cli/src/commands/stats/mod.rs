@@ -1,0 +1,117 @@
+//! `tandem stats`: the figures of ended calls, in groups and steps of time.
+
+mod row;
+mod table;
+
+use std::io::Write;
+
+use chrono::{DateTime, Utc};
+use clap::Args;
+use tandem_wire::admin::{GetCallStatsRequest, GetCallStatsResponse};
+
+use self::row::{CSV_COLUMNS, Row};
+use crate::Fault;
+use crate::age::{parse_duration, parse_time, to_timestamp};
+use crate::client::{methods, to_json};
+use crate::gaps::Gaps;
+use crate::names::Named;
+use crate::output::rows::{self, RowFormat, RowWriter};
+use crate::style::Style;
+use crate::view::View;
+
+/// The groups, periods and filters of the figures.
+#[derive(Debug, Args)]
+#[command(mut_arg("output_format", rows::with_help))]
+pub struct StatsArgs {
+    /// Print a row for each of these [default: only the total]
+    #[arg(long, value_name = "GROUP")]
+    #[arg(value_parser = ["trunk", "rule", "country", "region", "reason", "agent"])]
+    by: Option<String>,
+    /// Count calls that began at this age, date in UTC or time, or later [default: 24h before --until]
+    #[arg(long, value_name = "TIME", value_parser = parse_time)]
+    since: Option<DateTime<Utc>>,
+    /// Count calls that began before this age, date or time [default: now]
+    #[arg(long, value_name = "TIME", value_parser = parse_time)]
+    until: Option<DateTime<Utc>>,
+    /// Print a row for each step of this length that has calls, such as 5m, 1h or 1d; steps are in UTC
+    #[arg(long, value_name = "DURATION", value_parser = parse_step)]
+    step: Option<u32>,
+    /// Only calls of this trunk
+    #[arg(long, value_name = "NAME|ID")]
+    trunk: Option<String>,
+    /// Only calls in this direction
+    #[arg(long, value_parser = ["inbound", "outbound"])]
+    direction: Option<String>,
+    /// Most groups to print, those with the most attempts first; the total has all
+    #[arg(long, default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=1_000))]
+    limit: u32,
+    #[command(flatten)]
+    view: View,
+}
+
+pub(crate) fn run(args: &StatsArgs, out: &mut dyn Write) -> Result<(), Fault> {
+    let view = &args.view;
+    let row_format = view.row_format()?;
+    let request = request(args)?;
+    let fetch = || Ok(view.client()?.call(&methods::GET_CALL_STATS, &request)?);
+    let Some(format) = row_format else {
+        return view.show_with(fetch, out, |output, stats| {
+            table::render(&request, stats, output)
+        });
+    };
+    let stats = fetch()?;
+    export(&request, &stats, format, out)
+}
+
+fn request(args: &StatsArgs) -> Result<GetCallStatsRequest, Fault> {
+    let trunk = args.trunk.as_deref().unwrap_or_default();
+    Ok(GetCallStatsRequest {
+        by: args.by.clone().unwrap_or_default(),
+        since: args.since.map(to_timestamp),
+        until: args.until.map(to_timestamp),
+        step_seconds: args.step.unwrap_or_default(),
+        trunk_id: Named::TRUNK.id_in_records(&args.view.common.connection, trunk)?,
+        direction: args.direction.clone().unwrap_or_default(),
+        limit: args.limit,
+    })
+}
+
+/// Writes no total beside the groups or steps, because a sum over a column would count each call twice.
+fn export(
+    request: &GetCallStatsRequest,
+    stats: &GetCallStatsResponse,
+    format: RowFormat,
+    out: &mut dyn Write,
+) -> Result<(), Fault> {
+    let mut writer = RowWriter::begin(format, CSV_COLUMNS, out)?;
+    for row in Row::all(request, stats) {
+        writer.write(&row, &to_json(&row))?;
+    }
+    writer.flush()?;
+    if let Some(text) = table::left_out(stats) {
+        Style::Warn.report("warning", text);
+    }
+    Gaps::new(stats.unreachable_nodes, &stats.problems).finish_export()
+}
+
+/// Returns seconds.
+fn parse_step(text: &str) -> Result<u32, String> {
+    let step = parse_duration(text)?;
+    let seconds = u32::try_from(step.as_secs()).ok();
+    let is_whole = |seconds: &u32| seconds.is_multiple_of(60) && step.subsec_nanos() == 0;
+    let seconds = seconds.filter(is_whole).filter(|seconds| *seconds > 0);
+    seconds.ok_or_else(|| "write whole minutes, such as 5m, 1h or 1d".to_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn steps_are_whole_minutes() {
+        assert_eq!(parse_step("1.5h"), Ok(5_400));
+        for wrong in ["0s", "90s", "60.5s", "60", "99999d"] {
+            assert!(parse_step(wrong).is_err(), "{wrong}");
+        }
+    }
+}

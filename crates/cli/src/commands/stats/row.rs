@@ -1,0 +1,120 @@
+//! The figures as flat rows, which the table, CSV and JSON Lines share.
+
+use serde::Serialize;
+use tandem_wire::admin::{
+    CallFigures, CallStatsGroup, CallStatsStep, GetCallStatsRequest, GetCallStatsResponse,
+};
+use tandem_wire::well_known::Timestamp;
+
+use crate::output::rows::{CsvColumn, decimal};
+use crate::output::table::plain;
+
+/// Programs read these by title or by position, so a new column goes to the end.
+pub(super) const CSV_COLUMNS: &[CsvColumn<Row>] = &[
+    ("key", |row| row.key.clone()),
+    ("name", |row| row.name.clone()),
+    ("since", |row| plain(&row.since)),
+    ("until", |row| plain(&row.until)),
+    ("attempts", |row| row.attempts.to_string()),
+    ("answered", |row| row.answered.to_string()),
+    ("asr", |row| decimal(row.asr, 4)),
+    ("ner", |row| decimal(row.ner, 4)),
+    ("acd_seconds", |row| decimal(row.acd_seconds, 3)),
+    ("pdd_seconds", |row| decimal(row.pdd_seconds, 3)),
+    ("minutes", |row| decimal(Some(row.minutes), 3)),
+    ("peak_calls", |row| plain(&row.peak_calls)),
+    ("mos", |row| decimal(row.mos, 2)),
+    ("packet_loss", |row| decimal(row.packet_loss, 4)),
+    ("first_word_seconds", |row| {
+        decimal(row.first_word_seconds, 3)
+    }),
+];
+
+/// The figures of one group in one period. The fields are those of [`CallStatsGroup`] and [`CallFigures`].
+///
+/// Counts are JSON numbers here, whereas the API's JSON has strings for 64 bits.
+#[derive(Debug, Serialize)]
+pub(super) struct Row {
+    pub(super) key: String,
+    pub(super) name: String,
+    pub(super) since: Option<Timestamp>,
+    until: Option<Timestamp>,
+    pub(super) attempts: u64,
+    pub(super) answered: u64,
+    pub(super) asr: Option<f64>,
+    pub(super) ner: Option<f64>,
+    pub(super) acd_seconds: Option<f64>,
+    pub(super) pdd_seconds: Option<f64>,
+    pub(super) minutes: f64,
+    /// `None` for groups by reason, which have no peak.
+    pub(super) peak_calls: Option<u32>,
+    pub(super) mos: Option<f64>,
+    pub(super) packet_loss: Option<f64>,
+    pub(super) first_word_seconds: Option<f64>,
+}
+
+impl Row {
+    /// A row for each group, or for each step of each group. Without groups, the total takes their place.
+    pub(super) fn all(request: &GetCallStatsRequest, stats: &GetCallStatsResponse) -> Vec<Self> {
+        let groups = if request.by.is_empty() {
+            stats.total.as_slice()
+        } else {
+            &stats.groups
+        };
+        let mut rows = Vec::new();
+        for group in groups {
+            if request.step_seconds == 0 {
+                rows.push(Self::of_period(group, stats));
+            }
+            let steps = group.steps.iter();
+            rows.extend(steps.map(|step| Self::of_step(group, step, request.step_seconds)));
+        }
+        if request.by == "reason" {
+            for row in &mut rows {
+                row.peak_calls = None;
+            }
+        }
+        rows
+    }
+
+    /// The whole period of the response.
+    pub(super) fn of_period(group: &CallStatsGroup, stats: &GetCallStatsResponse) -> Self {
+        Self {
+            since: stats.since,
+            until: stats.until,
+            ..Self::new(group, &group.figures.unwrap_or_default())
+        }
+    }
+
+    fn of_step(group: &CallStatsGroup, step: &CallStatsStep, step_seconds: u32) -> Self {
+        let until = step.start_time.map(|start| Timestamp {
+            seconds: start.seconds.saturating_add(step_seconds.into()),
+            nanos: start.nanos,
+        });
+        Self {
+            since: step.start_time,
+            until,
+            ..Self::new(group, &step.figures.unwrap_or_default())
+        }
+    }
+
+    fn new(group: &CallStatsGroup, figures: &CallFigures) -> Self {
+        Self {
+            key: group.key.clone(),
+            name: group.name.clone(),
+            since: None,
+            until: None,
+            attempts: figures.attempts,
+            answered: figures.answered,
+            asr: figures.asr,
+            ner: figures.ner,
+            acd_seconds: figures.acd_seconds,
+            pdd_seconds: figures.pdd_seconds,
+            minutes: figures.minutes,
+            peak_calls: Some(figures.peak_calls),
+            mos: figures.mos,
+            packet_loss: figures.packet_loss,
+            first_word_seconds: figures.first_word_seconds,
+        }
+    }
+}

@@ -1,0 +1,102 @@
+//! The figures as a table for people.
+
+use tandem_wire::admin::{GetCallStatsRequest, GetCallStatsResponse};
+
+use super::row::Row;
+use crate::output::Output;
+use crate::output::table::{Cell, Column, plain};
+
+const STEP: Column<Row> = ("SINCE", |row| Cell::text(&row.since));
+
+const FIGURES: &[Column<Row>] = &[
+    ("ATTEMPTS", |row| Cell::text(&row.attempts)),
+    ("ASR", |row| Cell::percent(row.asr)),
+    ("NER", |row| Cell::percent(row.ner)),
+    ("ACD", |row| Cell::figure(row.acd_seconds, 0, "s")),
+    ("PDD", |row| Cell::figure(row.pdd_seconds, 2, "s")),
+    ("MINUTES", |row| Cell::figure(Some(row.minutes), 1, "")),
+    ("PEAK", |row| {
+        Cell::figure(row.peak_calls.map(f64::from), 0, "")
+    }),
+    ("MOS", |row| Cell::figure(row.mos, 2, "")),
+    ("LOSS", |row| Cell::percent(row.packet_loss)),
+    ("FIRST WORD", |row| {
+        Cell::figure(row.first_word_seconds, 2, "s")
+    }),
+];
+
+const WIDE: &[Column<Row>] = &[
+    ("ANSWERED", |row| Cell::text(&row.answered)),
+    ("KEY", |row| Cell::text(&row.key)),
+];
+
+/// Renders the groups or their steps, then the total and the period.
+pub(super) fn render(
+    request: &GetCallStatsRequest,
+    stats: &GetCallStatsResponse,
+    output: &Output,
+) -> String {
+    let table = output.table(&columns(request), WIDE, &rows(request, stats));
+    let mut text = format!(
+        "{table}\nEnded calls that began from {} until {}.\n",
+        plain(&stats.since),
+        plain(&stats.until)
+    );
+    if let Some(left_out) = left_out(stats) {
+        text += &format!("{left_out}.\n");
+    }
+    text
+}
+
+/// `None` if the response has all groups.
+pub(super) fn left_out(stats: &GetCallStatsResponse) -> Option<String> {
+    let count = stats.groups_left_out;
+    (count > 0).then(|| format!("{count} of the groups are left out; --limit shows more"))
+}
+
+fn columns(request: &GetCallStatsRequest) -> Vec<Column<Row>> {
+    let mut columns: Vec<Column<Row>> = vec![(title(&request.by), label)];
+    if request.step_seconds > 0 {
+        columns.push(STEP);
+    }
+    columns.extend(FIGURES);
+    columns
+}
+
+fn rows(request: &GetCallStatsRequest, stats: &GetCallStatsResponse) -> Vec<Row> {
+    let mut rows = Row::all(request, stats);
+    if request.by.is_empty() {
+        // The whole period follows below, so only its steps are kept.
+        rows.retain(|_| request.step_seconds > 0);
+        for row in &mut rows {
+            row.name = "all".to_owned();
+        }
+    }
+    if let Some(group) = &stats.total {
+        let mut total = Row::of_period(group, stats);
+        total.name = "TOTAL".to_owned();
+        total.since = None;
+        rows.push(total);
+    }
+    rows
+}
+
+fn title(by: &str) -> &'static str {
+    match by {
+        "trunk" => "TRUNK",
+        "rule" => "RULE",
+        "country" => "COUNTRY",
+        "region" => "REGION",
+        "reason" => "REASON",
+        "agent" => "AGENT",
+        _ => "CALLS",
+    }
+}
+
+/// A deleted trunk or rule has only its id, and the calls without one have neither.
+fn label(row: &Row) -> Cell {
+    let known = [&row.name, &row.key]
+        .into_iter()
+        .find(|text| !text.is_empty());
+    Cell::text(known.map_or("(none)", String::as_str))
+}
