@@ -34,6 +34,7 @@ mod privileges;
 mod providers;
 mod receiver;
 mod recordings;
+mod records;
 mod refused_networks;
 mod registrar;
 mod rejections;

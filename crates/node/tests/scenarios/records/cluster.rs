@@ -1,0 +1,72 @@
+//! Records on three nodes, without a shared database.
+
+use std::time::Duration;
+
+use serde_json::json;
+use tandem_test_kit::{until, wait_until};
+
+use super::{ANNA, ANSWERED, answered_call, column, counts, json_lines};
+use crate::cluster::{Cluster, create_rule_everywhere};
+use crate::support::twirp_write;
+
+/// A record has a copy at another node this long after the end of its call.
+const COPY_DELAY: Duration = Duration::from_secs(2);
+
+#[test]
+fn record_survives_its_node_and_counts_once() {
+    let mut cluster = Cluster::start();
+    let trunk = json!({"trunk": {"name": "carrier", "numbers": [ANSWERED]}});
+    twirp_write(
+        cluster.http(0),
+        "/twirp/livekit.SIP/CreateSIPInboundTrunk",
+        &trunk,
+    );
+    let rule = json!({"rule": {"dispatchRuleDirect": {"roomName": "desk"}}});
+    create_rule_everywhere(&cluster, &json!({ "dispatch_rule": rule }));
+    answered_call(cluster.sip(2), ANNA, "");
+    let id = until("the call has ended", || listed(&cluster, 2).pop());
+    // No method shows a copy while its original exists, and the time itself is the promise.
+    std::thread::sleep(COPY_DELAY);
+    check_once(&cluster, &[0, 1, 2], &id);
+
+    cluster.kill(2);
+    check_once(&cluster, &[0, 1], &id);
+    let export = cluster.try_tandem(0, &["call", "list", "-o", "csv"]);
+    let warnings = String::from_utf8_lossy(&export.stderr);
+    assert!(
+        warnings.contains("the export may be incomplete"),
+        "{warnings}"
+    );
+
+    cluster.restart(2);
+    wait_until("all nodes answer each other", || {
+        (0..3).all(|node| {
+            let page = cluster.tandem(node, &["call", "list", "--json"]);
+            page.contains("\"unreachable_nodes\": 0")
+        })
+    });
+    check_once(&cluster, &[0, 1, 2], &id);
+
+    // The erasure reaches the copy too, so that the record does not come back when its node is lost again.
+    let erase = ["call", "erase", "--number", ANNA];
+    assert!(cluster.tandem(1, &erase).contains(&id));
+    assert!(listed(&cluster, 2).is_empty());
+    cluster.kill(2);
+    assert!(listed(&cluster, 0).is_empty());
+    assert_eq!(cluster.try_tandem(0, &erase).status.code(), Some(1));
+}
+
+/// The ids of the ended calls, as one node lists them.
+fn listed(cluster: &Cluster, node: usize) -> Vec<String> {
+    let printed = cluster.tandem(node, &["call", "list", "--state", "ended", "-o", "jsonl"]);
+    column(&json_lines(&printed), "call_id")
+}
+
+fn check_once(cluster: &Cluster, nodes: &[usize], id: &str) {
+    for &node in nodes {
+        assert_eq!(listed(cluster, node), [id], "node {node}");
+        assert!(cluster.tandem(node, &["call", "show", id]).contains(ANNA));
+        let stats = cluster.tandem(node, &["stats", "--by", "trunk", "-o", "jsonl"]);
+        assert_eq!(counts(&stats), json!([["carrier", 1, 1]]), "node {node}");
+    }
+}
