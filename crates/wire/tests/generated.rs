@@ -1,5 +1,7 @@
 //! Checks that the generated code matches `proto/`.
 
+mod copies;
+
 use std::fs;
 use std::path::Path;
 
@@ -8,12 +10,13 @@ use prost_types::field_descriptor_proto::{Label, Type};
 use prost_types::{DescriptorProto, FieldDescriptorProto, FileDescriptorSet};
 use tempfile::tempdir;
 
-const PROTOS: [&str; 6] = [
+const PROTOS: [&str; 7] = [
     "google/rpc/error_details.proto",
     "livekit/livekit_egress_service.proto",
     "livekit/livekit_models.proto",
     "livekit/livekit_room.proto",
     "livekit/livekit_sip.proto",
+    "livekit/livekit_agent_dispatch.proto",
     "tandem/admin/v1/admin.proto",
 ];
 
@@ -21,7 +24,13 @@ const PROTOS: [&str; 6] = [
 fn generated_code_is_current() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let proto = root.join("../../proto");
-    let descriptors = protox::compile(PROTOS, [&proto]).expect("valid");
+    let mut stale = Vec::new();
+    // First, because Admin imports this file.
+    if write_if_changed(&proto.join(copies::FILE), copies::text(&proto).as_bytes()) {
+        stale.push(copies::FILE);
+    }
+    let published = protox::compile(PROTOS, [&proto]).expect("valid");
+    let descriptors = copies::replaced_by_originals(&published);
     let dir = tempdir().expect("a directory");
     let mut config = tonic_prost_build::Config::new();
     config.btree_map(["."]).out_dir(dir.path());
@@ -33,12 +42,15 @@ fn generated_code_is_current() {
         .out_dir(dir.path())
         .compile_fds_with_config(descriptors.clone(), config)
         .expect("generated");
-    let octets = descriptors.encode_to_vec();
-    fs::write(dir.path().join("descriptors.bin"), &octets).expect("written");
+    fs::write(
+        dir.path().join("descriptors.bin"),
+        published.encode_to_vec(),
+    )
+    .expect("written");
     generate_internal(&proto, dir.path());
     generate_signalling(&proto, dir.path());
     pbjson_build::Builder::new()
-        .register_descriptors(&octets)
+        .register_descriptors(&descriptors.encode_to_vec())
         .expect("registered")
         .out_dir(dir.path())
         .extern_path(".google.protobuf", "crate::well_known")
@@ -69,12 +81,9 @@ fn generated_code_is_current() {
         "descriptors.bin",
         "signalling.bin",
     ];
-    let mut stale = Vec::new();
     for name in names {
         let current = fs::read(dir.path().join(name)).expect("generated");
-        let path = root.join("src/generated").join(name);
-        if fs::read(&path).ok().as_ref() != Some(&current) {
-            fs::write(&path, current).expect("writable");
+        if write_if_changed(&root.join("src/generated").join(name), &current) {
             stale.push(name);
         }
     }
@@ -82,6 +91,15 @@ fn generated_code_is_current() {
         stale.is_empty(),
         "{stale:?} were outdated and have been generated again: review and commit them"
     );
+}
+
+/// Returns whether the file had another content.
+fn write_if_changed(path: &Path, content: &[u8]) -> bool {
+    let has_changed = fs::read(path).ok().as_deref() != Some(content);
+    if has_changed {
+        fs::write(path, content).expect("writable");
+    }
+    has_changed
 }
 
 /// Generates the protocol between nodes. It has no JSON form, and its descriptors are not published.

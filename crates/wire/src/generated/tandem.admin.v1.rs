@@ -31,7 +31,7 @@ pub struct SipAccountInfo {
     /// The addresses and networks that may register and call. Empty for all.
     #[prost(string, repeated, tag = "9")]
     pub allowed_addresses: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// The outside numbers that the account may call, as in livekit.SIPUsageLimits.
+    /// The outside numbers that the account may call, as in SIPUsageLimits.
     #[prost(string, repeated, tag = "16")]
     pub allowed_destinations: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// The only region whose gateways accept the account's phones. Empty for all.
