@@ -16,6 +16,9 @@ use tandem_wire::internal as wire;
 
 use crate::{ApiError, Code};
 
+/// LiveKit's text for a request without the grant that its method needs.
+pub const MISSING_GRANT: &str = "permissions denied";
+
 /// The longest token, in octets.
 const MAX_TOKEN_LEN: usize = 16 << 10;
 /// The tolerated clock difference between nodes and clients, in seconds.
@@ -447,7 +450,7 @@ impl Caller {
         if is_granted {
             Ok(())
         } else {
-            Err(ApiError::new(Code::Unauthenticated, "permissions denied"))
+            Err(ApiError::new(Code::Unauthenticated, MISSING_GRANT))
         }
     }
 }

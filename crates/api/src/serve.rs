@@ -35,6 +35,7 @@ use tandem_wire::internal::records_server::RecordsServer;
 use tandem_wire::internal::webhook_copies_server::WebhookCopiesServer;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
+use tonic::codec::CompressionEncoding::Gzip;
 use tonic::transport::Server;
 use tonic::transport::server::Router as GrpcRouter;
 use tonic_health::pb::health_server::HealthServer;
@@ -352,10 +353,11 @@ fn grpc_services(
         timeout: config.timeout,
         max_message: config.max_body,
     };
-    let reflection = tonic_reflection::server::Builder::configure()
-        .register_encoded_file_descriptor_set(DESCRIPTORS)
-        .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET)
-        .build_v1()?;
+    // A client that compresses does so on its whole channel, so every service accepts gzip.
+    let health = HealthServer::new(health).accept_compressed(Gzip);
+    let reflection_v1 = reflection().build_v1()?.accept_compressed(Gzip);
+    // Python's grpcio-reflection and Evans only know this version.
+    let reflection_v1alpha = reflection().build_v1alpha()?.accept_compressed(Gzip);
     let methods = axum::Router::new()
         .fallback(services::serve)
         .layer(axum::middleware::from_fn_with_state(limiter, limit))
@@ -365,9 +367,16 @@ fn grpc_services(
         .http2_keepalive_interval(Some(KEEP_ALIVE))
         .max_concurrent_streams(MAX_STREAMS)
         .add_routes(methods.into())
-        .add_service(HealthServer::new(health).max_decoding_message_size(MAX_PUBLIC_MESSAGE_LEN))
-        .add_service(reflection.max_decoding_message_size(MAX_PUBLIC_MESSAGE_LEN));
+        .add_service(health.max_decoding_message_size(MAX_PUBLIC_MESSAGE_LEN))
+        .add_service(reflection_v1.max_decoding_message_size(MAX_PUBLIC_MESSAGE_LEN))
+        .add_service(reflection_v1alpha.max_decoding_message_size(MAX_PUBLIC_MESSAGE_LEN));
     Ok(server)
+}
+
+fn reflection() -> tonic_reflection::server::Builder<'static> {
+    tonic_reflection::server::Builder::configure()
+        .register_encoded_file_descriptor_set(DESCRIPTORS)
+        .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET)
 }
 
 /// The bound ports.

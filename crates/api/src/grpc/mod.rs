@@ -1,5 +1,6 @@
 //! The gRPC server.
 
 mod codec;
+mod codes;
 pub(crate) mod health;
 pub(crate) mod services;

@@ -19,15 +19,21 @@ use tandem_api_base::traced::traced;
 use tandem_api_base::{ApiError, Code};
 use tandem_telemetry::spans;
 use tandem_wire::admin as admin_wire;
+use tonic::codec::CompressionEncoding::Gzip;
 use tonic::metadata::MetadataMap;
 use tonic::{Request, Response, Status};
 use tower::service_fn;
 
 use super::codec::RawCodec;
+use super::codes::Codes;
 use crate::access::middleware::Authenticated;
 
 /// The only method with a stream of responses.
 const WATCH: &str = "tandem.admin.v1.Admin/Watch";
+
+/// The shortest response that is compressed, in octets. Some libraries always accept gzip, and a shorter response fits
+/// into one packet in any case.
+const MIN_COMPRESSED_LEN: usize = 1 << 10;
 
 /// Implements the gRPC services.
 #[derive(Clone)]
@@ -53,7 +59,11 @@ pub(crate) async fn serve(
         Some(_) => grpc.max_message,
         None => grpc.max_message.min(MAX_ANONYMOUS_BODY_LEN),
     };
-    let mut server = tonic::server::Grpc::new(RawCodec).max_decoding_message_size(longest);
+    // tonic applies the limit to the decompressed message too.
+    let mut server = tonic::server::Grpc::new(RawCodec)
+        .max_decoding_message_size(longest)
+        .accept_compressed(Gzip)
+        .send_compressed(Gzip);
     if route == WATCH {
         return server
             .server_streaming(service_fn(|request| ready(grpc.watch(request))), request)
@@ -110,17 +120,21 @@ impl Grpc {
             encoding: Ok(Encoding::Protobuf),
             body: request.into_inner(),
         };
+        let codes = Codes::new(route, &call.context.caller);
         let served = self.dispatcher.serve(method, call).ok_or_else(no_method)?;
         let reply = traced(span, served);
         let reply = tokio::time::timeout(timeout, reply).await;
-        Ok(answered(reply.unwrap_or_else(|_| Err(too_slow()))?))
+        let reply = reply.unwrap_or_else(|_| Err(too_slow()));
+        reply.map(answered).map_err(|error| codes.status(error))
     }
 
     fn watch(&self, request: Request<Bytes>) -> Result<Response<Changes>, Status> {
         let context = self.context(&request, WATCH)?;
         let request = admin_wire::WatchRequest::decode(request.into_inner())
             .map_err(|error| ApiError::new(Code::Malformed, error.to_string()))?;
-        let watch = self.watchers.watch(&context, request.from)?;
+        let codes = Codes::new(WATCH, &context.caller);
+        let watch = self.watchers.watch(&context, request.from);
+        let watch = watch.map_err(|error| codes.status(error))?;
         Ok(Response::new(watch.into_stream(response)))
     }
 }
@@ -143,6 +157,9 @@ fn client_timeout(text: &str) -> Option<Duration> {
 
 fn answered(answer: Reply) -> Response<Bytes> {
     let mut response = Response::new(answer.body);
+    if response.get_ref().len() < MIN_COMPRESSED_LEN {
+        response.disable_compression();
+    }
     for warning in answer.warnings.iter().filter_map(|text| text.parse().ok()) {
         response.metadata_mut().append(WARNING, warning);
     }

@@ -18,12 +18,12 @@ use tonic_reflection::pb::v1::server_reflection_response::MessageResponse;
 
 use crate::support::{Servers, all_grants};
 
-async fn channel(servers: &Servers) -> Channel {
+pub(crate) async fn channel(servers: &Servers) -> Channel {
     let endpoint = Channel::from_shared(servers.grpc()).expect("an address");
     endpoint.connect().await.expect("connects")
 }
 
-fn signed<T>(message: T) -> Request<T> {
+pub(crate) fn signed<T>(message: T) -> Request<T> {
     let mut request = Request::new(message);
     let bearer = format!("Bearer {}", all_grants());
     request

@@ -8,6 +8,7 @@ mod conditions;
 mod examples;
 mod grants;
 mod grpc;
+mod grpc_admin;
 mod outbound;
 mod refusals;
 mod regions;

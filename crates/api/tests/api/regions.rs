@@ -133,7 +133,7 @@ async fn country_routes_over_grpc_and_watch() {
     let stranger = token(&json!({"sip": {"call": true}}));
     let mut client = AdminClient::with_interceptor(channel, with(stranger));
     let refused = client.set_country_route(set).await.expect_err("no grant");
-    assert_eq!(refused.code(), tonic::Code::Unauthenticated);
+    assert_eq!(refused.code(), tonic::Code::PermissionDenied);
     servers.stop().await;
 }
 
