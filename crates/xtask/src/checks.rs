@@ -34,6 +34,7 @@ pub(crate) fn lint(_: &[&str]) -> bool {
     report.step("format", command(FORMAT));
     report.step("lints", command(CLIPPY));
     report.step("docs", command(DOCS));
+    report.step("proto", command("tests/proto"));
     check_dependencies_and_workflow(&mut report);
     report.finish()
 }
@@ -76,6 +77,7 @@ pub(crate) fn ci(_: &[&str]) -> bool {
     report.add(&set_up.join().expect("the set-up does not panic"));
 
     check_dependencies_and_workflow(&mut report);
+    report.step("proto", command("tests/proto"));
     report.step("compatibility", command("tests/compatibility/run"));
     report.step("book's references", command("tests/book/references"));
     report.step("book", command("tests/book/build"));

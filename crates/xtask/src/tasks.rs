@@ -19,7 +19,7 @@ const GROUPS: &[Group] = &[
             Task::function(
                 "lint",
                 checks::lint,
-                "Format, clippy, documentation, dependencies and the workflow",
+                "Format, clippy, documentation, proto files, dependencies and the workflow",
             ),
             Task::function(
                 "generate",
@@ -85,6 +85,11 @@ const GROUPS: &[Group] = &[
                 "test compatibility",
                 "tests/compatibility/run",
                 "Compares proto/livekit with LiveKit's packages",
+            ),
+            Task::script(
+                "test proto",
+                "tests/proto",
+                "buf lint and buf breaking; --accept makes the present files the baseline",
             ),
             Task::script(
                 "test packages",

@@ -10,7 +10,7 @@ use tandem_test_kit::{Phone, require, talk, talk_until, until};
 use tempfile::TempDir;
 
 use crate::agents::{ROOT, Worker};
-use crate::support::{TANDEM, rtp_ports};
+use crate::support::{Node, TANDEM, rtp_ports};
 
 /// A running example, with free ports, this build, and Python packages that are installed already.
 struct Example {
@@ -103,4 +103,40 @@ fn recorder_saves_a_call() {
     });
     let sound = tandem_audio::Sound::from_wav(&file).expect("a WAV file");
     assert!(sound.samples().iter().any(|sample| *sample > 3_000));
+}
+
+/// Runs a client of `examples/grpc`, which first generates its code from `proto/`.
+fn run_grpc_client(language: &str, tool: &str) {
+    let tools = format!("{ROOT}/target/tools");
+    require(&format!("{tools}/{tool}"));
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &[]);
+    let output = Command::new(format!("{ROOT}/examples/grpc/{language}/run"))
+        .env("LIVEKIT_URL", format!("http://{}", node.http))
+        .env("LIVEKIT_API_KEY", "devkey")
+        .env("LIVEKIT_API_SECRET", "secret")
+        .env("TANDEM_GRPC", node.grpc.to_string())
+        .env("PYTHON", format!("{tools}/grpc/bin/python"))
+        .env("BUF", format!("{tools}/buf/bin/buf"))
+        .output()
+        .expect("the example runs");
+    let errors = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{errors}");
+
+    let readme = std::fs::read_to_string(format!("{ROOT}/examples/grpc/README.md"));
+    let printed = String::from_utf8_lossy(&output.stdout);
+    let block = format!("```text\n{printed}```");
+    assert!(readme.expect("readable").contains(&block), "{printed}");
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn grpc_client_in_python() {
+    run_grpc_client("python", "grpc/bin/python");
+}
+
+#[test]
+#[ignore = "needs Go and buf"]
+fn grpc_client_in_go() {
+    run_grpc_client("go", "buf/bin/buf");
 }
