@@ -40,6 +40,10 @@ def token(room):
 
 
 class Cluster:
+    def __init__(self, settings=""):
+        """`settings` are further lines of each node's configuration."""
+        self.settings = settings
+
     def __enter__(self):
         self.folder, self.net, self.processes = tempfile.TemporaryDirectory(), f"127.79.{random.randrange(256)}", {}
         return self
@@ -74,6 +78,7 @@ class Cluster:
             storage.dir = "{self.folder.name}/data-{node}"
             secrets.key_env = "VAULT_KEY"
             api.keys.devkey = "secret"
+            {self.settings}
         """)
         self.processes[node] = subprocess.Popen(
             [binary, "serve", "--config", config], env=os.environ | {"VAULT_KEY": "ab" * 32},

@@ -167,6 +167,11 @@ const GROUPS: &[Group] = &[
                 "The gaps in 100 calls when a host or a region falls silent; needs root or sudo",
             ),
             Task::script(
+                "long records",
+                "tests/long/records",
+                "100,000 calls on three nodes that restart, crash and are lost; `postgres` chooses that database",
+            ),
+            Task::script(
                 "long restarts",
                 "tests/long/rolling-restart",
                 "Nine nodes restart in turn under 100 calls and 10 agents; needs root or sudo",
