@@ -2,14 +2,18 @@
 
 use std::collections::HashSet;
 
+use tandem_api_base::ApiError;
+use tandem_api_base::context::Context;
 use tandem_api_base::messages::to_wire::account::number;
+use tandem_api_base::paging::{Page, PageItem, PageSize, Paging};
 use tandem_model::{Account, AccountId};
 use tandem_provisioning::Accounts;
 use tandem_wire::livekit::Pagination;
 
-const DEFAULT_PAGE_SIZE: usize = 1_000;
-/// A page of usual accounts stays below the 4 MiB that gRPC clients accept.
-const MAX_PAGE_SIZE: usize = 10_000;
+const PAGE_SIZE: PageSize = PageSize {
+    default: 1_000,
+    max: 10_000,
+};
 
 /// The accounts that a request asks for.
 pub struct Selection {
@@ -47,21 +51,57 @@ impl Selection {
     }
 }
 
-/// Takes a page from items that are ordered by `key`, and returns the request for the next page if there is one.
-pub(crate) fn take_page<T>(
-    mut items: impl Iterator<Item = T>,
+/// The page that a request asks for, by `limit` and `page_token` or by LiveKit's `page`.
+pub(crate) struct AccountPaging {
+    paging: Paging<String>,
+    /// For `next_page`, which repeats the request's limit.
     limit: i32,
-    key: fn(&T) -> &str,
-) -> (Vec<T>, Option<Pagination>) {
-    let size = match usize::try_from(limit) {
-        Ok(0) | Err(_) => DEFAULT_PAGE_SIZE,
-        Ok(size) => size.min(MAX_PAGE_SIZE),
-    };
-    let page: Vec<T> = items.by_ref().take(size).collect();
-    let has_more = page.len() == size && items.next().is_some();
-    let next = page.last().filter(|_| has_more).map(|last| Pagination {
-        after_id: key(last).to_owned(),
-        limit,
-    });
-    (page, next)
+}
+
+impl AccountPaging {
+    /// Refuses a request with both forms, because one of them would be ignored.
+    pub(crate) fn read(
+        context: &Context,
+        page: Option<Pagination>,
+        limit: u32,
+        page_token: &str,
+    ) -> Result<Self, ApiError> {
+        let Some(page) = page else {
+            return Ok(Self {
+                paging: Paging::read(context, PAGE_SIZE.of(limit), page_token)?,
+                limit: limit.try_into().unwrap_or(i32::MAX),
+            });
+        };
+        if limit != 0 || !page_token.is_empty() {
+            let text = "page is set together with limit or page_token: leave out page";
+            return Err(ApiError::invalid(text).with("field", "page"));
+        }
+        let size = PAGE_SIZE.of(page.limit.try_into().unwrap_or(0));
+        Ok(Self {
+            paging: Paging::new(context, size, Some(page.after_id)),
+            limit: page.limit,
+        })
+    }
+
+    /// The key of the last item of the previous page; empty for the first page.
+    pub(crate) fn after(&self) -> &str {
+        self.paging.after().map_or("", String::as_str)
+    }
+
+    /// Takes the page from items that are ordered by `key`. Also returns the next page in LiveKit's form, if there is one.
+    pub(crate) fn take<T: PageItem>(
+        &self,
+        items: impl Iterator<Item = T>,
+        key: fn(&T) -> &str,
+    ) -> (Page<T>, Option<Pagination>) {
+        let page = self
+            .paging
+            .take(items.map(|item| (key(&item).to_owned(), item)));
+        let last = page.items.last().filter(|_| !page.next_token.is_empty());
+        let next_page = last.map(|last| Pagination {
+            after_id: key(last).to_owned(),
+            limit: self.limit,
+        });
+        (page, next_page)
+    }
 }

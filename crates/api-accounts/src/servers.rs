@@ -5,6 +5,7 @@ use std::sync::{Arc, OnceLock};
 use tandem_api_base::Outcome;
 use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
+use tandem_api_base::paging::{PageSize, Paging};
 use tandem_wire::admin as wire;
 
 /// The addresses at which phones reach this node. They are set after the API has started, because the SIP ports are
@@ -21,10 +22,21 @@ impl SipServers {
     pub(crate) async fn list_sip_server(
         &self,
         context: &Context,
-        _: wire::ListSipServerRequest,
+        request: wire::ListSipServerRequest,
     ) -> Outcome<wire::ListSipServerResponse> {
         context.caller.check(Grant::SipRead)?;
-        let items = self.0.get().cloned().unwrap_or_default();
-        Ok(wire::ListSipServerResponse { items }.into())
+        let paging = Paging::read(
+            context,
+            PageSize::WHOLE.of(request.limit),
+            &request.page_token,
+        )?;
+        // The list never changes, so an index is a stable key.
+        let servers = self.0.get().into_iter().flatten().cloned().enumerate();
+        let page = paging.take(servers.filter(|(index, _)| paging.is_ahead(index)));
+        let response = wire::ListSipServerResponse {
+            items: page.items,
+            next_page_token: page.next_token,
+        };
+        Ok(response.into())
     }
 }

@@ -1,4 +1,4 @@
-//! Declarative changes: many objects in one revision, and the export of all objects.
+//! Declarative changes: many objects in one revision.
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -21,12 +21,11 @@ use crate::history::to_wire::setting;
 use crate::objects::change::change;
 use crate::objects::draft::DraftPlanner;
 use crate::objects::problems::problem;
-use crate::objects::to_wire;
 
 /// The most warnings in a response.
 const MAX_WARNINGS: usize = 20;
 
-/// The methods `Apply` and `Export`.
+/// The method `Apply`.
 #[derive(Clone)]
 pub(crate) struct DraftService {
     plane: ControlPlane,
@@ -111,26 +110,6 @@ impl DraftService {
             warnings,
         };
         Ok(Answer::at(revision, message))
-    }
-
-    pub(crate) async fn export(
-        &self,
-        context: &Context,
-        _: wire::ExportRequest,
-    ) -> Outcome<wire::ExportResponse> {
-        context.caller.check(Grant::SipRead)?;
-        on_blocking_thread(self, |this| {
-            let catalog = this.plane.catalog();
-            let objects = catalog
-                .objects()
-                .map(|object| to_wire::object(this.plane.vault(), &object));
-            let message = wire::ExportResponse {
-                objects: objects.collect(),
-                revision: catalog.revision().0,
-            };
-            Answer::at(catalog.revision(), message)
-        })
-        .await
     }
 
     /// Refuses to plan against another revision than the expected one. The log checks again when it decides.

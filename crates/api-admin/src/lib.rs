@@ -4,23 +4,28 @@
 //! several of them use. Read `methods.rs` first.
 
 mod apply;
+mod call_stream;
 mod call_to_wire;
 mod calls;
 mod changes_to_wire;
 mod cluster;
 mod explain;
+mod export;
 mod history;
 mod methods;
 mod objects;
 mod records;
+mod readers;
 mod regions;
 mod trunk_health;
 mod usage;
 mod watch;
 mod webhooks;
 
+pub use call_stream::{CallStream, CallStreams};
 pub use call_to_wire::call_to_wire;
 pub use methods::AdminMethods;
 pub use objects::draft::check_objects;
 pub use records::exchange::{RecordsOwner, RecordsService};
-pub use watch::{Step, Steps, WatchBounds, Watchers};
+pub use readers::WatchBounds;
+pub use watch::{Step, Steps, Watchers};

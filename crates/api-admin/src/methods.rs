@@ -9,6 +9,7 @@ use crate::apply::DraftService;
 use crate::calls::CallLogService;
 use crate::cluster::ClusterService;
 use crate::explain::ExplainService;
+use crate::export::ExportService;
 use crate::history::HistoryService;
 use crate::records::{ErasureService, Records, StatsService};
 use crate::regions::RegionService;
@@ -23,6 +24,7 @@ pub struct AdminMethods {
     drafts: DraftService,
     erasure: ErasureService,
     explain: ExplainService,
+    export: ExportService,
     history: HistoryService,
     regions: RegionService,
     stats: StatsService,
@@ -43,6 +45,7 @@ impl AdminMethods {
             drafts: DraftService::new(handles),
             erasure: ErasureService::new(handles, records),
             explain,
+            export: ExportService::new(handles),
             history: HistoryService::new(handles),
             regions: RegionService::new(handles),
             stats: StatsService::new(handles, store),
@@ -71,7 +74,7 @@ method_table! {
         AnyNode "HangUpCall" => calls.hang_up_call,
         AnyNode "TraceCall" => calls.trace_call,
         Leader "Apply" => drafts.apply,
-        AnyNode "Export" => drafts.export,
+        AnyNode "Export" => export.export,
         Leader "SetCountryRoute" => regions.set_country_route,
         AnyNode "ListCountryRoutes" => regions.list_country_routes,
         AnyNode "ListTrunkHealth" => trunk_health.list_trunk_health,

@@ -5,6 +5,7 @@ use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::messages::to_wire::timestamp;
+use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::{Handles, Outcome};
 use tandem_call_log::trunks::{RegistrationState, TargetState, TrunkState, TrunkStates};
 use tandem_control_plane::ControlPlane;
@@ -34,6 +35,11 @@ impl TrunkHealthService {
         request: wire::ListTrunkHealthRequest,
     ) -> Outcome<wire::ListTrunkHealthResponse> {
         context.caller.check(Grant::SipRead)?;
+        let paging = Paging::read(
+            context,
+            PageSize::WHOLE.of(request.limit),
+            &request.page_token,
+        )?;
         let ids = &request.trunk_ids;
         let is_wanted = |id: &TrunkId| ids.is_empty() || ids.iter().any(|one| one == id.as_str());
         let own = self.trunk_states.list().into_iter();
@@ -48,11 +54,10 @@ impl TrunkHealthService {
         let others = replies.await.into_iter();
         let others = others.filter_map(|reply| reply.read::<wire::ListTrunkHealthResponse>().ok());
         items.extend(others.flat_map(|other| other.items));
-        items.sort_by(|one, other| {
-            (&one.trunk_id, one.node_id).cmp(&(&other.trunk_id, other.node_id))
-        });
+        let page = paging.select(items, |item| (item.trunk_id.clone(), item.node_id));
         Ok(wire::ListTrunkHealthResponse {
-            items,
+            items: page.items,
+            next_page_token: page.next_token,
             unreachable_nodes: context.missing_nodes.count(),
         }
         .into())

@@ -7,11 +7,15 @@ use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
 use tandem_api_base::key_limits::KeyLimits;
 use tandem_api_base::messages::options::shown_limits;
+use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::{Answer, Handles, Outcome};
 use tandem_control_plane::ControlPlane;
 use tandem_coordination::usage::{QuotaOwner, Totals, Usage};
 use tandem_model::{Account, Quota, UsageLimits};
 use tandem_wire::admin as wire;
+
+/// The order of the list.
+const KINDS: [&str; 3] = ["key", "trunk", "account"];
 
 /// The method `ListUsage`.
 #[derive(Clone)]
@@ -33,9 +37,14 @@ impl UsageService {
     pub(crate) async fn list_usage(
         &self,
         context: &Context,
-        _: wire::ListUsageRequest,
+        request: wire::ListUsageRequest,
     ) -> Outcome<wire::ListUsageResponse> {
         context.caller.check(Grant::SipRead)?;
+        let paging = Paging::read(
+            context,
+            PageSize::WHOLE.of(request.limit),
+            &request.page_token,
+        )?;
         let catalog = self.plane.catalog();
         let inbound = catalog
             .inbound_trunks()
@@ -54,11 +63,15 @@ impl UsageService {
             .accounts()
             .iter()
             .filter_map(|account| self.usage_of_account(account));
-        let items = keys.chain(trunks).chain(accounts).collect();
-        Ok(Answer::at(
-            catalog.revision(),
-            wire::ListUsageResponse { items },
-        ))
+        let page = paging.select(keys.chain(trunks).chain(accounts), |usage| {
+            let rank = KINDS.iter().position(|kind| *kind == usage.kind);
+            (rank, usage.id.clone())
+        });
+        let message = wire::ListUsageResponse {
+            items: page.items,
+            next_page_token: page.next_token,
+        };
+        Ok(Answer::at(catalog.revision(), message))
     }
 
     /// `None` for an account that has neither limits of its own nor outside calls today. There may be 100,000 such

@@ -1,6 +1,7 @@
 //! The operator's methods for webhooks, and for their events on all nodes.
 
 use std::cmp::Reverse;
+use std::time::Duration;
 
 use prost::Message;
 use tandem_api_base::auth::Grant;
@@ -8,6 +9,8 @@ use tandem_api_base::call::{ADMIN_SERVICE, Call, Reply};
 use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
+use tandem_api_base::messages::to_wire::timestamp;
+use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::time::rfc3339;
 use tandem_api_base::{Answer, ApiError, Handles, Outcome};
 use tandem_control_plane::ControlPlane;
@@ -17,9 +20,13 @@ use tandem_webhooks::{Delivery, DeliveryState, DeliveryStatus, Webhooks};
 use tandem_wire::admin as wire;
 use tandem_wire::admin::{DeleteWebhookRequest, DeleteWebhookResponse};
 
-const DEFAULT_LIMIT: usize = 100;
-/// Keeps a list below the 4 MiB that gRPC clients accept.
-const MAX_LIMIT: usize = 5_000;
+const PAGE_SIZE: PageSize = PageSize {
+    default: 100,
+    max: 5_000,
+};
+
+/// The order of the list: the time in Unix nanoseconds, the event's id, the receiver and the node.
+type Position = (Reverse<u64>, String, String, u64);
 
 /// The methods that delete webhooks, and list and resend their events.
 #[derive(Clone)]
@@ -70,31 +77,50 @@ impl WebhookService {
         } else {
             Grant::SipAdmin
         })?;
-        let limit = match request.limit {
-            0 => DEFAULT_LIMIT,
-            limit => MAX_LIMIT.min(limit as usize),
-        };
-        let here = self.webhooks.list(selector(&filter)?, limit).into_iter();
-        let node_id = self.plane.node_id();
-        let has_body = !filter.id.is_empty();
-        let mut events: Vec<_> = here
-            .map(|(delivery, status)| event(delivery, status, node_id, has_body))
-            .collect();
+        let size = PAGE_SIZE.of(request.limit);
+        let paging = Paging::read(context, size, &request.page_token)?;
+        let mut events = self.own_events(&filter, &paging)?;
         let (replies, unreachable_nodes) = self
             .ask_others(context, "ListWebhookEvents", &request)
             .await;
         for reply in replies {
-            events.extend(reply.read::<wire::ListWebhookEventsResponse>()?.events);
+            let list = reply.read::<wire::ListWebhookEventsResponse>()?;
+            events.extend(list.events.into_iter().map(with_create_time));
         }
-        events.sort_by_cached_key(|event| {
-            Reverse(chrono::DateTime::parse_from_rfc3339(&event.created_at).ok())
-        });
-        events.truncate(limit);
+        let page = paging.select(events, position);
         Ok(wire::ListWebhookEventsResponse {
-            events,
+            events: page.items,
+            next_page_token: page.next_token,
             unreachable_nodes,
         }
         .into())
+    }
+
+    /// This node's events that may belong to the page, and one more, which shows that a further page exists.
+    fn own_events(
+        &self,
+        filter: &wire::WebhookEventFilter,
+        paging: &Paging<Position>,
+    ) -> Result<Vec<wire::WebhookEvent>, ApiError> {
+        let node_id = self.plane.node_id();
+        let has_body = !filter.id.is_empty();
+        let matches_filter = selector(filter)?;
+        let selects = |delivery: &Delivery, status: &DeliveryStatus| {
+            // Borrowed, because this runs for each delivery while the outbox is locked.
+            let here = (
+                Reverse(delivery.created_at),
+                &delivery.event_id,
+                &delivery.receiver,
+                node_id,
+            );
+            let is_listed = paging
+                .after()
+                .is_some_and(|(time, id, receiver, node)| here <= (*time, id, receiver, *node));
+            !is_listed && matches_filter(delivery, status)
+        };
+        let listed = self.webhooks.list(selects, paging.size() + 1).into_iter();
+        let events = listed.map(|(delivery, status)| event(delivery, status, node_id, has_body));
+        Ok(events.collect())
     }
 
     pub(crate) async fn resend_webhook_events(
@@ -141,6 +167,26 @@ impl WebhookService {
     }
 }
 
+fn position(event: &wire::WebhookEvent) -> Position {
+    let time = event.create_time.unwrap_or_default();
+    let time = Duration::new(time.seconds.unsigned_abs(), time.nanos.unsigned_abs());
+    let unix_nanos = u64::try_from(time.as_nanos()).unwrap_or(u64::MAX);
+    (
+        Reverse(unix_nanos),
+        event.id.clone(),
+        event.receiver.clone(),
+        event.node_id,
+    )
+}
+
+/// Nodes of an earlier release send the time only as text, which is also the JSON form of a timestamp.
+fn with_create_time(mut event: wire::WebhookEvent) -> wire::WebhookEvent {
+    if event.create_time.is_none() {
+        event.create_time = serde_json::from_value(event.created_at.as_str().into()).ok();
+    }
+    event
+}
+
 fn selector(
     filter: &wire::WebhookEventFilter,
 ) -> Result<impl Fn(&Delivery, &DeliveryStatus) -> bool, ApiError> {
@@ -179,12 +225,14 @@ fn event(
     node_id: u64,
     has_body: bool,
 ) -> wire::WebhookEvent {
+    let created_at = Timestamp {
+        unix_nanos: delivery.created_at,
+    };
     wire::WebhookEvent {
         id: delivery.event_id,
         event: delivery.event,
-        created_at: rfc3339(Some(Timestamp {
-            unix_nanos: delivery.created_at,
-        })),
+        created_at: rfc3339(Some(created_at)),
+        create_time: Some(timestamp(created_at)),
         room_name: delivery.room.unwrap_or_default(),
         call_id: delivery.call.unwrap_or_default(),
         receiver: delivery.receiver,

@@ -57,6 +57,8 @@ pub struct Context {
     pub is_decided: Arc<AtomicBool>,
     /// The nodes whose part of the answer is missing.
     pub missing_nodes: MissingNodes,
+    /// The most bytes of the items in a page; `None` if the client's protocol has no limit.
+    pub max_page_len: Option<usize>,
 }
 
 impl Context {
@@ -136,6 +138,7 @@ impl Context {
             is_trial: false,
             is_decided: Arc::default(),
             missing_nodes: MissingNodes::default(),
+            max_page_len: None,
         })
     }
 }

@@ -24,6 +24,7 @@ pub mod listen;
 pub mod messages;
 pub mod methods;
 pub mod missing_nodes;
+pub mod paging;
 pub mod request;
 pub mod rooms;
 pub mod secrets;

@@ -3,7 +3,7 @@
 use std::sync::{Arc, LazyLock};
 
 use tandem_api_accounts::AccountMethods;
-use tandem_api_admin::AdminMethods;
+use tandem_api_admin::{AdminMethods, CallStreams};
 use tandem_api_base::ApiError;
 use tandem_api_base::call::{Call, MethodName, Reply};
 use tandem_api_base::forward::Forwarder;
@@ -24,6 +24,7 @@ pub static METHODS: LazyLock<Vec<MethodName<'static>>> = LazyLock::new(|| {
         DispatchService::METHODS,
         AccountMethods::METHODS,
         AdminMethods::METHODS,
+        CallStreams::METHODS,
     ];
     parts
         .into_iter()

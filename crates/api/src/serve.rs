@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use tandem_api_accounts::{AccountMethods, SipServers};
-use tandem_api_admin::{AdminMethods, RecordsOwner, RecordsService, Watchers};
+use tandem_api_admin::{AdminMethods, CallStreams, RecordsOwner, RecordsService, Watchers};
 use tandem_api_base::Handles;
 use tandem_api_base::commands::Commands;
 use tandem_api_base::endpoints::Endpoints;
@@ -185,11 +185,13 @@ async fn start(
         tasks.spawn(task);
     }
     let sip_servers = SipServers::default();
+    let call_streams = CallStreams::new(&handles, options.watch, stopped.clone());
     let dispatcher = Arc::new(Dispatcher::new(
         &handles,
         vec![
             Box::new(LiveKitMethods::new(&handles, egress.clone())),
             Box::new(DispatchService::new(&handles, agents)),
+            Box::new(call_streams.clone()),
             Box::new(AccountMethods::new(&handles, sip_servers.clone())),
             Box::new(AdminMethods::new(
                 &handles,
@@ -209,6 +211,7 @@ async fn start(
         egress,
         videosdk: videosdk.clone(),
         watchers: Watchers::new(handles.plane.clone(), options.watch, stopped.clone()),
+        call_streams,
         keys: config.keys.clone(),
         metrics,
         limits: RequestLimits {
@@ -343,12 +346,14 @@ fn grpc_services(
     config: &ApiConfig,
     dispatcher: Arc<Dispatcher>,
     watchers: Watchers,
+    call_streams: CallStreams,
     health: HealthService,
     limiter: Arc<Limiter>,
 ) -> Result<GrpcRouter, ServeError> {
     let service = Grpc {
         dispatcher,
         watchers,
+        call_streams,
         keys: config.keys.clone(),
         timeout: config.timeout,
         max_message: config.max_body,
@@ -423,6 +428,7 @@ impl Listeners {
             config,
             Arc::clone(&state.dispatcher),
             state.watchers.clone(),
+            state.call_streams.clone(),
             health,
             Arc::clone(&limiter),
         )?;

@@ -1,4 +1,4 @@
-//! Call events for a single receiver, such as the sender of webhooks.
+//! Call events for two receivers: the sender of webhooks, and the stream of call events.
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -86,6 +86,8 @@ pub trait CallObserver: Send + Sync {
 #[derive(Default)]
 pub(crate) struct EventSender {
     observer: OnceLock<Box<dyn CallObserver>>,
+    /// Gets call events even while they are turned off for the observer.
+    follower: OnceLock<Box<dyn CallObserver>>,
     is_enabled: AtomicBool,
     is_always_enabled: AtomicBool,
 }
@@ -98,11 +100,19 @@ impl EventSender {
         }
     }
 
+    pub(crate) fn follow(&self, follower: Box<dyn CallObserver>) {
+        self.follower.get_or_init(|| follower);
+    }
+
     pub(crate) fn set_enabled(&self, is_enabled: bool) {
         self.is_enabled.store(is_enabled, Ordering::Relaxed);
     }
 
     pub(crate) fn is_enabled(&self) -> bool {
+        self.is_observed() || self.follower.get().is_some()
+    }
+
+    fn is_observed(&self) -> bool {
         self.is_enabled.load(Ordering::Relaxed) || self.is_always_enabled.load(Ordering::Relaxed)
     }
 
@@ -114,8 +124,11 @@ impl EventSender {
     }
 
     pub(crate) fn send(&self, event: CallEvent, call: &CallRecord) {
-        if let Some(observer) = self.observer.get().filter(|_| self.is_enabled()) {
+        if let Some(observer) = self.observer.get().filter(|_| self.is_observed()) {
             observer.call_event(event, call);
+        }
+        if let Some(follower) = self.follower.get() {
+            follower.call_event(event, call);
         }
     }
 }

@@ -6,12 +6,14 @@ use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::messages::from_wire::{agent, room_name};
 use tandem_api_base::messages::limits::{MAX_NAME_LEN, check_participant};
+use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::rooms::{room_here, room_unreachable};
 use tandem_api_base::{ApiError, Code, Handles, Outcome, method_table};
 use tandem_model::{Attributes, DispatchId, RoomConfig, RoomName};
 use tandem_rooms::{Cluster, Dispatch, NoSuchRoom};
 use tandem_wire::{admin, livekit as wire};
 
+use crate::agent_list::{self, AgentItem};
 use crate::agents::{Agents, to_wire};
 
 const SERVICE: &str = "livekit.AgentDispatchService";
@@ -125,8 +127,28 @@ impl DispatchService {
         request: admin::ListAgentsRequest,
     ) -> Outcome<admin::ListAgentsResponse> {
         context.caller.check(Grant::SipRead)?;
-        let mut all = self.agents.read(|dispatcher| {
-            let workers = dispatcher.workers().map(|(id, worker)| admin::AgentWorker {
+        let paging = Paging::read(
+            context,
+            PageSize::WHOLE.of(request.limit),
+            &request.page_token,
+        )?;
+        let mut items = self.own_agent_items(context);
+        let method = (ADMIN_SERVICE, "ListAgents");
+        let call = Call::protobuf(context, &request);
+        for reply in self.forwarder.ask_other_nodes(method, &call).await {
+            let jobs = reply.read::<admin::ListAgentsResponse>()?.jobs;
+            items.extend(jobs.into_iter().map(AgentItem::job));
+        }
+        let mut list = agent_list::response(paging.select(items, AgentItem::position));
+        list.unreachable_nodes = context.missing_nodes.count();
+        Ok(list.into())
+    }
+
+    /// Every node knows all workers, but only the jobs of its own rooms. So another node only gets the jobs.
+    fn own_agent_items(&self, context: &Context) -> Vec<AgentItem> {
+        self.agents.read(|dispatcher| {
+            let workers = dispatcher.workers().filter(|_| !context.is_forwarded);
+            let workers = workers.map(|(id, worker)| admin::AgentWorker {
                 id: id.to_string(),
                 agent_name: worker.agent_name.to_string(),
                 deployment: worker.deployment.to_string(),
@@ -135,23 +157,9 @@ impl DispatchService {
                 load_percent: (worker.status.load * 100.0).round() as u32,
                 jobs: worker.status.jobs,
             });
-            admin::ListAgentsResponse {
-                workers: workers.collect(),
-                jobs: dispatcher.jobs().map(to_wire::job).collect(),
-                unreachable_nodes: 0,
-            }
-        });
-        let method = (ADMIN_SERVICE, "ListAgents");
-        let call = Call::protobuf(context, &request);
-        // Every node knows all workers, but only the jobs of its own rooms.
-        for reply in self.forwarder.ask_other_nodes(method, &call).await {
-            all.jobs
-                .extend(reply.read::<admin::ListAgentsResponse>()?.jobs);
-        }
-        all.unreachable_nodes = context.missing_nodes.count();
-        all.jobs
-            .sort_by_key(|job| job.state.as_ref().map(|state| state.started_at));
-        Ok(all.into())
+            let jobs = dispatcher.jobs().map(to_wire::job).map(AgentItem::job);
+            workers.map(AgentItem::Worker).chain(jobs).collect()
+        })
     }
 
     /// The dispatches of a room on this node, with their jobs.

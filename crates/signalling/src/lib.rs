@@ -7,6 +7,7 @@
 //!
 //! Read [`Signalling`] first, then `client/mod.rs` or `agents/mod.rs`.
 
+mod agent_list;
 mod agents;
 mod claims;
 mod client;

@@ -121,7 +121,8 @@ impl Webhooks {
         self.shared.outbox().subjects()
     }
 
-    /// Up to `limit` selected deliveries, latest first.
+    /// The latest `limit` selected deliveries by the time of their events, and all others with the same time as the last.
+    /// So the caller can order events of one time as it likes, and cut the list between them.
     #[must_use]
     pub fn list(
         &self,
@@ -133,8 +134,14 @@ impl Webhooks {
             .entries(..)
             .rev()
             .filter(|(_, delivery, status)| selects(delivery, status));
+        let mut selected: Vec<_> = selected.collect();
+        // A delivery that is sent again has moved to the end of the outbox.
+        selected.sort_by_key(|(_, delivery, _)| std::cmp::Reverse(delivery.created_at));
+        let last = selected.iter().take(limit).next_back();
+        let oldest = last.map_or(u64::MAX, |(_, delivery, _)| delivery.created_at);
         selected
-            .take(limit)
+            .into_iter()
+            .take_while(|(_, delivery, _)| delivery.created_at >= oldest)
             .map(|(_, delivery, status)| (delivery.clone(), status.clone()))
             .collect()
     }

@@ -19,7 +19,7 @@ use tandem_provisioning::{Command, Event, texts};
 use tandem_wire::admin as wire;
 use tandem_wire::admin::update_sip_account_request::Action;
 
-use crate::selection::{Selection, take_page};
+use crate::selection::{AccountPaging, Selection};
 
 /// The methods that read and write accounts, and show the state of their phones.
 #[derive(Clone)]
@@ -107,23 +107,26 @@ impl AccountService {
         request: wire::ListSipAccountRequest,
     ) -> Outcome<wire::ListSipAccountResponse> {
         context.caller.check(Grant::SipRead)?;
+        let paging =
+            AccountPaging::read(context, request.page, request.limit, &request.page_token)?;
         let context = context.clone();
         // A search may read every account, which is too long for a thread of the runtime.
         on_blocking_thread(self, move |this| {
             let catalog = this.plane.catalog();
             let writer = this.secrets.writer_for(&context);
             let accounts = catalog.accounts();
-            let page = request.page.unwrap_or_default();
             let selection = Selection::new(accounts, &request.account_ids, &request.search);
             let items = accounts
-                .after_id(&page.after_id)
+                .after_id(paging.after())
                 .filter(|account| selection.contains(account))
                 .map(|account| writer.account(account));
-            let (items, next_page) = take_page(items, page.limit, |info| &info.sip_account_id);
-            Answer::at(
-                catalog.revision(),
-                wire::ListSipAccountResponse { items, next_page },
-            )
+            let (page, next_page) = paging.take(items, |info| &info.sip_account_id);
+            let response = wire::ListSipAccountResponse {
+                items: page.items,
+                next_page,
+                next_page_token: page.next_token,
+            };
+            Answer::at(catalog.revision(), response)
         })
         .await
     }

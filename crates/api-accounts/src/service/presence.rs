@@ -13,7 +13,7 @@ use tandem_wire::admin as wire;
 use tokio::runtime::Handle;
 
 use super::AccountService;
-use crate::selection::{Selection, take_page};
+use crate::selection::{AccountPaging, Selection};
 
 /// The values of `state` in a presence.
 pub const STATES: [&str; 5] = ["offline", "available", "ringing", "busy", "disabled"];
@@ -29,14 +29,15 @@ impl AccountService {
     ) -> Outcome<wire::ListSipPresenceResponse> {
         context.caller.check(Grant::SipRead)?;
         let has_state = state_filter(request.state)?;
+        let paging =
+            AccountPaging::read(context, request.page, request.limit, &request.page_token)?;
         // A filter may read every account, which is too long for a thread of the runtime.
         on_blocking_thread(self, move |this| {
             let catalog = this.plane.catalog();
             let accounts = catalog.accounts();
-            let page = request.page.unwrap_or_default();
             let selection = Selection::new(accounts, &request.account_ids, &request.search);
             let mut selected = accounts
-                .after_user(&page.after_id)
+                .after_user(paging.after())
                 .filter(|account| selection.contains(account));
             let mut outcome = Ok(());
             // Chunk by chunk, so that a page asks other nodes for few more accounts than it shows.
@@ -50,8 +51,12 @@ impl AccountService {
                 .flatten()
                 .map(|account| this.known_presence(account))
                 .filter(has_state);
-            let (items, next_page) = take_page(items, page.limit, |presence| &presence.user);
-            let response = wire::ListSipPresenceResponse { items, next_page };
+            let (page, next_page) = paging.take(items, |presence| &presence.user);
+            let response = wire::ListSipPresenceResponse {
+                items: page.items,
+                next_page,
+                next_page_token: page.next_token,
+            };
             outcome.map(|()| Answer::at(catalog.revision(), response))
         })
         .await?

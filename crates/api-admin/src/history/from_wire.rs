@@ -90,7 +90,7 @@ pub(super) fn point(
     Ok(history.revision_at(Timestamp { unix_nanos })?)
 }
 
-pub(super) fn revision(
+pub(crate) fn revision(
     history: &History,
     field: &'static str,
     number: u64,
@@ -107,7 +107,7 @@ pub(super) fn revision(
 }
 
 /// The first object of a page.
-pub(super) fn start(page_token: &str) -> Result<ObjectKey, ApiError> {
+pub(crate) fn start(page_token: &str) -> Result<ObjectKey, ApiError> {
     match page_token {
         "" => Ok(ObjectKey::default()),
         token => ObjectKey::parse(token).ok_or_else(|| invalid_token(token)),

@@ -1,6 +1,6 @@
 //! The operator's methods for past revisions: history, objects at a revision, differences and rollbacks.
 
-mod from_wire;
+pub(crate) mod from_wire;
 mod rollback;
 pub(crate) mod to_wire;
 

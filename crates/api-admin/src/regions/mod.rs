@@ -10,6 +10,7 @@ use tandem_api_base::auth::Grant;
 use tandem_api_base::commands::{Commands, recorded_or_stored};
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::to_wire::timestamp;
+use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
 use tandem_control_plane::ControlPlane;
 use tandem_coordination::nodes::Nodes;
@@ -67,13 +68,22 @@ impl RegionService {
     pub(crate) async fn list_country_routes(
         &self,
         context: &Context,
-        _: wire::ListCountryRoutesRequest,
+        request: wire::ListCountryRoutesRequest,
     ) -> Outcome<wire::ListCountryRoutesResponse> {
         context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.catalog();
-        let items = catalog.country_routes().map(|route| country_route(route));
+        let paging = Paging::read(
+            context,
+            PageSize::WHOLE.of(request.limit),
+            &request.page_token,
+        )?;
+        let routes = catalog.country_routes().map(|route| country_route(route));
+        let page = paging.select(routes, |route| {
+            (route.country != "default", route.country.clone())
+        });
         let message = wire::ListCountryRoutesResponse {
-            items: items.collect(),
+            items: page.items,
+            next_page_token: page.next_token,
         };
         Ok(Answer::at(catalog.revision(), message))
     }

@@ -53,6 +53,15 @@ impl Forwarder {
         others
     }
 
+    /// The ids of the other members, each with its address unless it is known to be down.
+    pub fn other_members(&self) -> BTreeMap<u64, Option<String>> {
+        let others = self.other_nodes(&Context::default());
+        let alive = others.address_by_node.into_iter();
+        let alive = alive.map(|(node, address)| (node, Some(address)));
+        let down = others.down.into_iter().map(|node| (node, None));
+        alive.chain(down).collect()
+    }
+
     /// The addresses of all members but this node.
     pub fn other_addresses(&self) -> Vec<String> {
         let own = self.plane.node_id();

@@ -6,9 +6,10 @@ use std::time::Duration;
 
 use axum::extract::State;
 use bytes::Bytes;
-use futures::FutureExt as _;
+use futures::stream::BoxStream;
+use futures::{FutureExt as _, StreamExt as _};
 use prost::Message as _;
-use tandem_api_admin::{Step, Steps, Watchers};
+use tandem_api_admin::{CallStreams, Step, Steps, Watchers};
 use tandem_api_base::auth::Keys;
 use tandem_api_base::call::{Call, Encoding, Reply, WARNING};
 use tandem_api_base::context::{Context, NO_TEXT};
@@ -28,8 +29,12 @@ use super::codec::RawCodec;
 use super::codes::Codes;
 use crate::access::middleware::Authenticated;
 
-/// The only method with a stream of responses.
+// The methods with a stream of responses.
 const WATCH: &str = "tandem.admin.v1.Admin/Watch";
+const WATCH_CALLS: &str = "tandem.admin.v1.Admin/WatchCalls";
+
+/// The most bytes of the items in a page. Clients accept messages of 4 MiB by default.
+const MAX_PAGE_LEN: usize = 3 << 20;
 
 /// The shortest response that is compressed, in octets. Some libraries always accept gzip, and a shorter response fits
 /// into one packet in any case.
@@ -40,6 +45,7 @@ const MIN_COMPRESSED_LEN: usize = 1 << 10;
 pub(crate) struct Grpc {
     pub(crate) dispatcher: Arc<Dispatcher>,
     pub(crate) watchers: Watchers,
+    pub(crate) call_streams: CallStreams,
     pub(crate) keys: Keys,
     /// The default timeout of a request.
     pub(crate) timeout: Duration,
@@ -68,6 +74,10 @@ pub(crate) async fn serve(
         return server
             .server_streaming(service_fn(|request| ready(grpc.watch(request))), request)
             .await;
+    }
+    if route == WATCH_CALLS {
+        let watch = service_fn(|request| ready(grpc.watch_calls(request)));
+        return server.server_streaming(watch, request).await;
     }
     if !route
         .split_once('/')
@@ -98,7 +108,10 @@ impl Grpc {
             .caller(text("authorization"), "")
             .map_err(|text| Status::from(ApiError::new(Code::Unauthenticated, text)))?;
         let client = client_address(request.extensions());
-        Ok(Context::read(caller, client, route, text)?)
+        Ok(Context {
+            max_page_len: Some(MAX_PAGE_LEN),
+            ..Context::read(caller, client, route, text)?
+        })
     }
 
     /// The timeout that the client sets, up to a limit, or the default of the method.
@@ -137,6 +150,17 @@ impl Grpc {
         let watch = watch.map_err(|error| codes.status(error))?;
         Ok(Response::new(watch.into_stream(response)))
     }
+
+    fn watch_calls(&self, request: Request<Bytes>) -> Result<Response<CallEvents>, Status> {
+        let context = self.context(&request, WATCH_CALLS)?;
+        let request = admin_wire::WatchCallsRequest::decode(request.into_inner())
+            .map_err(|error| ApiError::new(Code::Malformed, error.to_string()))?;
+        let codes = Codes::new(WATCH_CALLS, &context.caller);
+        let responses = self.call_streams.open(&context, &request.resume_token);
+        let responses = responses.map_err(|error| codes.status(error))?;
+        let encoded = responses.map(|response| Ok(response?.encode_to_vec().into()));
+        Ok(Response::new(encoded.boxed()))
+    }
 }
 
 /// The client's `grpc-timeout`, for example `30S` or `500m`. `None` for any other text.
@@ -170,6 +194,9 @@ fn answered(answer: Reply) -> Response<Bytes> {
     }
     response
 }
+
+/// The responses of `WatchCalls`.
+type CallEvents = BoxStream<'static, Result<Bytes, Status>>;
 
 /// The responses of a watch.
 type Changes = Steps<fn(Step) -> Result<Bytes, Status>>;

@@ -1,16 +1,19 @@
-//! The watch as server-sent events (WHATWG HTML §9.2). The `id` is the revision, so that browsers resume by themselves.
+//! The watches as server-sent events (WHATWG HTML §9.2). The `id` is the revision or the resume token, so that browsers
+//! resume by themselves.
 
 use std::convert::Infallible;
 
 use axum::extract::{Request, State};
 use axum::response::sse::{Event, Sse};
 use axum::response::{IntoResponse, Response};
+use futures::StreamExt as _;
 use http::StatusCode;
 use http::header::{HeaderName, HeaderValue};
 use tandem_api_admin::Step;
 use tandem_api_base::context::Context;
 use tandem_api_base::request::{access_token, header, query};
 use tandem_api_base::{ApiError, Code};
+use tandem_wire::admin::WatchCallsResponse;
 
 use super::state::Http;
 
@@ -22,28 +25,48 @@ const UNBUFFERED: (HeaderName, HeaderValue) = (
 
 /// `GET /v1/watch?from=REVISION`.
 pub(crate) async fn watch(State(http): State<Http>, request: Request) -> Response {
-    let headers = request.headers();
-    let caller = http.keys.caller(
-        header(headers, "authorization"),
-        &access_token(request.uri()),
-    );
-    let caller = match caller {
-        Ok(caller) => caller,
+    let context = match context(&http, &request) {
+        Ok(context) => context,
         Err(text) => return (StatusCode::UNAUTHORIZED, text).into_response(),
-    };
-    let context = Context {
-        caller,
-        ..Context::default()
     };
     let from = first(
         &query(request.uri(), "from"),
-        header(headers, "last-event-id"),
+        header(request.headers(), "last-event-id"),
     );
     let watch = match from.and_then(|from| http.watchers.watch(&context, from)) {
         Ok(watch) => watch,
         Err(error) => return refusal(error),
     };
     ([UNBUFFERED], Sse::new(watch.into_stream(event))).into_response()
+}
+
+/// `GET /v1/watch/calls?resume_token=TOKEN`.
+pub(crate) async fn watch_calls(State(http): State<Http>, request: Request) -> Response {
+    let context = match context(&http, &request) {
+        Ok(context) => context,
+        Err(text) => return (StatusCode::UNAUTHORIZED, text).into_response(),
+    };
+    // A reconnecting browser sends both values, and the last event ID is newer than the URL.
+    let resume_token = match header(request.headers(), "last-event-id") {
+        "" => query(request.uri(), "resume_token"),
+        last_seen => last_seen.to_owned(),
+    };
+    match http.call_streams.open(&context, &resume_token) {
+        Ok(responses) => ([UNBUFFERED], Sse::new(responses.map(call_event))).into_response(),
+        Err(error) => refusal(error),
+    }
+}
+
+/// The error is the text for an invalid token.
+fn context(http: &Http, request: &Request) -> Result<Context, String> {
+    let authorization = header(request.headers(), "authorization");
+    let caller = http
+        .keys
+        .caller(authorization, &access_token(request.uri()))?;
+    Ok(Context {
+        caller,
+        ..Context::default()
+    })
 }
 
 /// The revision to begin with. A reconnecting browser sends both values, and the last event ID is newer than the URL.
@@ -81,5 +104,14 @@ fn event(step: Step) -> Result<Event, Infallible> {
         ),
         Step::Heartbeat => Event::default().comment("heartbeat"),
         Step::End(error) => Event::default().event("resume").data(error.body()),
+    })
+}
+
+fn call_event(response: Result<WatchCallsResponse, ApiError>) -> Result<Event, Infallible> {
+    Ok(match response {
+        Ok(response) => Event::default().id(&response.resume_token).data(
+            serde_json::to_string(&response).expect("a message has a JSON form with text as keys"),
+        ),
+        Err(error) => Event::default().event("resume").data(error.body()),
     })
 }

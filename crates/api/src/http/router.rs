@@ -57,6 +57,7 @@ pub(crate) fn router(
         .route("/assets/{name}", get(console::asset))
         .merge(signalling.with_state(()))
         .route("/v1/watch", get(events::watch))
+        .route("/v1/watch/calls", get(events::watch_calls))
         .route("/v1/backup", get(backup::backup))
         .route("/v1/recordings/{id}", get(recording::download))
         .fallback(dispatch);

@@ -1,7 +1,7 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use tandem_api_admin::Watchers;
+use tandem_api_admin::{CallStreams, Watchers};
 use tandem_api_base::auth::Keys;
 use tandem_api_base::commands::Commands;
 use tandem_api_base::methods::dispatcher::Dispatcher;
@@ -22,6 +22,7 @@ pub(crate) struct Http {
     pub(crate) egress: EgressService,
     pub(crate) videosdk: VideoSdk,
     pub(crate) watchers: Watchers,
+    pub(crate) call_streams: CallStreams,
     pub(crate) keys: Keys,
     pub(crate) metrics: MetricsPage,
     pub(crate) limits: RequestLimits,

@@ -171,7 +171,7 @@ impl Nodes {
         ids.find(|id| Some(*id) != leader).expect("two nodes")
     }
 
-    async fn stop(&mut self, id: u64) {
+    pub(crate) async fn stop(&mut self, id: u64) {
         let node = self.0.remove(&id).expect("a node");
         node.stop().await;
     }

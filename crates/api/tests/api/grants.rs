@@ -140,7 +140,7 @@ const ROWS: [(Needs, &[&str]); 11] = [
             "ReadEgress",
         ],
     ),
-    (Needs::Node, &["GetCallerNumber", "FindCallsToErase"]),
+    (Needs::Node, &["GetCallerNumber", "FindCallsToErase", "ReadCallEvents"]),
 ];
 
 impl Needs {
@@ -247,6 +247,8 @@ async fn every_download_against_every_kind_of_token() {
     let servers = Servers::start().await;
     for (path, needs) in [
         ("/v1/backup", Needs::Change),
+        // The unreadable token ends the response, and is checked after the grant.
+        ("/v1/watch/calls?resume_token=x", Needs::Read),
         ("/v1/recordings/EG_unknown", Needs::Record),
     ] {
         for (kind, claims) in tokens() {

@@ -2,6 +2,7 @@
 
 mod auth;
 mod backup;
+mod call_stream;
 mod calls;
 mod cluster;
 mod conditions;
@@ -10,6 +11,7 @@ mod grants;
 mod grpc;
 mod grpc_admin;
 mod outbound;
+mod paging;
 mod refusals;
 mod regions;
 mod rooms;

@@ -36,12 +36,15 @@ async fn country_route_lifecycle() {
     let default = admin(&servers, "SetCountryRoute", &default).await;
     assert_eq!(default["policy"], "fall_back");
     let listed = admin(&servers, "ListCountryRoutes", &json!({})).await;
-    assert_eq!(listed, json!({ "items": [default, route] }));
+    assert_eq!(
+        listed,
+        json!({ "items": [default, route], "next_page_token": "" })
+    );
 
     let deleted = admin(&servers, "DeleteCountryRoute", &json!({"country": "DE"})).await;
     assert_eq!(deleted, route);
     let listed = admin(&servers, "ListCountryRoutes", &json!({})).await;
-    assert_eq!(listed, json!({ "items": [default] }));
+    assert_eq!(listed, json!({ "items": [default], "next_page_token": "" }));
     servers.stop().await;
 }
 

@@ -112,6 +112,12 @@ impl CallLog {
         self.inner.events.observe(observer, is_always_enabled);
     }
 
+    /// Sends all later call events to a second receiver, whether or not they are turned on for the observer. Only the
+    /// first call has an effect.
+    pub fn follow(&self, follower: Box<dyn CallObserver>) {
+        self.inner.events.follow(follower);
+    }
+
     /// Turns call events on or off; at first they are off.
     pub fn set_events_enabled(&self, is_enabled: bool) {
         self.inner.events.set_enabled(is_enabled);

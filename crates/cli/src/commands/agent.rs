@@ -58,14 +58,14 @@ pub(crate) fn run(command: &AgentCommand, out: &mut dyn Write) -> Result<(), Fau
 fn workers(view: &View) -> Result<Received<Vec<Received<AgentWorker>>>, Fault> {
     let all = view
         .client()?
-        .call(&methods::LIST_AGENTS, &ListAgentsRequest {})?;
+        .call(&methods::LIST_AGENTS, &ListAgentsRequest::default())?;
     Ok(Received::list("workers", field!(all.workers).into_items()))
 }
 
 fn jobs(view: &View) -> Result<Received<Vec<Received<Job>>>, Fault> {
     let all = view
         .client()?
-        .call(&methods::LIST_AGENTS, &ListAgentsRequest {})?;
+        .call(&methods::LIST_AGENTS, &ListAgentsRequest::default())?;
     Ok(Received::list("jobs", field!(all.jobs).into_items()))
 }
 

@@ -38,7 +38,7 @@ pub(crate) struct ExportTarget {
 pub(crate) fn run(args: &ExportArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let client = Client::new(&args.common.connection)?;
     let response = Progress::during("exporting", || {
-        client.call(&methods::EXPORT, &ExportRequest {})
+        client.call(&methods::EXPORT, &ExportRequest::default())
     })?;
     args.target
         .write(files::document(&response.objects), &args.common.output, out)

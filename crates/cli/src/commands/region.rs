@@ -127,7 +127,7 @@ pub(crate) fn run(command: &RegionCommand, out: &mut dyn Write) -> Result<(), Fa
         RegionCommand::Route(RouteCommand::Set(args)) => set(args, out),
         RegionCommand::Route(RouteCommand::List(view)) => view.show(
             &methods::LIST_COUNTRY_ROUTES,
-            &ListCountryRoutesRequest {},
+            &ListCountryRoutesRequest::default(),
             out,
             |output, list| output.table(ROUTES, ROUTES_WIDE, &list.items),
         ),

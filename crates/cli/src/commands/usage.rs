@@ -41,7 +41,7 @@ const WIDE: &[Column<Usage>] = &[
 pub(crate) fn run(view: &View, out: &mut dyn Write) -> Result<(), Fault> {
     view.show(
         &methods::LIST_USAGE,
-        &ListUsageRequest {},
+        &ListUsageRequest::default(),
         out,
         |output, list| output.table(COLUMNS, WIDE, &list.items),
     )

@@ -137,6 +137,7 @@ pub(crate) fn run(command: &WebhookCommand, out: &mut dyn Write) -> Result<(), F
             let request = ListWebhookEventsRequest {
                 filter: Some(filter.to_wire()),
                 limit: *limit,
+                ..ListWebhookEventsRequest::default()
             };
             view.show(
                 &methods::LIST_WEBHOOK_EVENTS,
@@ -201,7 +202,7 @@ fn create(
 
 /// The admin service has no list of receivers, so they are taken from an export.
 fn receivers(client: &Client) -> Result<Received<Vec<Received<Webhook>>>, Fault> {
-    let export = client.call(&methods::EXPORT, &ExportRequest {})?;
+    let export = client.call(&methods::EXPORT, &ExportRequest::default())?;
     let mut webhooks = Vec::new();
     for object in field!(export.objects).into_items() {
         if let Some(Kind::Webhook(webhook)) = &object.kind {

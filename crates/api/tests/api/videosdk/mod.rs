@@ -4,7 +4,7 @@ mod cluster;
 mod gateways;
 mod rulings;
 mod shared;
-mod webhooks;
+pub(crate) mod webhooks;
 
 use http::{Method, StatusCode};
 use jsonwebtoken::{EncodingKey, Header, encode};

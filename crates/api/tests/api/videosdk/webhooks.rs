@@ -90,7 +90,8 @@ fn is_signed(pem: &str, signature: &str, text: &[u8]) -> bool {
     key.verify(text, &signature).is_ok()
 }
 
-fn record(servers: &Servers, number: u128) -> CallRecord {
+/// A ringing call that a trunk has admitted.
+pub(crate) fn record(servers: &Servers, number: u128) -> CallRecord {
     let now = tandem_telemetry::now();
     CallRecord {
         id: CallId::from_random(number),
@@ -153,7 +154,7 @@ const EVENTS: [&str; 15] = [
 ];
 
 impl Servers {
-    async fn webhook(&self, url: &str, events: &[&str]) -> Value {
+    pub(crate) async fn webhook(&self, url: &str, events: &[&str]) -> Value {
         let body = json!({"url": url, "events": events});
         let reply = self.v2(Method::POST, PATH, &body).await;
         assert_eq!(reply.status, 200, "{}", reply.text());

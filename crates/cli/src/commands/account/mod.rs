@@ -341,7 +341,7 @@ fn set_messages(
 fn describe(client: &Client, account: &Received<SipAccountInfo>) -> String {
     // A new password must be printed even if this request fails.
     let servers = client
-        .call(&methods::LIST_SIP_SERVER, &ListSipServerRequest {})
+        .call(&methods::LIST_SIP_SERVER, &ListSipServerRequest::default())
         .map(|list| list.into_message().items)
         .unwrap_or_default();
     phone_settings::render(account, &servers, &client.host().unwrap_or_default())
@@ -356,6 +356,7 @@ fn accounts(
         account_ids: filter.account_ids.clone(),
         search: filter.search.clone().unwrap_or_default(),
         page: Some(first_page()),
+        ..ListSipAccountRequest::default()
     };
     let mut all = Vec::new();
     while request.page.is_some() {
@@ -377,6 +378,7 @@ fn presence(
         search: filter.search.clone().unwrap_or_default(),
         state: state.to_owned(),
         page: Some(first_page()),
+        ..ListSipPresenceRequest::default()
     };
     let mut all = Vec::new();
     while request.page.is_some() {

@@ -9,6 +9,7 @@ mod filter;
 mod list;
 mod quality;
 mod trace;
+mod watch;
 
 use std::io::Write;
 
@@ -76,6 +77,8 @@ pub enum CallCommand {
     Erase(erase::EraseArgs),
     /// Show the SIP messages and media events of a call, live or ended, at any node
     Trace(trace::TraceArgs),
+    /// Print the events of the calls of all nodes as they happen
+    Watch(watch::WatchArgs),
 }
 
 /// Arguments of `call transfer`.
@@ -119,6 +122,7 @@ pub(crate) fn run(command: &CallCommand, out: &mut dyn Write) -> Result<(), Faul
         CallCommand::Erase(args) => erase::run(args, out),
         CallCommand::Hangup { ids, common } => hang_up(ids, common, out),
         CallCommand::Trace(args) => trace::run(args, out),
+        CallCommand::Watch(args) => watch::run(args, out),
     }
 }
 

@@ -37,7 +37,10 @@ struct Row {
 }
 
 pub(super) fn run(trunk_ids: Vec<String>, view: &View, out: &mut dyn Write) -> Result<(), Fault> {
-    let request = ListTrunkHealthRequest { trunk_ids };
+    let request = ListTrunkHealthRequest {
+        trunk_ids,
+        ..ListTrunkHealthRequest::default()
+    };
     view.show(
         &methods::LIST_TRUNK_HEALTH,
         &request,

@@ -209,6 +209,27 @@ fn follow_a_caller_through_rooms() {
 }
 
 #[test]
+fn call_watch_outlasts_a_restart_of_its_node() {
+    let user = User::new();
+    let mut cluster = Cluster::start();
+    let rule = json!({"rule": {"dispatchRuleDirect": {"roomName": "desk", "pin": "1234"}}});
+    create_rule_everywhere(&cluster, &json!({ "dispatch_rule": rule }));
+    let line = format!("call watch --url http://{}", cluster.http(0));
+    let table = Running::start(&user, &line);
+    let lines = Running::start(&user, &format!("{line} -o json"));
+    table.wait_for("EVENT");
+    lines.wait_for("resume_token");
+
+    cluster.kill(0);
+    let mut anna = Phone::new(cluster.sip(2), "anna", "+4930222", Codec::Pcmu, 440.0);
+    anna.call();
+    cluster.restart(0);
+    lines.wait_for(r#""reason":"restarted""#);
+    let printed = table.wait_for("answered");
+    assert_eq!(printed.matches(" began ").count(), 1, "{printed}");
+}
+
+#[test]
 fn calls_and_versions_of_all_nodes() {
     let cluster = Cluster::start();
     let run = |line: &str| -> Value {

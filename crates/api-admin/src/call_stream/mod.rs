@@ -1,0 +1,112 @@
+//! `WatchCalls`: the events of the calls of all nodes, as one stream that can be resumed at any node.
+//!
+//! ```text
+//! CallLog ─► Ring, at each node ─► ReadCallEvents ─► Merge, at the client's node ─► client
+//!                                                    └─ Cursor: a position for each node, which is the resume token
+//! ```
+//!
+//! No node keeps anything for a reader that has left. Read `cursor.rs` first.
+
+mod cursor;
+mod local;
+mod merge;
+mod ring;
+mod to_wire;
+
+use futures::StreamExt as _;
+use futures::stream::{BoxStream, unfold};
+use tandem_api_base::auth::Grant;
+use tandem_api_base::context::Context;
+use tandem_api_base::forward::Forwarder;
+use tandem_api_base::{ApiError, Handles, Outcome, method_table};
+use tandem_wire::admin as wire;
+use tokio::sync::watch;
+
+use self::cursor::Cursor;
+use self::local::LocalEvents;
+use self::merge::Merge;
+use crate::readers::{Ending, Reader, Readers, WatchBounds};
+
+/// The responses for one reader. An error is the last item.
+pub type CallStream = BoxStream<'static, Result<wire::WatchCallsResponse, ApiError>>;
+
+/// The method `WatchCalls`, and this node's part of the streams at other nodes.
+#[derive(Clone)]
+pub struct CallStreams {
+    local: LocalEvents,
+    forwarder: Forwarder,
+    readers: Readers,
+}
+
+impl CallStreams {
+    /// All streams end when `stopped` is set.
+    #[must_use]
+    pub fn new(handles: &Handles, bounds: WatchBounds, stopped: watch::Receiver<bool>) -> Self {
+        Self {
+            local: LocalEvents::new(&handles.plane, bounds.call_events, stopped.clone()),
+            forwarder: handles.forwarder.clone(),
+            readers: Readers::new(bounds, stopped),
+        }
+    }
+
+    /// Begins after the response with this token, or now if it is empty.
+    ///
+    /// # Errors
+    /// A missing grant, an unreadable token, or too many readers.
+    pub fn open(&self, context: &Context, resume_token: &str) -> Result<CallStream, ApiError> {
+        context.caller.check(Grant::SipRead)?;
+        let cursor = Cursor::read(resume_token)?;
+        let reader = self.readers.admit(context)?;
+        let merge = Merge::new(self.local.clone(), self.forwarder.clone(), context, cursor);
+        let responses = unfold(Some(Subscription { reader, merge }), async |open| {
+            let mut subscription = open?;
+            let response = subscription.next().await;
+            let open = response.is_ok().then_some(subscription);
+            Some((response, open))
+        });
+        Ok(responses.boxed())
+    }
+
+    async fn read_call_events(
+        &self,
+        context: &Context,
+        request: wire::ReadCallEventsRequest,
+    ) -> Outcome<wire::ReadCallEventsResponse> {
+        context.caller.check(Grant::SipRead)?;
+        Ok(self.local.read(request.start).await?.into())
+    }
+}
+
+/// The state of one stream.
+struct Subscription {
+    reader: Reader,
+    merge: Merge,
+}
+
+impl Subscription {
+    async fn next(&mut self) -> Result<wire::WatchCallsResponse, ApiError> {
+        // A late reader may go on: nothing piles up for it, and it gets a gap if it has missed events.
+        self.reader.begin_wait();
+        let response = tokio::select! {
+            // In this order, so that a backlog of events cannot delay a shutdown or outlast the token.
+            biased;
+            ending = self.reader.ending() => Err(resumable(ending)),
+            response = self.merge.next(self.reader.heartbeat()) => Ok(response),
+        };
+        self.reader.end_wait();
+        response
+    }
+}
+
+fn resumable(ending: Ending) -> ApiError {
+    let Ending { code, text } = ending;
+    let text = format!("{text}: resume with the resume_token of the last response");
+    ApiError::new(code, text)
+}
+
+method_table! {
+    CallStreams;
+    "tandem.admin.v1.Admin" {
+        Internal "ReadCallEvents" => read_call_events,
+    }
+}

@@ -1,0 +1,74 @@
+//! The call events that the stream has, and their messages.
+
+use tandem_api_base::messages::to_wire::timestamp;
+use tandem_call_log::{CallEvent, CallRecord, MoveStep, TransferStep};
+use tandem_model::Timestamp;
+use tandem_wire::admin as wire;
+
+use crate::call_to_wire::call_to_wire;
+
+/// An event, with its call as it was then.
+pub(super) struct Recorded {
+    kind: &'static str,
+    step: &'static str,
+    time: Timestamp,
+    call: CallRecord,
+}
+
+impl Recorded {
+    /// `None` for an event that the stream leaves out.
+    pub(super) fn new(event: CallEvent, call: &CallRecord, time: Timestamp) -> Option<Self> {
+        let (kind, step) = match event {
+            CallEvent::Began => ("began", ""),
+            CallEvent::Rings => ("ringing", ""),
+            CallEvent::Answered => ("answered", ""),
+            CallEvent::Changed => ("changed", ""),
+            CallEvent::Hold if call.hold.is_some() => ("held", ""),
+            CallEvent::Hold => ("unheld", ""),
+            CallEvent::Transfer(step) => ("transfer", transfer_step(step)),
+            CallEvent::Move(step) => ("move", move_step(step)),
+            CallEvent::HandedOver => ("handed_over", ""),
+            CallEvent::Resumed => ("resumed", ""),
+            CallEvent::Ended => ("ended", ""),
+            // Keys may be a card's number, which the grant to list calls does not cover.
+            CallEvent::Dtmf(_) => return None,
+        };
+        Some(Self {
+            kind,
+            step,
+            time,
+            call: call.clone(),
+        })
+    }
+
+    pub(super) fn to_wire(&self, node_id: u64) -> wire::CallEvent {
+        wire::CallEvent {
+            kind: self.kind.to_owned(),
+            step: self.step.to_owned(),
+            event_time: Some(timestamp(self.time)),
+            call: Some(wire::Call {
+                node_id,
+                ..call_to_wire(&self.call)
+            }),
+        }
+    }
+}
+
+fn transfer_step(step: TransferStep) -> &'static str {
+    match step {
+        TransferStep::Initiated => "initiated",
+        TransferStep::Accepted => "accepted",
+        TransferStep::Trying => "trying",
+        TransferStep::Ringing => "ringing",
+        TransferStep::Completed => "completed",
+        TransferStep::Failed => "failed",
+    }
+}
+
+fn move_step(step: MoveStep) -> &'static str {
+    match step {
+        MoveStep::Initiated => "initiated",
+        MoveStep::Completed => "completed",
+        MoveStep::Failed => "failed",
+    }
+}

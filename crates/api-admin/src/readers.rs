@@ -1,0 +1,186 @@
+//! The readers of a stream: how many a node serves, and when their streams end.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+use tandem_api_base::context::Context;
+use tandem_api_base::{ApiError, Code};
+use tokio::sync::watch;
+use tokio::time::{Sleep, sleep};
+
+/// Limits of `Watch` and of `WatchCalls`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct WatchBounds {
+    /// The most readers of each stream at once on this node; 256.
+    pub readers: usize,
+    /// How long a reader may leave changes waiting; 10 s.
+    pub reader_timeout: Duration,
+    /// The interval of heartbeats while nothing changes; 15 s, below the idle timeout of common proxies.
+    pub heartbeat: Duration,
+    /// The most call events that this node keeps for readers that resume; 32,768, which take about 25 MB.
+    pub call_events: usize,
+}
+
+impl Default for WatchBounds {
+    fn default() -> Self {
+        Self {
+            readers: 256,
+            reader_timeout: Duration::from_secs(10),
+            heartbeat: Duration::from_secs(15),
+            call_events: 32_768,
+        }
+    }
+}
+
+/// Why a stream ends.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Ending {
+    pub(crate) code: Code,
+    pub(crate) text: &'static str,
+}
+
+impl Ending {
+    pub(crate) const TOO_SLOW: Self = Self {
+        code: Code::ResourceExhausted,
+        text: "this client reads too slowly",
+    };
+    pub(crate) const SHUTDOWN: Self = Self {
+        code: Code::Unavailable,
+        text: "this node is shutting down",
+    };
+    const EXPIRED: Self = Self {
+        code: Code::Unauthenticated,
+        text: "the token has expired, so send a new one",
+    };
+}
+
+/// All readers of one stream on this node.
+#[derive(Clone)]
+pub(crate) struct Readers {
+    bounds: WatchBounds,
+    stopped: watch::Receiver<bool>,
+    slots: Arc<Mutex<Vec<Arc<Slot>>>>,
+}
+
+/// The slot of one reader.
+#[derive(Default)]
+struct Slot {
+    /// When the reader last received something; `None` while it waits for more.
+    sent_at: Mutex<Option<Instant>>,
+    is_revoked: AtomicBool,
+}
+
+/// One reader, which has its slot until it is dropped.
+pub(crate) struct Reader {
+    readers: Readers,
+    slot: Arc<Slot>,
+    /// When the reader's token ends.
+    expires_at: Option<Instant>,
+}
+
+impl Readers {
+    /// All streams end when `stopped` is set.
+    pub(crate) fn new(bounds: WatchBounds, stopped: watch::Receiver<bool>) -> Self {
+        Self {
+            bounds,
+            stopped,
+            slots: Arc::default(),
+        }
+    }
+
+    /// Fails with `resource_exhausted` if no slot is free.
+    pub(crate) fn admit(&self, context: &Context) -> Result<Reader, ApiError> {
+        let time_left = context.caller.time_left();
+        Ok(Reader {
+            slot: self.take_slot()?,
+            readers: self.clone(),
+            expires_at: time_left.and_then(|left| Instant::now().checked_add(left)),
+        })
+    }
+
+    fn take_slot(&self) -> Result<Arc<Slot>, ApiError> {
+        let mut slots = lock(&self.slots);
+        if slots.len() >= self.bounds.readers {
+            // A stalled reader is no longer polled, so it cannot free its own slot. It is evicted once the slot is
+            // needed.
+            slots.retain(|slot| !slot.revoke_if_slow(self.bounds.reader_timeout));
+        }
+        if slots.len() >= self.bounds.readers {
+            let text = format!(
+                "{} watches are open on this node, which is the maximum: try another node, or try again later",
+                slots.len()
+            );
+            return Err(ApiError::new(Code::ResourceExhausted, text));
+        }
+        let slot = Arc::<Slot>::default();
+        slots.push(Arc::clone(&slot));
+        Ok(slot)
+    }
+}
+
+impl Slot {
+    /// Revokes the slot if the reader has not asked for more for too long, and returns whether it did.
+    fn revoke_if_slow(&self, reader_timeout: Duration) -> bool {
+        let is_late = lock(&self.sent_at).is_some_and(|sent_at| sent_at.elapsed() > reader_timeout);
+        if is_late {
+            self.is_revoked.store(true, Ordering::Relaxed);
+        }
+        is_late
+    }
+}
+
+impl Reader {
+    /// Notes that the reader asks for more, and returns whether that is later than the timeout allows.
+    pub(crate) fn begin_wait(&self) -> bool {
+        let sent_at = lock(&self.slot.sent_at).take();
+        sent_at.is_some_and(|sent_at| sent_at.elapsed() > self.readers.bounds.reader_timeout)
+    }
+
+    /// Notes that the reader has received something.
+    pub(crate) fn end_wait(&self) {
+        *lock(&self.slot.sent_at) = Some(Instant::now());
+    }
+
+    /// Waits until the stream must end.
+    pub(crate) async fn ending(&self) -> Ending {
+        // A slot is never revoked while its reader waits, so one look is enough.
+        if self.slot.is_revoked.load(Ordering::Relaxed) {
+            return Ending::TOO_SLOW;
+        }
+        let mut stopped = self.readers.stopped.clone();
+        tokio::select! {
+            biased;
+            // A dropped sender stops the server as well.
+            _ = stopped.wait_for(|stopped| *stopped) => Ending::SHUTDOWN,
+            () = reached(self.expires_at) => Ending::EXPIRED,
+        }
+    }
+
+    /// Waits until the next heartbeat is due.
+    pub(crate) fn heartbeat(&self) -> Sleep {
+        sleep(self.readers.bounds.heartbeat)
+    }
+}
+
+impl Drop for Reader {
+    fn drop(&mut self) {
+        let mut slots = lock(&self.readers.slots);
+        slots.retain(|slot| !Arc::ptr_eq(slot, &self.slot));
+    }
+}
+
+/// Waits until `time`; for `None`, it waits for ever.
+async fn reached(time: Option<Instant>) {
+    match time {
+        // A timer that has passed is not always ready at its first poll, and waiting changes would come first.
+        Some(time) if time <= Instant::now() => {}
+        Some(time) => tokio::time::sleep_until(time.into()).await,
+        None => std::future::pending().await,
+    }
+}
+
+/// A panic cannot leave an inconsistent value here: the mutexes hold a time and a list of slots.
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
