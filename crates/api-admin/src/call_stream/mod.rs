@@ -15,7 +15,7 @@ mod to_wire;
 
 use futures::StreamExt as _;
 use futures::stream::{BoxStream, unfold};
-use tandem_api_base::auth::Grant;
+use tandem_api_base::auth::{Caller, Grant};
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::{ApiError, Handles, Outcome, method_table};
@@ -26,6 +26,7 @@ use self::cursor::Cursor;
 use self::local::LocalEvents;
 use self::merge::Merge;
 use crate::readers::{Ending, Reader, Readers, WatchBounds};
+use crate::records::as_seen_by;
 
 /// The responses for one reader. An error is the last item.
 pub type CallStream = BoxStream<'static, Result<wire::WatchCallsResponse, ApiError>>;
@@ -58,7 +59,12 @@ impl CallStreams {
         let cursor = Cursor::read(resume_token)?;
         let reader = self.readers.admit(context)?;
         let merge = Merge::new(self.local.clone(), self.forwarder.clone(), context, cursor);
-        let responses = unfold(Some(Subscription { reader, merge }), async |open| {
+        let subscription = Subscription {
+            reader,
+            merge,
+            caller: context.caller.clone(),
+        };
+        let responses = unfold(Some(subscription), async |open| {
             let mut subscription = open?;
             let response = subscription.next().await;
             let open = response.is_ok().then_some(subscription);
@@ -81,6 +87,7 @@ impl CallStreams {
 struct Subscription {
     reader: Reader,
     merge: Merge,
+    caller: Caller,
 }
 
 impl Subscription {
@@ -94,7 +101,11 @@ impl Subscription {
             response = self.merge.next(self.reader.heartbeat()) => Ok(response),
         };
         self.reader.end_wait();
-        response
+        let mut response = response?;
+        for event in &mut response.events {
+            event.call = event.call.take().map(|call| as_seen_by(&self.caller, call));
+        }
+        Ok(response)
     }
 }
 

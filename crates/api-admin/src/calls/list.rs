@@ -3,13 +3,13 @@
 use std::cmp::Reverse;
 use std::ops::RangeInclusive;
 
-use base64::Engine as _;
-use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use prost::Message as _;
 use serde::{Deserialize, Serialize};
 use tandem_api_base::auth::{Caller, Grant};
 use tandem_api_base::call::{ADMIN_SERVICE, Call, Reply};
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::to_wire::timestamp;
+use tandem_api_base::paging::{PageSize, read_token, write_token};
 use tandem_api_base::{ApiError, Outcome};
 use tandem_call_log::{CallPosition, CallQuery, CallState, Direction};
 use tandem_call_store::{StoredCall, Table};
@@ -18,12 +18,14 @@ use tandem_wire::admin as wire;
 
 use super::CallLogService;
 use crate::call_to_wire::{call_to_wire, time};
-use crate::records::{HiddenNumber, hides_numbers};
+use crate::records::{as_seen_by, hides_numbers};
 
-/// The default size of a page.
-const DEFAULT_CALLS: usize = 100;
-/// The largest page.
-const MAX_CALLS: usize = 10_000;
+const PAGE_SIZE: PageSize = PageSize {
+    default: 100,
+    max: 10_000,
+};
+/// The most bytes that the tag and the length of a call add to a page.
+const CALL_OVERHEAD: usize = 6;
 
 impl CallLogService {
     pub(crate) async fn list_calls(
@@ -34,10 +36,7 @@ impl CallLogService {
         context.caller.check(Grant::SipRead)?;
         let query = query(&request, hides_numbers(&context.caller))?;
         let cursor = Cursor::read(&request.page_token)?;
-        let limit = match request.limit {
-            0 => DEFAULT_CALLS,
-            limit => MAX_CALLS.min(limit as usize),
-        };
+        let limit = PAGE_SIZE.of(request.limit);
         let mut answer = wire::ListCallsResponse {
             listed_at: Some(timestamp(tandem_telemetry::now())),
             ..Default::default()
@@ -91,6 +90,17 @@ impl CallLogService {
                 answer.problems.extend(list.problems);
             }
         }
+        // Over gRPC a page must also fit into the client's largest message.
+        let longest = answer
+            .calls
+            .iter()
+            .map(|call| call.encoded_len() + CALL_OVERHEAD)
+            .max();
+        let fitting = context
+            .max_page_len
+            .zip(longest)
+            .map(|(max_len, longest)| max_len / longest);
+        let limit = fitting.map_or(limit, |fitting| fitting.clamp(1, limit));
         answer.next_page_token = cursor.cut_page(&mut answer.calls, limit);
         Ok(answer.into())
     }
@@ -103,10 +113,7 @@ fn listed(call: &StoredCall, table: Table, caller: &Caller) -> wire::Call {
         refused_at_once: table == Table::Refused,
         ..call_to_wire(&call.record)
     };
-    match HiddenNumber::of(&call.record, caller) {
-        Some(hidden) => hidden.hide_in_call(listed),
-        None => listed,
-    }
+    as_seen_by(caller, listed)
 }
 
 /// Reads a time of a [`wire::Call`]. Nodes of older releases send only this text.
@@ -148,12 +155,7 @@ impl Cursor {
     }
 
     fn read(token: &str) -> Result<Self, ApiError> {
-        if token.is_empty() {
-            return Ok(Self::default());
-        }
-        let json = URL_SAFE_NO_PAD.decode(token).unwrap_or_default();
-        serde_json::from_slice(&json)
-            .map_err(|_| invalid("page_token", token, "the next_page_token of a response"))
+        Ok(read_token("page_token", token)?.unwrap_or_default())
     }
 
     /// Reduces the calls of all nodes to one page. Returns the token of the next page, which is empty after the last.
@@ -186,7 +188,7 @@ impl Cursor {
         // If this page has no call of one kind, that kind keeps its position.
         self.admitted = last(false).or(self.admitted);
         self.refused = last(true).or(self.refused);
-        URL_SAFE_NO_PAD.encode(serde_json::to_string(&self).expect("a cursor has a JSON form"))
+        write_token(&self)
     }
 }
 

@@ -16,7 +16,7 @@ use super::evidence::Evidence;
 use super::replay::{attempt, changes};
 use super::{ExplainService, to_wire};
 use crate::call_to_wire::{call_to_wire, unknown};
-use crate::records::{FoundCall, HiddenNumber};
+use crate::records::{FoundCall, HiddenNumber, as_seen_by};
 
 const UNKNOWN_CALL_REMEDY: &str = "Take an id from `tandem call list`. If the call is not listed, its record has expired or \
     its INVITE reached no node.";
@@ -78,10 +78,7 @@ impl ExplainService {
             considered: explained.considered,
             ..call_to_wire(record)
         };
-        Ok(match HiddenNumber::of(record, &context.caller) {
-            Some(hidden) => hidden.hide_in_call(call),
-            None => call,
-        })
+        Ok(as_seen_by(&context.caller, call))
     }
 
     async fn explain_found(

@@ -15,6 +15,19 @@ pub(crate) fn hides_numbers(caller: &Caller) -> bool {
     caller.check(Grant::SipAdmin).is_err()
 }
 
+/// The call as the requester may see it.
+pub(crate) fn as_seen_by(caller: &Caller, call: wire::Call) -> wire::Call {
+    if !call.number_is_hidden || !hides_numbers(caller) {
+        return call;
+    }
+    let hidden = if call.direction == Direction::Inbound.name() {
+        HiddenNumber::new(&call.from, Direction::Inbound)
+    } else {
+        HiddenNumber::new(&call.to, Direction::Outbound)
+    };
+    hidden.hide_in_call(&call)
+}
+
 /// The number of a call's peer, which the requester must not learn.
 pub(crate) struct HiddenNumber {
     /// Without a leading `+`.
@@ -25,18 +38,19 @@ pub(crate) struct HiddenNumber {
 impl HiddenNumber {
     /// `None` if the number is not hidden, or if the requester may see it.
     pub(crate) fn of(record: &CallRecord, caller: &Caller) -> Option<Self> {
-        (record.details.is_number_hidden && hides_numbers(caller)).then(|| Self {
-            number: record
-                .peer_number()
-                .as_str()
-                .trim_start_matches('+')
-                .to_owned(),
-            direction: record.direction,
-        })
+        let is_hidden = record.details.is_number_hidden && hides_numbers(caller);
+        is_hidden.then(|| Self::new(record.peer_number().as_str(), record.direction))
     }
 
-    pub(crate) fn hide_in_call(&self, call: wire::Call) -> wire::Call {
-        let mut call = self.hide_in_texts(&call);
+    fn new(number: &str, direction: Direction) -> Self {
+        Self {
+            number: number.trim_start_matches('+').to_owned(),
+            direction,
+        }
+    }
+
+    fn hide_in_call(&self, call: &wire::Call) -> wire::Call {
+        let mut call = self.hide_in_texts(call);
         // The URI may spell the number in another way.
         let (number, uri) = match self.direction {
             Direction::Inbound => (&mut call.from, &mut call.from_uri),
@@ -118,7 +132,7 @@ mod tests {
 
     #[test]
     fn number_is_masked_in_every_text() {
-        let call = hidden("15550199").hide_in_call(wire::Call {
+        let call = hidden("15550199").hide_in_call(&wire::Call {
             from: "+15550199".to_owned(),
             from_uri: "sip:1-555-0199@carrier".to_owned(),
             to: "+15550100".to_owned(),
@@ -135,7 +149,7 @@ mod tests {
     #[test]
     fn short_number_shows_nothing() {
         let call = |from: &str| {
-            hidden(from).hide_in_call(wire::Call {
+            hidden(from).hide_in_call(&wire::Call {
                 from: from.to_owned(),
                 ..Default::default()
             })

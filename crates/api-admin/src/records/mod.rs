@@ -16,7 +16,7 @@ use tandem_model::{CallId, Timestamp};
 use tandem_sip_trace::{Capture, Captured};
 
 pub(crate) use self::erasure::ErasureService;
-pub(crate) use self::hidden::{HiddenNumber, hides_numbers};
+pub(crate) use self::hidden::{HiddenNumber, as_seen_by, hides_numbers};
 pub(crate) use self::stats::StatsService;
 
 /// The most records of one table and database that what-if replays, the latest ones. They take 2 kB of memory each.

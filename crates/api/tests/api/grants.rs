@@ -140,7 +140,10 @@ const ROWS: [(Needs, &[&str]); 11] = [
             "ReadEgress",
         ],
     ),
-    (Needs::Node, &["GetCallerNumber", "FindCallsToErase", "ReadCallEvents"]),
+    (
+        Needs::Node,
+        &["GetCallerNumber", "FindCallsToErase", "ReadCallEvents"],
+    ),
 ];
 
 impl Needs {

@@ -142,12 +142,22 @@ pub struct GetSipAccountResponse {
     #[prost(message, optional, tag = "1")]
     pub account: ::core::option::Option<SipAccountInfo>,
 }
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListSipServerRequest {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListSipServerRequest {
+    /// The size of a page: at most 10,000, and 0 for no limit.
+    #[prost(uint32, tag = "1")]
+    pub limit: u32,
+    /// `next_page_token` of the previous page.
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListSipServerResponse {
     #[prost(message, repeated, tag = "1")]
     pub items: ::prost::alloc::vec::Vec<SipServer>,
+    /// Empty on the last page.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
 }
 /// An address that phones register at.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -166,12 +176,18 @@ pub struct ListSipAccountRequest {
     /// Empty for all accounts.
     #[prost(string, repeated, tag = "1")]
     pub account_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// A page has 1,000 accounts by default, and at most 10,000.
+    /// LiveKit's form of `limit` and `page_token`. A request has only one of the two forms.
     #[prost(message, optional, tag = "2")]
     pub page: ::core::option::Option<super::super::super::livekit::Pagination>,
     /// A part of the id, user, name or number, in any case.
     #[prost(string, tag = "3")]
     pub search: ::prost::alloc::string::String,
+    /// The size of a page: 1,000 by default, and at most 10,000.
+    #[prost(uint32, tag = "4")]
+    pub limit: u32,
+    /// `next_page_token` of the previous page.
+    #[prost(string, tag = "5")]
+    pub page_token: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListSipAccountResponse {
@@ -181,6 +197,9 @@ pub struct ListSipAccountResponse {
     /// The request's `page` for the following accounts. Absent on the last page.
     #[prost(message, optional, tag = "2")]
     pub next_page: ::core::option::Option<super::super::super::livekit::Pagination>,
+    /// Empty on the last page.
+    #[prost(string, tag = "3")]
+    pub next_page_token: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DeleteSipAccountRequest {
@@ -199,6 +218,12 @@ pub struct ListSipPresenceRequest {
     /// A value of SIPPresence.state, or "registered" for all accounts with a contact.
     #[prost(string, tag = "4")]
     pub state: ::prost::alloc::string::String,
+    /// The size of a page: 1,000 by default, and at most 10,000.
+    #[prost(uint32, tag = "5")]
+    pub limit: u32,
+    /// `next_page_token` of the previous page.
+    #[prost(string, tag = "6")]
+    pub page_token: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListSipPresenceResponse {
@@ -207,6 +232,9 @@ pub struct ListSipPresenceResponse {
     pub items: ::prost::alloc::vec::Vec<SipPresence>,
     #[prost(message, optional, tag = "2")]
     pub next_page: ::core::option::Option<super::super::super::livekit::Pagination>,
+    /// Empty on the last page.
+    #[prost(string, tag = "3")]
+    pub next_page_token: ::prost::alloc::string::String,
 }
 /// The state of an account's phones at all gateways.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -542,15 +570,26 @@ pub struct Problem {
     #[prost(uint32, optional, tag = "4")]
     pub other_index: ::core::option::Option<u32>,
 }
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ExportRequest {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ExportRequest {
+    /// The size of a page: at most 10,000, and 0 for no limit.
+    #[prost(uint32, tag = "1")]
+    pub limit: u32,
+    /// `next_page_token` of the previous page.
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ExportResponse {
     /// Ordered by kind, then by id.
     #[prost(message, repeated, tag = "1")]
     pub objects: ::prost::alloc::vec::Vec<Object>,
+    /// The same for all pages of an export, even if the catalog changes meanwhile.
     #[prost(uint64, tag = "2")]
     pub revision: u64,
+    /// Empty on the last page.
+    #[prost(string, tag = "3")]
+    pub next_page_token: ::prost::alloc::string::String,
 }
 /// Names a recorded call, or describes an inbound call for a dry run.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -798,6 +837,45 @@ pub struct PolicyTestResult {
     /// As in ExplainResponse, for the first 32 failed tests.
     #[prost(string, tag = "5")]
     pub cause: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WatchCallsRequest {
+    /// `resume_token` of the last response that the client has handled, from any node. Empty to begin now.
+    #[prost(string, tag = "1")]
+    pub resume_token: ::prost::alloc::string::String,
+}
+/// Events of one node are missing, or may be. ListCalls with this `node_id` shows the present state of its calls.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CallGap {
+    #[prost(uint64, tag = "1")]
+    pub node_id: u64,
+    /// "overrun": the node dropped events before the client read them.
+    /// "restarted": the last events of the node's former process, and the first of the new one, may be lost.
+    /// "unreachable": the node does not answer. Its events follow when it is back, or else another gap does.
+    /// "joined": the stream reads this node from now on, and lacks its earlier events.
+    /// "removed": the node is no longer a member, and its last events may be lost.
+    #[prost(string, tag = "2")]
+    pub reason: ::prost::alloc::string::String,
+    /// The number of lost events. Only known for "overrun".
+    #[prost(uint64, optional, tag = "3")]
+    pub lost_events: ::core::option::Option<u64>,
+}
+/// A place in the events of one node. Only nodes exchange this message.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CallEventPosition {
+    /// A random number that identifies the node's process.
+    #[prost(uint64, tag = "1")]
+    pub process: u64,
+    /// The number of the event among those of the process, from 0.
+    #[prost(uint64, tag = "2")]
+    pub number: u64,
+}
+/// The request of one node for the events of another. No public method takes it.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReadCallEventsRequest {
+    /// The first event to return. Absent to ask only for the position of the next event.
+    #[prost(message, optional, tag = "1")]
+    pub start: ::core::option::Option<CallEventPosition>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListHistoryRequest {
@@ -1145,12 +1223,23 @@ pub struct EraseCallsResponse {
     #[prost(string, repeated, tag = "5")]
     pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListUsageRequest {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListUsageRequest {
+    /// The size of a page: at most 10,000, and 0 for no limit.
+    #[prost(uint32, tag = "1")]
+    pub limit: u32,
+    /// `next_page_token` of the previous page.
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListUsageResponse {
+    /// Keys, then trunks, then accounts, each ordered by id.
     #[prost(message, repeated, tag = "1")]
     pub items: ::prost::alloc::vec::Vec<Usage>,
+    /// Empty on the last page.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
 }
 /// The counts of the whole cluster. A day begins at 00:00 UTC.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1438,6 +1527,9 @@ pub struct WebhookEvent {
     /// Present if the filter has an id.
     #[prost(string, optional, tag = "11")]
     pub body: ::core::option::Option<::prost::alloc::string::String>,
+    /// The same time as `created_at`.
+    #[prost(message, optional, tag = "12")]
+    pub create_time: ::core::option::Option<crate::well_known::Timestamp>,
 }
 /// Selects the events that have all of these values. Empty fields match every event.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1460,6 +1552,9 @@ pub struct ListWebhookEventsRequest {
     /// 100 by default, and at most 5,000.
     #[prost(uint32, tag = "2")]
     pub limit: u32,
+    /// `next_page_token` of the previous page.
+    #[prost(string, tag = "3")]
+    pub page_token: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListWebhookEventsResponse {
@@ -1468,6 +1563,9 @@ pub struct ListWebhookEventsResponse {
     /// The number of nodes whose events are missing.
     #[prost(uint32, tag = "2")]
     pub unreachable_nodes: u32,
+    /// Empty on the last page.
+    #[prost(string, tag = "3")]
+    pub next_page_token: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ResendWebhookEventsRequest {
@@ -1729,6 +1827,48 @@ pub struct WatchResponse {
     #[prost(message, optional, tag = "1")]
     pub change: ::core::option::Option<Change>,
 }
+/// A response without gaps and events is a heartbeat. The first response is sent at once, and has no events.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct WatchCallsResponse {
+    /// They precede the events of this response.
+    #[prost(message, repeated, tag = "1")]
+    pub gaps: ::prost::alloc::vec::Vec<CallGap>,
+    /// The events of each node are in order. There is no order between nodes.
+    #[prost(message, repeated, tag = "2")]
+    pub events: ::prost::alloc::vec::Vec<CallEvent>,
+    /// Continues the stream after this response.
+    #[prost(string, tag = "3")]
+    pub resume_token: ::prost::alloc::string::String,
+    /// The number of nodes whose events are missing at present.
+    #[prost(uint32, tag = "4")]
+    pub unreachable_nodes: u32,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CallEvent {
+    /// "began", "ringing", "answered", "changed" (its room or participant), "held", "unheld", "transfer", "move",
+    /// "handed_over" (to another node), "resumed" (by this node) or "ended". Later releases may add kinds.
+    #[prost(string, tag = "1")]
+    pub kind: ::prost::alloc::string::String,
+    /// For "transfer": "initiated", "accepted", "trying", "ringing", "completed" or "failed".
+    /// For "move": "initiated", "completed" or "failed".
+    #[prost(string, tag = "2")]
+    pub step: ::prost::alloc::string::String,
+    /// By the clock of the call's node.
+    #[prost(message, optional, tag = "3")]
+    pub event_time: ::core::option::Option<crate::well_known::Timestamp>,
+    /// The call after the event, with its `node_id`.
+    #[prost(message, optional, tag = "4")]
+    pub call: ::core::option::Option<Call>,
+}
+/// The answer of one node to another that streams its events. No public method returns it.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ReadCallEventsResponse {
+    /// The position of the first event, or of the next one if there is none.
+    #[prost(message, optional, tag = "1")]
+    pub start: ::core::option::Option<CallEventPosition>,
+    #[prost(message, repeated, tag = "2")]
+    pub events: ::prost::alloc::vec::Vec<CallEvent>,
+}
 /// One revision. Its events are recorded together or not at all.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Change {
@@ -1822,12 +1962,22 @@ pub struct SetCountryRouteRequest {
     #[prost(string, tag = "3")]
     pub policy: ::prost::alloc::string::String,
 }
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListCountryRoutesRequest {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListCountryRoutesRequest {
+    /// The size of a page: at most 10,000, and 0 for no limit.
+    #[prost(uint32, tag = "1")]
+    pub limit: u32,
+    /// `next_page_token` of the previous page.
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListCountryRoutesResponse {
     #[prost(message, repeated, tag = "1")]
     pub items: ::prost::alloc::vec::Vec<CountryRoute>,
+    /// Empty on the last page.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DeleteCountryRouteRequest {
@@ -1964,6 +2114,12 @@ pub struct ListTrunkHealthRequest {
     /// Only trunks with these ids. Empty for all monitored trunks.
     #[prost(string, repeated, tag = "1")]
     pub trunk_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The size of a page: at most 10,000, and 0 for no limit.
+    #[prost(uint32, tag = "2")]
+    pub limit: u32,
+    /// `next_page_token` of the previous page.
+    #[prost(string, tag = "3")]
+    pub page_token: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListTrunkHealthResponse {
@@ -1973,6 +2129,9 @@ pub struct ListTrunkHealthResponse {
     /// The number of nodes that did not answer. Their items are missing.
     #[prost(uint32, tag = "2")]
     pub unreachable_nodes: u32,
+    /// Empty on the last page.
+    #[prost(string, tag = "3")]
+    pub next_page_token: ::prost::alloc::string::String,
 }
 /// An outbound trunk, as one gateway sees it.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -2187,8 +2346,15 @@ pub struct ClusterRepairResponse {
     #[prost(uint64, repeated, tag = "2")]
     pub unreached: ::prost::alloc::vec::Vec<u64>,
 }
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListAgentsRequest {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListAgentsRequest {
+    /// The workers and jobs of a page together: at most 10,000, and 0 for no limit. All workers precede the jobs.
+    #[prost(uint32, tag = "1")]
+    pub limit: u32,
+    /// `next_page_token` of the previous page.
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListAgentsResponse {
     #[prost(message, repeated, tag = "1")]
@@ -2199,6 +2365,9 @@ pub struct ListAgentsResponse {
     /// The number of nodes that did not answer. The jobs of their rooms are missing.
     #[prost(uint32, tag = "3")]
     pub unreachable_nodes: u32,
+    /// Empty on the last page.
+    #[prost(string, tag = "4")]
+    pub next_page_token: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct AgentWorker {
@@ -3145,6 +3314,31 @@ pub mod admin_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "Watch"));
+            self.inner.server_streaming(req, path, codec).await
+        }
+        /// Streams the events of the calls of all nodes. A client can resume at any node, and is told when events are lost.
+        pub async fn watch_calls(
+            &mut self,
+            request: impl tonic::IntoRequest<super::WatchCallsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<tonic::codec::Streaming<super::WatchCallsResponse>>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/WatchCalls",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "WatchCalls"));
             self.inner.server_streaming(req, path, codec).await
         }
         /// Returns the cluster's state as this node sees it.

@@ -1716,6 +1716,816 @@ pub mod forward_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CopyRecordsRequest {
+    #[prost(message, repeated, tag = "1")]
+    pub entries: ::prost::alloc::vec::Vec<RecordEntry>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CopyRecordsReply {}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct KnownCalls {
+    #[prost(message, repeated, tag = "1")]
+    pub calls: ::prost::alloc::vec::Vec<RecordKey>,
+}
+/// Names a call. Neither part changes when the call moves to another node.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RecordKey {
+    #[prost(uint64, tag = "1")]
+    pub started_unix_nanos: u64,
+    #[prost(string, tag = "2")]
+    pub call_id: ::prost::alloc::string::String,
+}
+/// One change of a database. Applying it again changes nothing.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RecordEntry {
+    #[prost(message, optional, tag = "1")]
+    pub writer: ::core::option::Option<RecordWriter>,
+    /// When the entry was written. It is also a sign of life of its writer.
+    #[prost(uint64, tag = "2")]
+    pub unix_nanos: u64,
+    /// The regions that may have the entry. Empty for all.
+    #[prost(string, repeated, tag = "3")]
+    pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether the entry belongs in PostgreSQL. Otherwise it belongs in the databases of its writer and of a second node.
+    #[prost(bool, tag = "13")]
+    pub is_for_postgres: bool,
+    /// An entry without a change is only a sign of life.
+    #[prost(oneof = "record_entry::Change", tags = "4, 5, 6, 7, 8, 9, 10, 11, 12")]
+    pub change: ::core::option::Option<record_entry::Change>,
+}
+/// Nested message and enum types in `RecordEntry`.
+pub mod record_entry {
+    /// An entry without a change is only a sign of life.
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Change {
+        /// An answered call that goes on.
+        #[prost(message, tag = "4")]
+        Opened(super::StoredRecord),
+        /// A call that goes on in another process.
+        #[prost(message, tag = "5")]
+        HandedOver(super::RecordKey),
+        #[prost(message, tag = "6")]
+        Ended(super::StoredRecord),
+        /// A call that was refused at once.
+        #[prost(message, tag = "7")]
+        Refused(super::StoredRecord),
+        #[prost(message, tag = "8")]
+        Trace(super::StoredTrace),
+        #[prost(message, tag = "9")]
+        Peak(super::StoredPeak),
+        /// The number whose calls are erased, without a leading "+".
+        #[prost(string, tag = "10")]
+        ErasedNumber(::prost::alloc::string::String),
+        #[prost(message, tag = "11")]
+        Recording(super::StoredRecording),
+        /// The id of a recording that was deleted.
+        #[prost(string, tag = "12")]
+        DeletedRecording(::prost::alloc::string::String),
+    }
+}
+/// The process that wrote an entry.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RecordWriter {
+    #[prost(uint64, tag = "1")]
+    pub node_id: u64,
+    #[prost(string, tag = "2")]
+    pub region: ::prost::alloc::string::String,
+    /// The random id of the node's database. It changes when the node loses that database.
+    #[prost(uint64, tag = "3")]
+    pub origin: u64,
+    /// Random for each start.
+    #[prost(uint64, tag = "4")]
+    pub process: u64,
+}
+/// The fields are those of `CallRecord` in the crate `call-log`. Empty texts and zero times stand for absent ones.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct StoredRecord {
+    #[prost(string, tag = "1")]
+    pub call_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub sip_call_id: ::prost::alloc::string::String,
+    #[prost(bool, tag = "3")]
+    pub is_outbound: bool,
+    #[prost(string, tag = "4")]
+    pub from: ::prost::alloc::string::String,
+    #[prost(string, tag = "5")]
+    pub to: ::prost::alloc::string::String,
+    #[prost(string, tag = "6")]
+    pub source: ::prost::alloc::string::String,
+    #[prost(string, tag = "7")]
+    pub transport: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "8")]
+    pub started_unix_nanos: u64,
+    #[prost(uint64, tag = "9")]
+    pub ringing_unix_nanos: u64,
+    #[prost(uint64, tag = "10")]
+    pub answered_unix_nanos: u64,
+    #[prost(uint64, tag = "11")]
+    pub ended_unix_nanos: u64,
+    #[prost(uint32, tag = "12")]
+    pub final_status: u32,
+    #[prost(string, tag = "13")]
+    pub reason: ::prost::alloc::string::String,
+    #[prost(string, tag = "14")]
+    pub peer_reason: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "15")]
+    pub verdict: ::core::option::Option<StoredVerdict>,
+    #[prost(string, tag = "16")]
+    pub room: ::prost::alloc::string::String,
+    #[prost(string, tag = "17")]
+    pub identity: ::prost::alloc::string::String,
+    #[prost(string, tag = "18")]
+    pub codec: ::prost::alloc::string::String,
+    #[prost(string, tag = "19")]
+    pub media_encryption: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "20")]
+    pub media: ::core::option::Option<StoredMedia>,
+    #[prost(string, repeated, tag = "21")]
+    pub notices: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, repeated, tag = "22")]
+    pub former_sip_call_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(message, optional, tag = "23")]
+    pub details: ::core::option::Option<StoredDetails>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StoredVerdict {
+    #[prost(string, tag = "1")]
+    pub code: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub trunk_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub account_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub rule_id: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "5")]
+    pub revision: u64,
+    /// The keyed hash of the dialled PIN. Empty if the caller skipped it, and absent if the caller was not asked.
+    #[prost(bytes = "bytes", optional, tag = "6")]
+    pub pin: ::core::option::Option<::prost::bytes::Bytes>,
+    #[prost(bool, tag = "7")]
+    pub is_private: bool,
+}
+#[derive(Clone, Copy, PartialEq, ::prost::Message)]
+pub struct StoredMedia {
+    #[prost(uint64, tag = "1")]
+    pub packets_received: u64,
+    #[prost(uint64, tag = "2")]
+    pub packets_lost: u64,
+    #[prost(float, tag = "3")]
+    pub jitter_ms: f32,
+    #[prost(uint64, tag = "4")]
+    pub packets_sent: u64,
+    #[prost(uint64, tag = "5")]
+    pub octets_received: u64,
+    #[prost(uint64, tag = "6")]
+    pub octets_sent: u64,
+    #[prost(uint64, tag = "7")]
+    pub underruns: u64,
+    #[prost(uint64, tag = "8")]
+    pub digits: u64,
+    #[prost(float, tag = "9")]
+    pub mos: f32,
+    #[prost(float, optional, tag = "10")]
+    pub level_dbov: ::core::option::Option<f32>,
+    #[prost(uint64, tag = "11")]
+    pub packets_foreign: u64,
+    #[prost(uint64, tag = "12")]
+    pub packets_refused: u64,
+    #[prost(uint64, tag = "13")]
+    pub packets_after_end: u64,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct StoredDetails {
+    #[prost(string, tag = "1")]
+    pub from_uri: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub to_uri: ::prost::alloc::string::String,
+    #[prost(bool, tag = "3")]
+    pub is_number_hidden: bool,
+    #[prost(string, tag = "4")]
+    pub country: ::prost::alloc::string::String,
+    #[prost(string, tag = "5")]
+    pub api_key: ::prost::alloc::string::String,
+    #[prost(string, tag = "6")]
+    pub agent: ::prost::alloc::string::String,
+    #[prost(uint64, optional, tag = "7")]
+    pub first_word_nanos: ::core::option::Option<u64>,
+    #[prost(string, repeated, tag = "8")]
+    pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(message, repeated, tag = "9")]
+    pub attempts: ::prost::alloc::vec::Vec<StoredStep>,
+    #[prost(message, repeated, tag = "10")]
+    pub transfers: ::prost::alloc::vec::Vec<StoredStep>,
+    #[prost(btree_map = "string, string", tag = "11")]
+    pub attributes: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        ::prost::alloc::string::String,
+    >,
+    #[prost(message, optional, tag = "12")]
+    pub sent_quality: ::core::option::Option<StoredSentQuality>,
+    #[prost(message, repeated, tag = "13")]
+    pub quality: ::prost::alloc::vec::Vec<StoredQualitySample>,
+}
+/// An attempt or a transfer.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StoredStep {
+    #[prost(uint64, tag = "1")]
+    pub started_unix_nanos: u64,
+    #[prost(string, tag = "2")]
+    pub target: ::prost::alloc::string::String,
+    #[prost(uint32, tag = "3")]
+    pub status: u32,
+}
+#[derive(Clone, Copy, PartialEq, ::prost::Message)]
+pub struct StoredSentQuality {
+    #[prost(uint64, tag = "1")]
+    pub packets_lost: u64,
+    #[prost(float, tag = "2")]
+    pub jitter_ms: f32,
+    #[prost(float, optional, tag = "3")]
+    pub round_trip_ms: ::core::option::Option<f32>,
+    #[prost(float, tag = "4")]
+    pub mos: f32,
+}
+#[derive(Clone, Copy, PartialEq, ::prost::Message)]
+pub struct StoredQualitySample {
+    #[prost(uint64, tag = "1")]
+    pub offset_millis: u64,
+    #[prost(message, optional, tag = "2")]
+    pub received: ::core::option::Option<StoredImpairment>,
+    #[prost(message, optional, tag = "3")]
+    pub sent: ::core::option::Option<StoredImpairment>,
+}
+#[derive(Clone, Copy, PartialEq, ::prost::Message)]
+pub struct StoredImpairment {
+    #[prost(float, tag = "1")]
+    pub loss: f32,
+    #[prost(float, tag = "2")]
+    pub jitter_ms: f32,
+}
+/// The SIP trace of an ended call.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StoredTrace {
+    #[prost(message, optional, tag = "1")]
+    pub call: ::core::option::Option<RecordKey>,
+    #[prost(bool, tag = "2")]
+    pub has_failed: bool,
+    /// `StoredTraceEntries`, compressed as one LZ4 block after its length in four octets, least significant first.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub compressed: ::prost::bytes::Bytes,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct StoredTraceEntries {
+    #[prost(message, repeated, tag = "1")]
+    pub entries: ::prost::alloc::vec::Vec<StoredTraceEntry>,
+    #[prost(uint32, tag = "2")]
+    pub left_out: u32,
+}
+/// A SIP message or a media event.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct StoredTraceEntry {
+    #[prost(uint64, tag = "1")]
+    pub unix_nanos: u64,
+    /// "received" or "sent" for a message, and else the kind of the media event, as in the Admin API.
+    #[prost(string, tag = "2")]
+    pub kind: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub local: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub remote: ::prost::alloc::string::String,
+    /// Of a message.
+    #[prost(string, tag = "5")]
+    pub transport: ::prost::alloc::string::String,
+    #[prost(bytes = "bytes", tag = "6")]
+    pub octets: ::prost::bytes::Bytes,
+    #[prost(bool, tag = "7")]
+    pub is_retransmission: bool,
+    /// Of "agreed".
+    #[prost(string, tag = "8")]
+    pub codec: ::prost::alloc::string::String,
+    #[prost(string, tag = "9")]
+    pub direction: ::prost::alloc::string::String,
+    #[prost(bool, tag = "10")]
+    pub is_encrypted: bool,
+    /// Of "closed" and "after-end".
+    #[prost(message, optional, tag = "11")]
+    pub numbers: ::core::option::Option<StoredMedia>,
+}
+/// The most answered calls that one group had at once at the writer, so far in the entry's minute.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StoredPeak {
+    #[prost(string, tag = "1")]
+    pub dimension: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub key: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub trunk_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub direction: ::prost::alloc::string::String,
+    #[prost(uint32, tag = "5")]
+    pub calls: u32,
+}
+/// An entry of the index of recordings.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StoredRecording {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub room: ::prost::alloc::string::String,
+    /// Empty for the recording of a whole room.
+    #[prost(string, tag = "3")]
+    pub call_id: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "4")]
+    pub started_unix_nanos: u64,
+    /// The entry in the recorder's own form.
+    #[prost(string, tag = "5")]
+    pub json: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FiguresRequest {
+    /// As `by` of GetCallStats, or "all".
+    #[prost(string, tag = "1")]
+    pub dimension: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub since_unix_seconds: u64,
+    #[prost(uint64, tag = "3")]
+    pub until_unix_seconds: u64,
+    #[prost(uint64, tag = "4")]
+    pub step_seconds: u64,
+    #[prost(string, tag = "5")]
+    pub trunk_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "6")]
+    pub direction: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct FiguresReply {
+    /// The origin of the node's own records.
+    #[prost(uint64, tag = "1")]
+    pub origin: u64,
+    #[prost(message, repeated, tag = "2")]
+    pub rows: ::prost::alloc::vec::Vec<FiguresRow>,
+    /// Why rows may be missing.
+    #[prost(string, repeated, tag = "3")]
+    pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// The sums of one group in one step, for the records of one origin.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct FiguresRow {
+    #[prost(uint64, tag = "1")]
+    pub origin: u64,
+    #[prost(string, tag = "2")]
+    pub key: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "3")]
+    pub start_unix_seconds: u64,
+    /// In the order of the columns of the table `figures`.
+    #[prost(sint64, repeated, tag = "4")]
+    pub sums: ::prost::alloc::vec::Vec<i64>,
+    /// The peak in each minute or hour, by its beginning in Unix seconds.
+    #[prost(btree_map = "uint64, uint32", tag = "5")]
+    pub peaks: ::prost::alloc::collections::BTreeMap<u64, u32>,
+}
+/// Generated client implementations.
+pub mod records_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    #[derive(Debug, Clone)]
+    pub struct RecordsClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl RecordsClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> RecordsClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> RecordsClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            RecordsClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Keeps copies of another node's entries. Answers when they are on disk.
+        pub async fn copy(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CopyRecordsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CopyRecordsReply>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Records/Copy",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Records", "Copy"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Says which of some calls are live at this node, or have a record there.
+        pub async fn known(
+            &mut self,
+            request: impl tonic::IntoRequest<super::KnownCalls>,
+        ) -> std::result::Result<tonic::Response<super::KnownCalls>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Records/Known",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Records", "Known"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns the figures in this node's own database, those of its copies too.
+        pub async fn figures(
+            &mut self,
+            request: impl tonic::IntoRequest<super::FiguresRequest>,
+        ) -> std::result::Result<tonic::Response<super::FiguresReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Records/Figures",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Records", "Figures"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod records_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with RecordsServer.
+    #[async_trait]
+    pub trait Records: std::marker::Send + std::marker::Sync + 'static {
+        /// Keeps copies of another node's entries. Answers when they are on disk.
+        async fn copy(
+            &self,
+            request: tonic::Request<super::CopyRecordsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CopyRecordsReply>,
+            tonic::Status,
+        >;
+        /// Says which of some calls are live at this node, or have a record there.
+        async fn known(
+            &self,
+            request: tonic::Request<super::KnownCalls>,
+        ) -> std::result::Result<tonic::Response<super::KnownCalls>, tonic::Status>;
+        /// Returns the figures in this node's own database, those of its copies too.
+        async fn figures(
+            &self,
+            request: tonic::Request<super::FiguresRequest>,
+        ) -> std::result::Result<tonic::Response<super::FiguresReply>, tonic::Status>;
+    }
+    #[derive(Debug)]
+    pub struct RecordsServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> RecordsServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for RecordsServer<T>
+    where
+        T: Records,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/tandem.internal.v1.Records/Copy" => {
+                    #[allow(non_camel_case_types)]
+                    struct CopySvc<T: Records>(pub Arc<T>);
+                    impl<
+                        T: Records,
+                    > tonic::server::UnaryService<super::CopyRecordsRequest>
+                    for CopySvc<T> {
+                        type Response = super::CopyRecordsReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::CopyRecordsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Records>::copy(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CopySvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Records/Known" => {
+                    #[allow(non_camel_case_types)]
+                    struct KnownSvc<T: Records>(pub Arc<T>);
+                    impl<T: Records> tonic::server::UnaryService<super::KnownCalls>
+                    for KnownSvc<T> {
+                        type Response = super::KnownCalls;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::KnownCalls>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Records>::known(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = KnownSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Records/Figures" => {
+                    #[allow(non_camel_case_types)]
+                    struct FiguresSvc<T: Records>(pub Arc<T>);
+                    impl<T: Records> tonic::server::UnaryService<super::FiguresRequest>
+                    for FiguresSvc<T> {
+                        type Response = super::FiguresReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::FiguresRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Records>::figures(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = FiguresSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for RecordsServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "tandem.internal.v1.Records";
+    impl<T> tonic::server::NamedService for RecordsServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
 /// The process that has the calls.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CopySource {
@@ -1967,7 +2777,7 @@ pub struct SavedPhone {
     #[prost(fixed64, repeated, tag = "3")]
     pub others: ::prost::alloc::vec::Vec<u64>,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SavedRecord {
     #[prost(uint64, tag = "1")]
     pub started_unix_nanos: u64,
@@ -1990,6 +2800,11 @@ pub struct SavedRecord {
     pub notices: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(string, repeated, tag = "10")]
     pub former_sip_call_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(uint64, optional, tag = "11")]
+    pub ringing_unix_nanos: ::core::option::Option<u64>,
+    /// Absent in the copies of earlier releases. Without the residency, which SavedCall has.
+    #[prost(message, optional, tag = "12")]
+    pub details: ::core::option::Option<StoredDetails>,
 }
 /// RFC 3261 §12.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -3461,7 +4276,7 @@ pub struct AgentSettings {
 pub struct RoomNotice {
     #[prost(
         oneof = "room_notice::Notice",
-        tags = "1, 2, 40, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 45"
+        tags = "1, 2, 40, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 45"
     )]
     pub notice: ::core::option::Option<room_notice::Notice>,
 }
@@ -3504,6 +4319,9 @@ pub mod room_notice {
         Packet(super::Packet),
         #[prost(message, tag = "12")]
         IdentityTaken(super::Done),
+        /// The agent with this name publishes audio in the room. The name may be empty.
+        #[prost(string, tag = "13")]
+        Agent(::prost::alloc::string::String),
         /// The room continues on this node. Audio flows on the present path until the caller has entered there.
         #[prost(message, tag = "45")]
         Moved(super::Elsewhere),
@@ -6864,816 +7682,6 @@ pub mod nodes_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "tandem.internal.v1.Nodes";
     impl<T> tonic::server::NamedService for NodesServer<T> {
-        const NAME: &'static str = SERVICE_NAME;
-    }
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct CopyRecordsRequest {
-    #[prost(message, repeated, tag = "1")]
-    pub entries: ::prost::alloc::vec::Vec<RecordEntry>,
-}
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct CopyRecordsReply {}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct KnownCalls {
-    #[prost(message, repeated, tag = "1")]
-    pub calls: ::prost::alloc::vec::Vec<RecordKey>,
-}
-/// Names a call. Neither part changes when the call moves to another node.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RecordKey {
-    #[prost(uint64, tag = "1")]
-    pub started_unix_nanos: u64,
-    #[prost(string, tag = "2")]
-    pub call_id: ::prost::alloc::string::String,
-}
-/// One change of a database. Applying it again changes nothing.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct RecordEntry {
-    #[prost(message, optional, tag = "1")]
-    pub writer: ::core::option::Option<RecordWriter>,
-    /// When the entry was written. It is also a sign of life of its writer.
-    #[prost(uint64, tag = "2")]
-    pub unix_nanos: u64,
-    /// The regions that may have the entry. Empty for all.
-    #[prost(string, repeated, tag = "3")]
-    pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Whether the entry belongs in PostgreSQL. Otherwise it belongs in the databases of its writer and of a second node.
-    #[prost(bool, tag = "13")]
-    pub is_for_postgres: bool,
-    /// An entry without a change is only a sign of life.
-    #[prost(oneof = "record_entry::Change", tags = "4, 5, 6, 7, 8, 9, 10, 11, 12")]
-    pub change: ::core::option::Option<record_entry::Change>,
-}
-/// Nested message and enum types in `RecordEntry`.
-pub mod record_entry {
-    /// An entry without a change is only a sign of life.
-    #[derive(Clone, PartialEq, ::prost::Oneof)]
-    pub enum Change {
-        /// An answered call that goes on.
-        #[prost(message, tag = "4")]
-        Opened(super::StoredRecord),
-        /// A call that goes on in another process.
-        #[prost(message, tag = "5")]
-        HandedOver(super::RecordKey),
-        #[prost(message, tag = "6")]
-        Ended(super::StoredRecord),
-        /// A call that was refused at once.
-        #[prost(message, tag = "7")]
-        Refused(super::StoredRecord),
-        #[prost(message, tag = "8")]
-        Trace(super::StoredTrace),
-        #[prost(message, tag = "9")]
-        Peak(super::StoredPeak),
-        /// The number whose calls are erased, without a leading "+".
-        #[prost(string, tag = "10")]
-        ErasedNumber(::prost::alloc::string::String),
-        #[prost(message, tag = "11")]
-        Recording(super::StoredRecording),
-        /// The id of a recording that was deleted.
-        #[prost(string, tag = "12")]
-        DeletedRecording(::prost::alloc::string::String),
-    }
-}
-/// The process that wrote an entry.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RecordWriter {
-    #[prost(uint64, tag = "1")]
-    pub node_id: u64,
-    #[prost(string, tag = "2")]
-    pub region: ::prost::alloc::string::String,
-    /// The random id of the node's database. It changes when the node loses that database.
-    #[prost(uint64, tag = "3")]
-    pub origin: u64,
-    /// Random for each start.
-    #[prost(uint64, tag = "4")]
-    pub process: u64,
-}
-/// The fields are those of `CallRecord` in the crate `call-log`. Empty texts and zero times stand for absent ones.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct StoredRecord {
-    #[prost(string, tag = "1")]
-    pub call_id: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub sip_call_id: ::prost::alloc::string::String,
-    #[prost(bool, tag = "3")]
-    pub is_outbound: bool,
-    #[prost(string, tag = "4")]
-    pub from: ::prost::alloc::string::String,
-    #[prost(string, tag = "5")]
-    pub to: ::prost::alloc::string::String,
-    #[prost(string, tag = "6")]
-    pub source: ::prost::alloc::string::String,
-    #[prost(string, tag = "7")]
-    pub transport: ::prost::alloc::string::String,
-    #[prost(uint64, tag = "8")]
-    pub started_unix_nanos: u64,
-    #[prost(uint64, tag = "9")]
-    pub ringing_unix_nanos: u64,
-    #[prost(uint64, tag = "10")]
-    pub answered_unix_nanos: u64,
-    #[prost(uint64, tag = "11")]
-    pub ended_unix_nanos: u64,
-    #[prost(uint32, tag = "12")]
-    pub final_status: u32,
-    #[prost(string, tag = "13")]
-    pub reason: ::prost::alloc::string::String,
-    #[prost(string, tag = "14")]
-    pub peer_reason: ::prost::alloc::string::String,
-    #[prost(message, optional, tag = "15")]
-    pub verdict: ::core::option::Option<StoredVerdict>,
-    #[prost(string, tag = "16")]
-    pub room: ::prost::alloc::string::String,
-    #[prost(string, tag = "17")]
-    pub identity: ::prost::alloc::string::String,
-    #[prost(string, tag = "18")]
-    pub codec: ::prost::alloc::string::String,
-    #[prost(string, tag = "19")]
-    pub media_encryption: ::prost::alloc::string::String,
-    #[prost(message, optional, tag = "20")]
-    pub media: ::core::option::Option<StoredMedia>,
-    #[prost(string, repeated, tag = "21")]
-    pub notices: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(string, repeated, tag = "22")]
-    pub former_sip_call_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(message, optional, tag = "23")]
-    pub details: ::core::option::Option<StoredDetails>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct StoredVerdict {
-    #[prost(string, tag = "1")]
-    pub code: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub trunk_id: ::prost::alloc::string::String,
-    #[prost(string, tag = "3")]
-    pub account_id: ::prost::alloc::string::String,
-    #[prost(string, tag = "4")]
-    pub rule_id: ::prost::alloc::string::String,
-    #[prost(uint64, tag = "5")]
-    pub revision: u64,
-    /// The keyed hash of the dialled PIN. Empty if the caller skipped it, and absent if the caller was not asked.
-    #[prost(bytes = "bytes", optional, tag = "6")]
-    pub pin: ::core::option::Option<::prost::bytes::Bytes>,
-    #[prost(bool, tag = "7")]
-    pub is_private: bool,
-}
-#[derive(Clone, Copy, PartialEq, ::prost::Message)]
-pub struct StoredMedia {
-    #[prost(uint64, tag = "1")]
-    pub packets_received: u64,
-    #[prost(uint64, tag = "2")]
-    pub packets_lost: u64,
-    #[prost(float, tag = "3")]
-    pub jitter_ms: f32,
-    #[prost(uint64, tag = "4")]
-    pub packets_sent: u64,
-    #[prost(uint64, tag = "5")]
-    pub octets_received: u64,
-    #[prost(uint64, tag = "6")]
-    pub octets_sent: u64,
-    #[prost(uint64, tag = "7")]
-    pub underruns: u64,
-    #[prost(uint64, tag = "8")]
-    pub digits: u64,
-    #[prost(float, tag = "9")]
-    pub mos: f32,
-    #[prost(float, optional, tag = "10")]
-    pub level_dbov: ::core::option::Option<f32>,
-    #[prost(uint64, tag = "11")]
-    pub packets_foreign: u64,
-    #[prost(uint64, tag = "12")]
-    pub packets_refused: u64,
-    #[prost(uint64, tag = "13")]
-    pub packets_after_end: u64,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct StoredDetails {
-    #[prost(string, tag = "1")]
-    pub from_uri: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub to_uri: ::prost::alloc::string::String,
-    #[prost(bool, tag = "3")]
-    pub is_number_hidden: bool,
-    #[prost(string, tag = "4")]
-    pub country: ::prost::alloc::string::String,
-    #[prost(string, tag = "5")]
-    pub api_key: ::prost::alloc::string::String,
-    #[prost(string, tag = "6")]
-    pub agent: ::prost::alloc::string::String,
-    #[prost(uint64, optional, tag = "7")]
-    pub first_word_nanos: ::core::option::Option<u64>,
-    #[prost(string, repeated, tag = "8")]
-    pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(message, repeated, tag = "9")]
-    pub attempts: ::prost::alloc::vec::Vec<StoredStep>,
-    #[prost(message, repeated, tag = "10")]
-    pub transfers: ::prost::alloc::vec::Vec<StoredStep>,
-    #[prost(btree_map = "string, string", tag = "11")]
-    pub attributes: ::prost::alloc::collections::BTreeMap<
-        ::prost::alloc::string::String,
-        ::prost::alloc::string::String,
-    >,
-    #[prost(message, optional, tag = "12")]
-    pub sent_quality: ::core::option::Option<StoredSentQuality>,
-    #[prost(message, repeated, tag = "13")]
-    pub quality: ::prost::alloc::vec::Vec<StoredQualitySample>,
-}
-/// An attempt or a transfer.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct StoredStep {
-    #[prost(uint64, tag = "1")]
-    pub started_unix_nanos: u64,
-    #[prost(string, tag = "2")]
-    pub target: ::prost::alloc::string::String,
-    #[prost(uint32, tag = "3")]
-    pub status: u32,
-}
-#[derive(Clone, Copy, PartialEq, ::prost::Message)]
-pub struct StoredSentQuality {
-    #[prost(uint64, tag = "1")]
-    pub packets_lost: u64,
-    #[prost(float, tag = "2")]
-    pub jitter_ms: f32,
-    #[prost(float, optional, tag = "3")]
-    pub round_trip_ms: ::core::option::Option<f32>,
-    #[prost(float, tag = "4")]
-    pub mos: f32,
-}
-#[derive(Clone, Copy, PartialEq, ::prost::Message)]
-pub struct StoredQualitySample {
-    #[prost(uint64, tag = "1")]
-    pub offset_millis: u64,
-    #[prost(message, optional, tag = "2")]
-    pub received: ::core::option::Option<StoredImpairment>,
-    #[prost(message, optional, tag = "3")]
-    pub sent: ::core::option::Option<StoredImpairment>,
-}
-#[derive(Clone, Copy, PartialEq, ::prost::Message)]
-pub struct StoredImpairment {
-    #[prost(float, tag = "1")]
-    pub loss: f32,
-    #[prost(float, tag = "2")]
-    pub jitter_ms: f32,
-}
-/// The SIP trace of an ended call.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct StoredTrace {
-    #[prost(message, optional, tag = "1")]
-    pub call: ::core::option::Option<RecordKey>,
-    #[prost(bool, tag = "2")]
-    pub has_failed: bool,
-    /// `StoredTraceEntries`, compressed as one LZ4 block after its length in four octets, least significant first.
-    #[prost(bytes = "bytes", tag = "3")]
-    pub compressed: ::prost::bytes::Bytes,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct StoredTraceEntries {
-    #[prost(message, repeated, tag = "1")]
-    pub entries: ::prost::alloc::vec::Vec<StoredTraceEntry>,
-    #[prost(uint32, tag = "2")]
-    pub left_out: u32,
-}
-/// A SIP message or a media event.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct StoredTraceEntry {
-    #[prost(uint64, tag = "1")]
-    pub unix_nanos: u64,
-    /// "received" or "sent" for a message, and else the kind of the media event, as in the Admin API.
-    #[prost(string, tag = "2")]
-    pub kind: ::prost::alloc::string::String,
-    #[prost(string, tag = "3")]
-    pub local: ::prost::alloc::string::String,
-    #[prost(string, tag = "4")]
-    pub remote: ::prost::alloc::string::String,
-    /// Of a message.
-    #[prost(string, tag = "5")]
-    pub transport: ::prost::alloc::string::String,
-    #[prost(bytes = "bytes", tag = "6")]
-    pub octets: ::prost::bytes::Bytes,
-    #[prost(bool, tag = "7")]
-    pub is_retransmission: bool,
-    /// Of "agreed".
-    #[prost(string, tag = "8")]
-    pub codec: ::prost::alloc::string::String,
-    #[prost(string, tag = "9")]
-    pub direction: ::prost::alloc::string::String,
-    #[prost(bool, tag = "10")]
-    pub is_encrypted: bool,
-    /// Of "closed" and "after-end".
-    #[prost(message, optional, tag = "11")]
-    pub numbers: ::core::option::Option<StoredMedia>,
-}
-/// The most answered calls that one group had at once at the writer, so far in the entry's minute.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct StoredPeak {
-    #[prost(string, tag = "1")]
-    pub dimension: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub key: ::prost::alloc::string::String,
-    #[prost(string, tag = "3")]
-    pub trunk_id: ::prost::alloc::string::String,
-    #[prost(string, tag = "4")]
-    pub direction: ::prost::alloc::string::String,
-    #[prost(uint32, tag = "5")]
-    pub calls: u32,
-}
-/// An entry of the index of recordings.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct StoredRecording {
-    #[prost(string, tag = "1")]
-    pub id: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub room: ::prost::alloc::string::String,
-    /// Empty for the recording of a whole room.
-    #[prost(string, tag = "3")]
-    pub call_id: ::prost::alloc::string::String,
-    #[prost(uint64, tag = "4")]
-    pub started_unix_nanos: u64,
-    /// The entry in the recorder's own form.
-    #[prost(string, tag = "5")]
-    pub json: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct FiguresRequest {
-    /// As `by` of GetCallStats, or "all".
-    #[prost(string, tag = "1")]
-    pub dimension: ::prost::alloc::string::String,
-    #[prost(uint64, tag = "2")]
-    pub since_unix_seconds: u64,
-    #[prost(uint64, tag = "3")]
-    pub until_unix_seconds: u64,
-    #[prost(uint64, tag = "4")]
-    pub step_seconds: u64,
-    #[prost(string, tag = "5")]
-    pub trunk_id: ::prost::alloc::string::String,
-    #[prost(string, tag = "6")]
-    pub direction: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct FiguresReply {
-    /// The origin of the node's own records.
-    #[prost(uint64, tag = "1")]
-    pub origin: u64,
-    #[prost(message, repeated, tag = "2")]
-    pub rows: ::prost::alloc::vec::Vec<FiguresRow>,
-    /// Why rows may be missing.
-    #[prost(string, repeated, tag = "3")]
-    pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-}
-/// The sums of one group in one step, for the records of one origin.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct FiguresRow {
-    #[prost(uint64, tag = "1")]
-    pub origin: u64,
-    #[prost(string, tag = "2")]
-    pub key: ::prost::alloc::string::String,
-    #[prost(uint64, tag = "3")]
-    pub start_unix_seconds: u64,
-    /// In the order of the columns of the table `figures`.
-    #[prost(sint64, repeated, tag = "4")]
-    pub sums: ::prost::alloc::vec::Vec<i64>,
-    /// The peak in each minute or hour, by its beginning in Unix seconds.
-    #[prost(btree_map = "uint64, uint32", tag = "5")]
-    pub peaks: ::prost::alloc::collections::BTreeMap<u64, u32>,
-}
-/// Generated client implementations.
-pub mod records_client {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-    )]
-    use tonic::codegen::*;
-    use tonic::codegen::http::Uri;
-    #[derive(Debug, Clone)]
-    pub struct RecordsClient<T> {
-        inner: tonic::client::Grpc<T>,
-    }
-    impl RecordsClient<tonic::transport::Channel> {
-        /// Attempt to create a new client by connecting to a given endpoint.
-        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
-        where
-            D: TryInto<tonic::transport::Endpoint>,
-            D::Error: Into<StdError>,
-        {
-            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
-            Ok(Self::new(conn))
-        }
-    }
-    impl<T> RecordsClient<T>
-    where
-        T: tonic::client::GrpcService<tonic::body::Body>,
-        T::Error: Into<StdError>,
-        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
-        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
-    {
-        pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
-            Self { inner }
-        }
-        pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
-            Self { inner }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> RecordsClient<InterceptedService<T, F>>
-        where
-            F: tonic::service::Interceptor,
-            T::ResponseBody: Default,
-            T: tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-                Response = http::Response<
-                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
-                >,
-            >,
-            <T as tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
-        {
-            RecordsClient::new(InterceptedService::new(inner, interceptor))
-        }
-        /// Compress requests with the given encoding.
-        ///
-        /// This requires the server to support it otherwise it might respond with an
-        /// error.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.send_compressed(encoding);
-            self
-        }
-        /// Enable decompressing responses.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.accept_compressed(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_decoding_message_size(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_encoding_message_size(limit);
-            self
-        }
-        /// Keeps copies of another node's entries. Answers when they are on disk.
-        pub async fn copy(
-            &mut self,
-            request: impl tonic::IntoRequest<super::CopyRecordsRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::CopyRecordsReply>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/tandem.internal.v1.Records/Copy",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("tandem.internal.v1.Records", "Copy"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Says which of some calls are live at this node, or have a record there.
-        pub async fn known(
-            &mut self,
-            request: impl tonic::IntoRequest<super::KnownCalls>,
-        ) -> std::result::Result<tonic::Response<super::KnownCalls>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/tandem.internal.v1.Records/Known",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("tandem.internal.v1.Records", "Known"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Returns the figures in this node's own database, those of its copies too.
-        pub async fn figures(
-            &mut self,
-            request: impl tonic::IntoRequest<super::FiguresRequest>,
-        ) -> std::result::Result<tonic::Response<super::FiguresReply>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/tandem.internal.v1.Records/Figures",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("tandem.internal.v1.Records", "Figures"));
-            self.inner.unary(req, path, codec).await
-        }
-    }
-}
-/// Generated server implementations.
-pub mod records_server {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-    )]
-    use tonic::codegen::*;
-    /// Generated trait containing gRPC methods that should be implemented for use with RecordsServer.
-    #[async_trait]
-    pub trait Records: std::marker::Send + std::marker::Sync + 'static {
-        /// Keeps copies of another node's entries. Answers when they are on disk.
-        async fn copy(
-            &self,
-            request: tonic::Request<super::CopyRecordsRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::CopyRecordsReply>,
-            tonic::Status,
-        >;
-        /// Says which of some calls are live at this node, or have a record there.
-        async fn known(
-            &self,
-            request: tonic::Request<super::KnownCalls>,
-        ) -> std::result::Result<tonic::Response<super::KnownCalls>, tonic::Status>;
-        /// Returns the figures in this node's own database, those of its copies too.
-        async fn figures(
-            &self,
-            request: tonic::Request<super::FiguresRequest>,
-        ) -> std::result::Result<tonic::Response<super::FiguresReply>, tonic::Status>;
-    }
-    #[derive(Debug)]
-    pub struct RecordsServer<T> {
-        inner: Arc<T>,
-        accept_compression_encodings: EnabledCompressionEncodings,
-        send_compression_encodings: EnabledCompressionEncodings,
-        max_decoding_message_size: Option<usize>,
-        max_encoding_message_size: Option<usize>,
-    }
-    impl<T> RecordsServer<T> {
-        pub fn new(inner: T) -> Self {
-            Self::from_arc(Arc::new(inner))
-        }
-        pub fn from_arc(inner: Arc<T>) -> Self {
-            Self {
-                inner,
-                accept_compression_encodings: Default::default(),
-                send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
-            }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> InterceptedService<Self, F>
-        where
-            F: tonic::service::Interceptor,
-        {
-            InterceptedService::new(Self::new(inner), interceptor)
-        }
-        /// Enable decompressing requests with the given encoding.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.accept_compression_encodings.enable(encoding);
-            self
-        }
-        /// Compress responses with the given encoding, if the client supports it.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.send_compression_encodings.enable(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.max_decoding_message_size = Some(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.max_encoding_message_size = Some(limit);
-            self
-        }
-    }
-    impl<T, B> tonic::codegen::Service<http::Request<B>> for RecordsServer<T>
-    where
-        T: Records,
-        B: Body + std::marker::Send + 'static,
-        B::Error: Into<StdError> + std::marker::Send + 'static,
-    {
-        type Response = http::Response<tonic::body::Body>;
-        type Error = std::convert::Infallible;
-        type Future = BoxFuture<Self::Response, Self::Error>;
-        fn poll_ready(
-            &mut self,
-            _cx: &mut Context<'_>,
-        ) -> Poll<std::result::Result<(), Self::Error>> {
-            Poll::Ready(Ok(()))
-        }
-        fn call(&mut self, req: http::Request<B>) -> Self::Future {
-            match req.uri().path() {
-                "/tandem.internal.v1.Records/Copy" => {
-                    #[allow(non_camel_case_types)]
-                    struct CopySvc<T: Records>(pub Arc<T>);
-                    impl<
-                        T: Records,
-                    > tonic::server::UnaryService<super::CopyRecordsRequest>
-                    for CopySvc<T> {
-                        type Response = super::CopyRecordsReply;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::CopyRecordsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Records>::copy(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = CopySvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/tandem.internal.v1.Records/Known" => {
-                    #[allow(non_camel_case_types)]
-                    struct KnownSvc<T: Records>(pub Arc<T>);
-                    impl<T: Records> tonic::server::UnaryService<super::KnownCalls>
-                    for KnownSvc<T> {
-                        type Response = super::KnownCalls;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::KnownCalls>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Records>::known(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = KnownSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/tandem.internal.v1.Records/Figures" => {
-                    #[allow(non_camel_case_types)]
-                    struct FiguresSvc<T: Records>(pub Arc<T>);
-                    impl<T: Records> tonic::server::UnaryService<super::FiguresRequest>
-                    for FiguresSvc<T> {
-                        type Response = super::FiguresReply;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::FiguresRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Records>::figures(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = FiguresSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                _ => {
-                    Box::pin(async move {
-                        let mut response = http::Response::new(
-                            tonic::body::Body::default(),
-                        );
-                        let headers = response.headers_mut();
-                        headers
-                            .insert(
-                                tonic::Status::GRPC_STATUS,
-                                (tonic::Code::Unimplemented as i32).into(),
-                            );
-                        headers
-                            .insert(
-                                http::header::CONTENT_TYPE,
-                                tonic::metadata::GRPC_CONTENT_TYPE,
-                            );
-                        Ok(response)
-                    })
-                }
-            }
-        }
-    }
-    impl<T> Clone for RecordsServer<T> {
-        fn clone(&self) -> Self {
-            let inner = self.inner.clone();
-            Self {
-                inner,
-                accept_compression_encodings: self.accept_compression_encodings,
-                send_compression_encodings: self.send_compression_encodings,
-                max_decoding_message_size: self.max_decoding_message_size,
-                max_encoding_message_size: self.max_encoding_message_size,
-            }
-        }
-    }
-    /// Generated gRPC service name
-    pub const SERVICE_NAME: &str = "tandem.internal.v1.Records";
-    impl<T> tonic::server::NamedService for RecordsServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
