@@ -89,3 +89,29 @@ tests:
       - {series: 'tandem_commit_seconds_bucket{job="tandem",instance="a",le="+Inf"}', values: 0+10x60}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+  # After an hour, four trunks get a fault each. The callees of `campaign` seldom answer, and `quiet` has too few calls to judge.
+  - interval: 1m
+    input_series:
+      - {series: 'tandem_call_attempts_total{job="tandem",trunk="failing",direction="outbound",outcome="answered"}', values: 0+10x60 600+6x40}
+      - {series: 'tandem_call_attempts_total{job="tandem",trunk="failing",direction="outbound",outcome="failed"}', values: 0x60 0+4x40}
+      - {series: 'tandem_call_attempts_total{job="tandem",trunk="blocked",direction="outbound",outcome="answered"}', values: 0+10x60 600x40}
+      - {series: 'tandem_call_attempts_total{job="tandem",trunk="blocked",direction="outbound",outcome="unanswered"}', values: 0x60 0+10x40}
+      - {series: 'tandem_call_attempts_total{job="tandem",trunk="campaign",direction="outbound",outcome="answered"}', values: 0+1x101}
+      - {series: 'tandem_call_attempts_total{job="tandem",trunk="campaign",direction="outbound",outcome="unanswered"}', values: 0+9x101}
+      - {series: 'tandem_call_attempts_total{job="tandem",trunk="quiet",direction="outbound",outcome="answered"}', values: 0x101}
+      - {series: 'tandem_call_attempts_total{job="tandem",trunk="quiet",direction="outbound",outcome="failed"}', values: 0+1x101}
+      - {series: 'tandem_call_pdd_seconds_bucket{job="tandem",trunk="slow",direction="outbound",le="6"}', values: 0+10x60 600+5x40}
+      - {series: 'tandem_call_pdd_seconds_bucket{job="tandem",trunk="slow",direction="outbound",le="10"}', values: 0+10x101}
+      - {series: 'tandem_call_pdd_seconds_bucket{job="tandem",trunk="slow",direction="outbound",le="+Inf"}', values: 0+10x101}
+      - {series: 'tandem_call_pdd_seconds_count{job="tandem",trunk="slow",direction="outbound"}', values: 0+10x101}
+      - {series: 'tandem_call_trunk_mos_bucket{job="tandem",trunk="lossy",direction="outbound",le="3.6"}', values: 0x60 0+5x40}
+      - {series: 'tandem_call_trunk_mos_count{job="tandem",trunk="lossy",direction="outbound"}', values: 0+10x101}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 59m, exp_samples: []}
+      - expr: count by (alertname, trunk) (ALERTS{alertstate="firing"})
+        eval_time: 90m
+        exp_samples:
+          - {labels: '{alertname="TandemTrunkCallsFail",trunk="failing"}', value: 1}
+          - {labels: '{alertname="TandemTrunkAnswersDrop",trunk="blocked"}', value: 1}
+          - {labels: '{alertname="TandemTrunkRingsLate",trunk="slow"}', value: 1}
+          - {labels: '{alertname="TandemTrunkPoorAudio",trunk="lossy"}', value: 1}

@@ -150,6 +150,46 @@ groups:
         annotations:
           summary: A trunk on {{ $labels.instance }} cannot register.
           description: "`tandem trunk health` shows the registrar's answer."
+      # The rules by trunk need 20 calls, so that one bad call of a quiet trunk raises no alert.
+      - alert: TandemTrunkCallsFail
+        expr: |
+          sum by (job, trunk, direction) (increase(tandem_call_attempts_total{outcome!="failed"}[15m]))
+          / (sum by (job, trunk, direction) (increase(tandem_call_attempts_total[15m])) >= 20) < 0.8
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: More than 20 % of the {{ $labels.direction }} calls of trunk {{ $labels.trunk }} fail (NER).
+          description: "`tandem call list` shows their reasons, and `tandem explain --call ID` the remedy."
+      # Compared with the trunk's own past, because a normal ASR may be 10 % or 100 %.
+      - alert: TandemTrunkAnswersDrop
+        expr: |
+          sum by (job, trunk, direction) (increase(tandem_call_attempts_total{outcome="answered"}[15m]))
+          / (sum by (job, trunk, direction) (increase(tandem_call_attempts_total[15m])) >= 20)
+          < 0.5 * sum by (job, trunk, direction) (increase(tandem_call_attempts_total{outcome="answered"}[1d]))
+          / sum by (job, trunk, direction) (increase(tandem_call_attempts_total[1d]))
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The {{ $labels.direction }} calls of trunk {{ $labels.trunk }} are answered half as often as usual (ASR).
+          description: Check the agents for inbound calls. For outbound calls, ask the provider whether your numbers are blocked.
+      - alert: TandemTrunkRingsLate
+        expr: |
+          histogram_quantile(0.9, sum by (job, trunk, direction, le) (rate(tandem_call_pdd_seconds_bucket[15m]))) > 6
+          and sum by (job, trunk, direction) (increase(tandem_call_pdd_seconds_count[15m])) >= 20
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: More than 10 % of the calls of trunk {{ $labels.trunk }} take over 6 s to ring (PDD).
+          description: "`tandem call trace ID` shows which response is late."
+      - alert: TandemTrunkPoorAudio
+        expr: |
+          sum by (job, trunk, direction) (increase(tandem_call_trunk_mos_bucket{le="3.6"}[15m]))
+          / (sum by (job, trunk, direction) (increase(tandem_call_trunk_mos_count[15m])) >= 20) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: More than 10 % of the calls of trunk {{ $labels.trunk }} have a MOS of 3.6 or less.
+          description: "`tandem call trace ID` shows the loss and jitter of a call."
       - alert: TandemPoorAudio
         expr: |
           sum by (job) (rate(tandem_call_mos_bucket{le="3.6"}[10m]))

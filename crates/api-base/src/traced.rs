@@ -12,7 +12,15 @@ pub async fn traced<T>(
 ) -> Result<T, ApiError> {
     let served = served.instrument(span.clone()).await;
     if let Err(error) = &served {
-        spans::request_failed(&span, error.code.name());
+        spans::failed(&span, error.code.name());
     }
     served
+}
+
+/// `ok`, or the name of the error's code.
+#[must_use]
+pub fn code_of<T>(served: &Result<T, ApiError>) -> &'static str {
+    served
+        .as_ref()
+        .map_or_else(|error| error.code.name(), |_| "ok")
 }

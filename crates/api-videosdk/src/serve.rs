@@ -15,10 +15,11 @@ use tandem_api_base::forward::Forwarder;
 use tandem_api_base::forward::other_nodes::is_unknown_call;
 use tandem_api_base::request::{RequestLimits, client_address, collected, header};
 use tandem_api_base::timeouts::{ANSWER_TIMEOUT, too_slow};
-use tandem_api_base::traced::traced;
+use tandem_api_base::traced::{code_of, traced};
 use tandem_api_base::{ApiError, Code, Handles};
 use tandem_api_livekit::EgressService;
 use tandem_model::IdSuffix;
+use tandem_telemetry::instruments::ApiRequest;
 use tandem_telemetry::spans::{self, TRACEPARENT};
 
 use crate::answer;
@@ -120,7 +121,10 @@ impl VideoSdk {
             let here = |call| self.serve_here(&name, call);
             let forwarder = &self.forwarder;
             let span = spans::request(header(&parts.headers, TRACEPARENT));
-            traced(span, forwarder.serve((SERVICE, &name), call, here)).await
+            let request = ApiRequest::begin(SERVICE, format!("{:?}", endpoint.operation));
+            let served = traced(span, forwarder.serve((SERVICE, &name), call, here)).await;
+            request.answered(code_of(&served));
+            served
         };
         let reply = tokio::time::timeout(timeout, answered)
             .await

@@ -14,6 +14,7 @@ mod command;
 mod config;
 mod edge;
 mod facts;
+mod figures;
 mod forwarders;
 mod gateway;
 mod login;

@@ -10,6 +10,7 @@ use tandem_sip_io::{CommandSender, Locals};
 use tandem_telemetry::instruments;
 
 use crate::command::{FailoverOrder, GatewayCommand, Order};
+use crate::figures::count_attempt;
 use crate::saved_call::{RingingCall, SKIPPED_REQUESTS, from_wire, outline};
 
 /// Passes the calls of failed processes to this node's gateway.
@@ -132,5 +133,6 @@ fn record_loss(coordination: &Coordination, record: CallRecord) {
     calls.resume(record);
     calls.end(&id, tandem_telemetry::now(), |record| {
         record.reason = Some(ReasonCode::NodeLost);
+        count_attempt(record);
     });
 }

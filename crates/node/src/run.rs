@@ -25,7 +25,7 @@ use tandem_node::config::{Config, sections};
 use tandem_rooms::RoomMover;
 use tandem_sip_io::{SipIo, Tls};
 use tandem_sip_proto::OwnPort;
-use tandem_telemetry::{LogConfig, LogFormat, instruments};
+use tandem_telemetry::{LogConfig, LogFormat, TraceExport, instruments};
 use tokio::task::JoinHandle;
 
 use self::media::MediaEngine;
@@ -59,7 +59,7 @@ pub(crate) fn run(config: &Config, mode: Mode) -> Result<()> {
     let logs = {
         // The exporter of spans connects by tasks of this runtime.
         let _entered = runtime.enter();
-        tandem_telemetry::init(&log_config(config)).context("telemetry")?
+        tandem_telemetry::init(&log_config(config)?).context("telemetry")?
     };
     raise_descriptor_limit();
     let outcome = runtime.block_on(serve(config, mode));
@@ -113,6 +113,7 @@ impl Node {
     /// Starts each part after those that it uses. SIP comes last, so that no call meets half a node.
     async fn start(config: &Config) -> Result<Self> {
         let metrics = instruments::install().context("metrics")?;
+        instruments::limit_trunks(config.telemetry.max_trunks);
         // Sounds and the cluster's certificates are read first, so that a bad file is reported before any write.
         let gateway = signalling::gateway_config(config)?;
         let credentials = Credentials::read(config)?;
@@ -340,19 +341,17 @@ impl Stop {
     }
 }
 
-fn log_config(config: &Config) -> LogConfig {
-    LogConfig {
+fn log_config(config: &Config) -> Result<LogConfig> {
+    let variable = |name: &str| Some(std::env::var_os(name)?.to_string_lossy().into_owned());
+    Ok(LogConfig {
         filter: config.telemetry.log.clone(),
         format: match config.telemetry.log_format {
             sections::LogFormat::Text => LogFormat::Text,
             sections::LogFormat::Json => LogFormat::Json,
         },
-        // The standard variable of OpenTelemetry, where an empty value counts as none.
-        otlp_endpoint: std::env::var("OTEL_EXPORTER_OTLP_ENDPOINT")
-            .ok()
-            .filter(|endpoint| !endpoint.is_empty()),
+        export: TraceExport::read(&variable)?,
         node_id: config.node.id,
-    }
+    })
 }
 
 /// Raises the limit of open files. A call takes two sockets, so the usual soft limit of 1,024 allows only 500 calls.

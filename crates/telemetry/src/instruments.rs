@@ -8,14 +8,17 @@ macro_rules! cached {
     }};
 }
 
+mod api;
 mod authentication;
 mod cluster;
 mod disk;
 mod failover;
 mod limits;
 mod phones;
+mod process;
 mod recordings;
 mod records;
+mod trunks;
 mod webhook;
 
 use std::time::Duration;
@@ -25,6 +28,7 @@ use metrics::{
 };
 use metrics_exporter_prometheus::{BuildError, Matcher, PrometheusBuilder, PrometheusHandle};
 
+pub use api::ApiRequest;
 pub use authentication::{auth_failed, locked_out};
 pub use cluster::{ClusterGauges, cluster};
 pub use disk::disk_free;
@@ -33,6 +37,7 @@ pub use limits::{api_limited, call_limited, connection_limited, new_destination}
 pub use phones::{phone_bindings, phone_registration, phone_subscriptions};
 pub use recordings::{recording_fault, recordings_active};
 pub use records::{records, records_failing, records_waiting};
+pub use trunks::{DEFAULT_MAX_TRUNKS, TrunkCall, TrunkSeries, limit_trunks};
 pub use webhook::{
     WebhookOutcome, webhook_backlog, webhook_copies, webhook_storage_failed, webhooks,
 };
@@ -105,7 +110,9 @@ impl MetricsPage {
     #[must_use]
     pub fn render(&self) -> String {
         self.upkeep();
-        self.0.render()
+        let mut page = self.0.render();
+        process::append_to(&mut page);
+        page
     }
 
     /// Sorts new observations into their buckets. Each observation takes memory until then, so call this every second:
@@ -128,6 +135,10 @@ pub fn install() -> Result<MetricsPage, BuildError> {
         .set_buckets_for_metric(name(RTP_JITTER), &JITTER_BUCKETS)?
         .set_buckets_for_metric(name(CALL_MOS), &MOS_BUCKETS)?
         .set_buckets_for_metric(name(CALL_LEVEL), &LEVEL_BUCKETS)?
+        .set_buckets_for_metric(name(api::DURATION), &api::DURATION_BUCKETS)?
+        .set_buckets_for_metric(name(trunks::PDD), &trunks::PDD_BUCKETS)?
+        .set_buckets_for_metric(name(trunks::DURATION), &trunks::DURATION_BUCKETS)?
+        .set_buckets_for_metric(name(trunks::MOS), &MOS_BUCKETS)?
         .install_recorder()?;
     describe();
     // Before the first call, the gauge shows 0 instead of being absent.
@@ -150,6 +161,9 @@ fn describe() {
     disk::describe();
     recordings::describe();
     records::describe();
+    api::describe();
+    process::describe();
+    trunks::describe();
     describe_gauge!(TASKS, Unit::Count, "Asynchronous tasks in this process");
 }
 

@@ -5,6 +5,7 @@
 //! appear in logs: wrap them in [`Private`]. Read [`instruments`] first.
 
 mod clock;
+mod export;
 mod filter;
 pub mod instruments;
 mod line;
@@ -13,6 +14,7 @@ mod private;
 pub mod spans;
 
 pub use clock::now;
+pub use export::{ExportError, TraceExport, VariableError};
 pub use filter::InvalidDirective;
 pub use logs::{LogConfig, LogError, LogFormat, Logs, init};
 pub use private::Private;

@@ -1,10 +1,6 @@
 use std::io;
 
-use opentelemetry::KeyValue;
 use opentelemetry::trace::TracerProvider as _;
-use opentelemetry_otlp::WithExportConfig as _;
-use opentelemetry_sdk::Resource;
-use opentelemetry_sdk::resource::EnvResourceDetector;
 use opentelemetry_sdk::trace::SdkTracerProvider;
 use tracing::Metadata;
 use tracing_subscriber::Layer as _;
@@ -12,6 +8,7 @@ use tracing_subscriber::filter::{LevelFilter, Targets, filter_fn};
 use tracing_subscriber::layer::SubscriberExt as _;
 use tracing_subscriber::util::{SubscriberInitExt as _, TryInitError};
 
+use crate::export::{ExportError, TraceExport, provider};
 use crate::filter::{InvalidDirective, targets};
 use crate::line::OneLine;
 use crate::spans;
@@ -20,14 +17,13 @@ use crate::spans;
 const FILTER_VARIABLE: &str = "RUST_LOG";
 
 /// Settings for logs and traces.
-#[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LogConfig {
     /// Log filter, such as `info` or `info,tandem_gateway=debug`. The variable `RUST_LOG` replaces it, unless that is empty.
     pub filter: String,
     /// Text or JSON.
     pub format: LogFormat,
-    /// OTLP/gRPC endpoint for spans; without it, none are exported.
-    pub otlp_endpoint: Option<String>,
+    /// The collector of spans; without it, none are exported.
+    pub export: Option<TraceExport>,
     /// This node's id, which the collector receives as `service.instance.id`.
     pub node_id: u64,
 }
@@ -55,7 +51,7 @@ pub enum LogError {
     },
     /// The exporter cannot be created.
     #[error("spans cannot be exported: {0}")]
-    Exporter(#[from] opentelemetry_otlp::ExporterBuildError),
+    Exporter(#[from] ExportError),
     /// Another logger is already installed.
     #[error(transparent)]
     Taken(#[from] TryInitError),
@@ -67,7 +63,7 @@ pub struct Logs {
     provider: Option<SdkTracerProvider>,
 }
 
-/// Starts logging to standard error. With an endpoint for spans, this must be called within the Tokio runtime that is to
+/// Starts logging to standard error. With a collector of spans, this must be called within the Tokio runtime that is to
 /// send them.
 ///
 /// # Errors
@@ -86,12 +82,12 @@ pub fn init(config: &LogConfig) -> Result<Logs, LogError> {
     // If the lines took spans too, every call would pay for them without an exporter.
     let filter = filter.with_target(spans::TARGET, LevelFilter::OFF);
     let registry = tracing_subscriber::registry().with(lines.with_filter(filter));
-    let Some(endpoint) = &config.otlp_endpoint else {
+    let Some(export) = &config.export else {
         // An absent layer would keep `tracing` from caching that no one wants a span or a debug line.
         registry.try_init()?;
         return Ok(Logs::default());
     };
-    let provider = provider(endpoint, config.node_id)?;
+    let provider = provider(export, config.node_id)?;
     let spans = tracing_opentelemetry::layer()
         .with_tracer(provider.tracer("tandem"))
         .with_context_activation(false)
@@ -119,26 +115,6 @@ fn choose_filter(variable: &str, configured: &str) -> Result<Targets, LogError> 
 /// Whether this is a span of [`spans`]. Those of libraries may contain anything, so they are not exported.
 fn is_exported(metadata: &Metadata<'_>) -> bool {
     metadata.is_span() && metadata.target() == spans::TARGET
-}
-
-fn provider(
-    endpoint: &str,
-    node_id: u64,
-) -> Result<SdkTracerProvider, opentelemetry_otlp::ExporterBuildError> {
-    let exporter = opentelemetry_otlp::SpanExporter::builder()
-        .with_tonic()
-        .with_endpoint(endpoint)
-        .build()?;
-    let node_id = KeyValue::new("service.instance.id", node_id.to_string());
-    // The operator's own attributes, in OTEL_RESOURCE_ATTRIBUTES, replace those before them.
-    let resource = Resource::builder_empty()
-        .with_service_name("tandem")
-        .with_attribute(node_id)
-        .with_detector(Box::new(EnvResourceDetector::new()));
-    Ok(SdkTracerProvider::builder()
-        .with_resource(resource.build())
-        .with_batch_exporter(exporter)
-        .build())
 }
 
 impl Logs {

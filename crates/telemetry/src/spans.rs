@@ -16,6 +16,7 @@ use std::fmt;
 use opentelemetry::Context;
 use opentelemetry::propagation::{Extractor, TextMapPropagator as _};
 use opentelemetry_sdk::propagation::TraceContextPropagator;
+use tandem_model::ReasonCode;
 use tonic::metadata::MetadataMap;
 use tracing::field::{Empty, display};
 use tracing::{Span, info_span};
@@ -26,6 +27,26 @@ pub const TRACEPARENT: &str = "traceparent";
 
 /// The target of all spans here.
 pub(crate) const TARGET: &str = module_path!();
+
+/// The reasons of calls that have not failed.
+const ORDINARY_ENDS: [ReasonCode; 16] = [
+    ReasonCode::CallerHangup,
+    ReasonCode::CalleeHangup,
+    ReasonCode::OtherPartyHangup,
+    ReasonCode::Cancelled,
+    ReasonCode::Busy,
+    ReasonCode::NoAnswer,
+    ReasonCode::AnsweredElsewhere,
+    ReasonCode::AskerGone,
+    ReasonCode::Removed,
+    ReasonCode::RoomDeleted,
+    ReasonCode::DuplicateIdentity,
+    ReasonCode::EndRequested,
+    ReasonCode::MaxDuration,
+    ReasonCode::Transferred,
+    ReasonCode::Replaced,
+    ReasonCode::TakenOver,
+];
 
 /// The value of [`TRACEPARENT`] for a request that is sent from the current span; `None` without an exporter.
 #[must_use]
@@ -59,7 +80,7 @@ pub fn sent_with(metadata: &MetadataMap) -> &str {
 #[must_use]
 pub fn request(traceparent: &str) -> Span {
     let span = info_span!(parent: None, "request", otel.kind = "server", otel.name = Empty,
-        rpc.service = Empty, rpc.method = Empty, error.type = Empty);
+        rpc.service = Empty, rpc.method = Empty, error.type = Empty, otel.status_description = Empty);
     linked(span, traceparent)
 }
 
@@ -73,9 +94,11 @@ pub fn method(service: &str, method: impl fmt::Display) {
     }
 }
 
-/// Records the error code of a request.
-pub fn request_failed(span: &Span, code: &'static str) {
+/// Gives a request or a call the status `Error`, with this code.
+pub fn failed(span: &Span, code: &'static str) {
     span.record("error.type", code);
+    // A description implies the status.
+    span.record("otel.status_description", code);
 }
 
 /// A change of the catalog, from its arrival at the leader until it is applied there.
@@ -120,7 +143,7 @@ pub fn call_take(traceparent: &str) -> Span {
 #[must_use]
 pub fn call(requester: &Span, id: impl fmt::Display, direction: &'static str) -> Span {
     let span = info_span!(parent: None, "call", call.id = %id, call.direction = direction,
-        reason = Empty, sip.status_code = Empty);
+        reason = Empty, sip.status_code = Empty, error.type = Empty, otel.status_description = Empty);
     if !requester.is_disabled() {
         // A child in the sense of `tracing` would delay the export of the request until the call ends.
         let _ = span.set_parent(requester.context());
@@ -128,10 +151,19 @@ pub fn call(requester: &Span, id: impl fmt::Display, direction: &'static str) ->
     span
 }
 
-/// Records why a call has ended, and the final status of its INVITE.
-pub fn call_ended(call: &Span, reason: &'static str, status: u16) {
-    call.record("reason", reason);
+/// Records why a call has ended, and the final status of its INVITE. The span is an error, unless a person or an
+/// application has chosen this end.
+pub fn call_ended(call: &Span, reason: ReasonCode, status: u16) {
+    if call.is_disabled() {
+        return;
+    }
+    call.record("reason", reason.code());
     call.record("sip.status_code", i64::from(status));
+    // With other statuses, it is the provider that has declined.
+    let is_declined_by_callee = reason == ReasonCode::Declined && status == 603;
+    if !ORDINARY_ENDS.contains(&reason) && !is_declined_by_callee {
+        failed(call, reason.code());
+    }
 }
 
 /// The time from the INVITE to its final response.

@@ -64,5 +64,5 @@ fn recorded_values_are_on_the_page() {
         .lines()
         .filter(|line| line.starts_with("# TYPE "))
         .count();
-    assert_eq!((described, typed), (22, 22), "{text}");
+    assert_eq!((described, typed), (30, 30), "{text}");
 }

@@ -8,7 +8,7 @@ fn spans_are_disabled_without_exporter() {
     let config = LogConfig {
         filter: "trace".to_owned(),
         format: LogFormat::Text,
-        otlp_endpoint: None,
+        export: None,
         node_id: 1,
     };
     let _logs = tandem_telemetry::init(&config).expect("the first logger");

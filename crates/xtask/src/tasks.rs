@@ -212,6 +212,11 @@ const GROUPS: &[Group] = &[
                 "A rolling upgrade from the former release, or from the binary in OLD",
             ),
             Task::script(
+                "long collector",
+                "tests/long/collector",
+                "Spans reach the real OpenTelemetry Collector, which it builds with Go",
+            ),
+            Task::script(
                 "long history",
                 "tests/long/history",
                 "The time to the first row of the history, with a million envelopes",

@@ -34,6 +34,7 @@ const LAYERS: [(&str, &[&str]); 5] = [
         "adapter",
         &[
             "wire",
+            "http-client",
             "telemetry",
             "tcp-io",
             "atomic-file",
@@ -44,7 +45,6 @@ const LAYERS: [(&str, &[&str]); 5] = [
             "rtc-io",
             "turn",
             "rooms",
-            "http-client",
             "recorder",
             "webhooks",
             "livekit-client",

@@ -39,7 +39,9 @@ fn exported_names() -> BTreeSet<String> {
             .filter_map(|line| line.split_once("const ")?.1.split_once(": &str = "));
         for (constant, value) in constants {
             let name = value.trim_matches(['"', ';']);
-            if source.contains(&format!("histogram!({constant})")) {
+            // A histogram with labels has a comma after its name.
+            let is_used_before = |next| source.contains(&format!("histogram!({constant}{next}"));
+            if is_used_before(')') || is_used_before(',') {
                 names.extend(["bucket", "sum", "count"].map(|part| format!("{name}_{part}")));
             } else {
                 names.insert(name.to_owned());

@@ -2,6 +2,7 @@
 
 use serde_json::Value;
 use tandem_rooms::Cluster;
+use tandem_telemetry::instruments::ApiRequest;
 use tandem_telemetry::spans;
 
 use super::{Invocation, Method, MethodTable, ServedBy, Serving, json};
@@ -9,6 +10,7 @@ use crate::call::{Call, MethodName, Reply};
 use crate::commands::Commands;
 use crate::forward::Forwarder;
 use crate::rooms::check_own_rooms;
+use crate::traced::code_of;
 use crate::{ApiError, Code, Handles};
 
 /// Serves the methods of all parts of the table.
@@ -48,8 +50,11 @@ impl Dispatcher {
     pub fn serve(&self, name: MethodName<'_>, call: Call) -> Option<Serving<'_>> {
         let row = self.find_public(name)?;
         Some(Box::pin(async move {
+            let (service, method) = row.method.name;
+            let request = ApiRequest::begin(service, method);
             let here = |call| self.serve_here(row, call);
             let served = self.forwarder.serve(row.method.name, call, here).await;
+            request.answered(code_of(&served));
             log_outcome(row.method, &served, false);
             served
         }))
@@ -133,9 +138,7 @@ fn amendment(method: &str) -> fn(Value) -> Value {
 fn log_outcome(method: Method, served: &Result<Reply, ApiError>, is_forwarded: bool) {
     tracing::debug!(
         method = method.name.1,
-        code = served
-            .as_ref()
-            .map_or_else(|error| error.code.name(), |_| "ok"),
+        code = code_of(served),
         is_forwarded,
         "an API request was answered"
     );

@@ -16,6 +16,7 @@ use super::outbound::responses;
 use super::session_timer::SessionStep;
 use super::wait::fallback_call;
 use super::{CallContext, LiveCall, Side, failover, recording, ringing, wait};
+use crate::figures::count_attempt;
 use crate::forwarders::media_cookie;
 use crate::record;
 use crate::services::Services;
@@ -178,6 +179,7 @@ impl LiveCall {
                 if let Side::Inbound(inbound) = &mut self.side {
                     inbound.ring(self.peer.flow(), cx.endpoint, cx.now);
                 }
+                self.note_ringing(cx.now);
             }
             Output::Enter => return self.enter(cx),
             Output::Answer => self.answer(cx),
@@ -298,9 +300,17 @@ impl LiveCall {
         self.hold.report(&self.id, cx.services);
     }
 
+    /// Ends the post-dial delay, unless an earlier response has.
+    pub(super) fn note_ringing(&mut self, now: Instant) {
+        if let Some(call) = &mut self.trunk_call {
+            call.rang(now - self.began);
+        }
+    }
+
     /// Records that the call was answered.
     pub(super) fn remember_answer(&mut self, now: Instant, services: &Services) {
         self.spans.answered();
+        self.note_ringing(now);
         services.coordination.usage().answer(&self.id);
         self.profile()
             .report_dialog(DialogState::Confirmed, services);
@@ -371,8 +381,10 @@ impl LiveCall {
         trace::ended(self.side.sip_call_id(), report.as_ref(), cx.services);
         let now = tandem_telemetry::now();
         let calls = cx.services.plane.calls();
-        let complete =
-            |entry: &mut _| record::ended(entry, self.final_status, reason, report.as_ref());
+        let complete = |entry: &mut _| {
+            record::ended(entry, self.final_status, reason, report.as_ref());
+            count_attempt(entry);
+        };
         let is_flood = cx.edge.shares().remove(self.slot, Instant::now());
         // A call that was taken over goes on at the other node, so its end is not reported here.
         if reason == ReasonCode::TakenOver || self.failover.is_reported_elsewhere() {

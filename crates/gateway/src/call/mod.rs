@@ -47,6 +47,7 @@ use tandem_sip_proto::{
     Dialog, DialogClient, DialogError, DialogRequest, Endpoint, Flow, ForkingUac, Message,
     Reliable, ServerTx,
 };
+use tandem_telemetry::instruments::{TrunkCall, TrunkSeries};
 
 use self::failover::{CallFailover, Failover};
 use self::hold::CallHold;
@@ -114,6 +115,8 @@ pub(crate) struct LiveCall {
     closing: Option<ReasonCode>,
     /// Its record is complete, and it has left the table.
     is_finished: bool,
+    /// Its part in the metrics of its trunk; `None` without a trunk.
+    trunk_call: Option<TrunkCall>,
     spans: CallSpans,
 }
 
@@ -145,6 +148,15 @@ impl Side {
             Self::Inbound(inbound) => inbound.dialog.call_id(),
             Self::Outbound(outbound) => outbound.sip_call_id(),
         }
+    }
+
+    fn trunk_series(&self) -> Option<&'static TrunkSeries> {
+        Some(match self {
+            Self::Inbound(inbound) => TrunkSeries::inbound(&inbound.trunk.as_ref()?.id),
+            Self::Outbound(outbound) => {
+                TrunkSeries::outbound(outbound.request().dial.trunk_id.as_ref()?)
+            }
+        })
     }
 
     /// The dialog, once there is one.
@@ -358,6 +370,7 @@ impl LiveCall {
             id: call.id,
             slot,
             state_machine: call.state_machine,
+            trunk_call: call.side.trunk_series().map(TrunkSeries::begin_call),
             side: call.side,
             requests: DialogClient::new(Owner::Call(slot).pack(), None, rand::random()),
             peer: CallPeer::new(call.flow),

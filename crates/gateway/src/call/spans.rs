@@ -47,7 +47,7 @@ impl CallSpans {
 
     /// Records how the call has ended. The spans end when they are dropped.
     pub(super) fn ended(&self, status: u16, reason: ReasonCode, report: Option<&LegReport>) {
-        spans::call_ended(&self.call, reason.code(), status);
+        spans::call_ended(&self.call, reason, status);
         if let Some(report) = report {
             let packets = [report.packets_in, report.packets_out, report.lost];
             spans::media_ended(&self.media, packets, report.jitter_us);

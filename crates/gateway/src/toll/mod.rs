@@ -13,6 +13,7 @@ use tandem_sip_proto::locate::Destination;
 use tandem_telemetry::instruments;
 
 use self::policy::{TollPolicy, check_trunk};
+use crate::figures::count_attempt;
 use crate::record;
 use crate::services::Services;
 use crate::sip::next_hop::destination;
@@ -230,7 +231,10 @@ fn record_refusal(plane: &ControlPlane, request: &OutboundRequest, denied: &Deni
     plane.calls().refuse(
         record::unplaced(request),
         tandem_telemetry::now(),
-        |record| record.reason = Some(denied.reason),
+        |record| {
+            record.reason = Some(denied.reason);
+            count_attempt(record);
+        },
     );
 }
 

@@ -123,7 +123,7 @@ fn write_tree(tree: &mut String, (node, span): &NodeSpan, all: &[NodeSpan], dept
     children.for_each(|child| write_tree(tree, child, all, depth + 1));
 }
 
-fn text(attributes: &[KeyValue], key: &str) -> Option<String> {
+pub(crate) fn text(attributes: &[KeyValue], key: &str) -> Option<String> {
     let found = attributes.iter().find(|attribute| attribute.key == key)?;
     let value = found.value.as_ref()?.value.as_ref()?;
     let AnyValue::StringValue(text) = value else {

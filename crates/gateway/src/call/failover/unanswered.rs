@@ -12,6 +12,7 @@ use tandem_model::ReasonCode;
 use tandem_sip_proto::{ClientTx, Endpoint, PendingInvite, Reply};
 use tandem_telemetry::instruments;
 
+use crate::figures::count_attempt;
 use crate::login::outbound_login;
 use crate::saved_call::RingingCall;
 use crate::services::Services;
@@ -138,6 +139,7 @@ impl Unanswered {
         calls.end(&id, tandem_telemetry::now(), |record| {
             record.final_status = Some(status);
             record.reason = Some(ReasonCode::NodeLost);
+            count_attempt(record);
         });
     }
 }

@@ -25,6 +25,7 @@ use crate::call::{CallContext, Inbound, NewCall, Side};
 use crate::config::GatewayConfig;
 use crate::edge::call_shares::{Admission, Load, ShareRequest, Standing};
 use crate::facts::Facts;
+use crate::figures::count_attempt;
 use crate::services::Services;
 use crate::sip::header_filter::HeaderFilter;
 use crate::sip::headers;
@@ -437,6 +438,7 @@ impl Intake<'_> {
         let complete = |entry: &mut CallRecord| {
             notice.into_iter().for_each(|notice| entry.notice(notice));
             record::ended(entry, status, reason, None);
+            count_attempt(entry);
         };
         if cx.edge.is_flood(self.flow.peer.ip(), self.began) {
             tracing::debug!(call = %self.id, status, %reason, "a call of a flood was rejected");

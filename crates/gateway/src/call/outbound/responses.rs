@@ -31,6 +31,9 @@ pub(crate) fn next_inputs(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Opti
     let inputs = match event {
         UacEvent::Progress(message) => {
             reported = Some(message.status());
+            if matches!(message.status(), 180 | 183) {
+                call.note_ringing(cx.now);
+            }
             apply_progress(call, &message, cx.services)
         }
         UacEvent::Answered(answered) => {

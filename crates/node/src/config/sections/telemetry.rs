@@ -2,8 +2,9 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_telemetry::instruments::DEFAULT_MAX_TRUNKS;
 
-/// Logging.
+/// Logs and metrics.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Telemetry {
@@ -12,6 +13,9 @@ pub struct Telemetry {
     pub log: String,
     /// Format of log lines.
     pub log_format: LogFormat,
+    /// How many trunks get metrics of their own, 33 series each. Trunks whose first call comes later share the label
+    /// `other`.
+    pub max_trunks: u16,
 }
 
 impl Default for Telemetry {
@@ -19,6 +23,7 @@ impl Default for Telemetry {
         Self {
             log: "info".to_owned(),
             log_format: LogFormat::Text,
+            max_trunks: DEFAULT_MAX_TRUNKS,
         }
     }
 }

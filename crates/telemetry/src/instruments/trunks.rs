@@ -1,0 +1,209 @@
+//! The figures of calls by trunk and direction. `docs/trunk-metrics.md` derives ASR, NER and ACD from them.
+
+use std::collections::HashMap;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, LazyLock, Mutex, OnceLock, PoisonError};
+use std::time::Duration;
+
+use arc_swap::ArcSwap;
+use metrics::{
+    Counter, Gauge, Histogram, Unit, counter, describe_counter, describe_gauge, describe_histogram,
+    gauge, histogram,
+};
+use tandem_model::TrunkId;
+
+const ATTEMPTS: &str = "tandem_call_attempts_total";
+const CONCURRENT: &str = "tandem_calls_concurrent";
+pub(super) const PDD: &str = "tandem_call_pdd_seconds";
+pub(super) const DURATION: &str = "tandem_call_duration_seconds";
+pub(super) const MOS: &str = "tandem_call_trunk_mos";
+
+/// Callers begin to hang up after about 6 s of silence.
+pub(super) const PDD_BUCKETS: [f64; 8] = [0.1, 0.5, 1.0, 2.0, 3.0, 4.0, 6.0, 10.0];
+/// Carriers count calls of up to 6 s as short.
+pub(super) const DURATION_BUCKETS: [f64; 5] = [6.0, 30.0, 120.0, 600.0, 3600.0];
+
+/// The number of trunks with series of their own, unless [`limit_trunks`] sets another.
+pub const DEFAULT_MAX_TRUNKS: u16 = 100;
+
+/// The label of all further trunks.
+const OTHER: &str = "other";
+
+/// Final statuses that the called party or the caller has caused, and not the network (ITU-T E.425).
+const STATUSES_OF_USERS: [u16; 5] = [480, 486, 487, 600, 603];
+
+static TRUNKS: LazyLock<Trunks> = LazyLock::new(Trunks::default);
+static MAX_TRUNKS: AtomicUsize = AtomicUsize::new(DEFAULT_MAX_TRUNKS as usize);
+
+pub(super) fn describe() {
+    describe_counter!(
+        ATTEMPTS,
+        Unit::Count,
+        "Ended calls of a trunk. The outcome is `answered`, `unanswered` (480, 486, 487, 600, 603) or `failed`"
+    );
+    describe_gauge!(
+        CONCURRENT,
+        Unit::Count,
+        "Calls of a trunk in progress, ringing or answered"
+    );
+    describe_histogram!(
+        PDD,
+        Unit::Seconds,
+        "Post-dial delay: time from the INVITE to the first 180 or 183, or else to the answer"
+    );
+    describe_histogram!(
+        DURATION,
+        Unit::Seconds,
+        "Time from the answer of a trunk's call to its end"
+    );
+    describe_histogram!(
+        MOS,
+        Unit::Count,
+        "Estimated quality of the audio from a trunk as mean opinion score, recorded at a call's end"
+    );
+}
+
+/// Sets how many trunks get series of their own, in the order of their first calls.
+pub fn limit_trunks(count: u16) {
+    MAX_TRUNKS.store(count.into(), Ordering::Relaxed);
+}
+
+/// The series of one trunk.
+pub struct TrunkSeries {
+    answered: Counter,
+    unanswered: Counter,
+    failed: Counter,
+    concurrent: Gauge,
+    pdd: Histogram,
+    duration: Histogram,
+    mos: Histogram,
+}
+
+impl TrunkSeries {
+    /// The series of an inbound trunk. Only the first call of a trunk takes a lock and allocates.
+    #[must_use]
+    pub fn inbound(trunk: &TrunkId) -> &'static Self {
+        TRUNKS.find(trunk, "inbound", &TRUNKS.other_inbound)
+    }
+
+    /// Like [`Self::inbound`], for an outbound trunk.
+    #[must_use]
+    pub fn outbound(trunk: &TrunkId) -> &'static Self {
+        TRUNKS.find(trunk, "outbound", &TRUNKS.other_outbound)
+    }
+
+    /// All series begin at 0, so that a ratio exists before the first failure.
+    fn register(trunk: &'static str, direction: &'static str) -> Self {
+        let attempts = |outcome: &'static str| counter!(ATTEMPTS, "trunk" => trunk, "direction" => direction, "outcome" => outcome);
+        Self {
+            answered: attempts("answered"),
+            unanswered: attempts("unanswered"),
+            failed: attempts("failed"),
+            concurrent: gauge!(CONCURRENT, "trunk" => trunk, "direction" => direction),
+            pdd: histogram!(PDD, "trunk" => trunk, "direction" => direction),
+            duration: histogram!(DURATION, "trunk" => trunk, "direction" => direction),
+            mos: histogram!(MOS, "trunk" => trunk, "direction" => direction),
+        }
+    }
+
+    /// Counts a call as in progress, until the result is dropped.
+    #[must_use]
+    pub fn begin_call(&'static self) -> TrunkCall {
+        self.concurrent.increment(1.0);
+        TrunkCall {
+            series: self,
+            has_rung: false,
+        }
+    }
+
+    /// Records the end of an answered call, with the time since its answer.
+    pub fn ended_answered(&self, duration: Duration) {
+        self.answered.increment(1);
+        self.duration.record(duration);
+    }
+
+    /// Records the end of a call that was never answered, with the final status of its INVITE.
+    pub fn ended_unanswered(&self, status: Option<u16>) {
+        if status.is_some_and(|status| STATUSES_OF_USERS.contains(&status)) {
+            self.unanswered.increment(1);
+        } else {
+            self.failed.increment(1);
+        }
+    }
+
+    /// Records the mean opinion score of a call's received audio, 1 to 4.5.
+    pub fn record_mos(&self, score: f32) {
+        self.mos.record(score);
+    }
+}
+
+/// A call in progress.
+pub struct TrunkCall {
+    series: &'static TrunkSeries,
+    has_rung: bool,
+}
+
+impl TrunkCall {
+    /// Reports a 180, a 183 or the answer, with the time since the INVITE. Only the first report counts.
+    pub fn rang(&mut self, after: Duration) {
+        if !std::mem::replace(&mut self.has_rung, true) {
+            self.series.pdd.record(after);
+        }
+    }
+}
+
+impl Drop for TrunkCall {
+    fn drop(&mut self) {
+        self.series.concurrent.decrement(1.0);
+    }
+}
+
+/// The series of all trunks. They last as long as the process, because the recorder cannot remove a series.
+#[derive(Default)]
+struct Trunks {
+    /// A trunk has one direction, so its id is enough.
+    known: ArcSwap<HashMap<TrunkId, &'static TrunkSeries>>,
+    /// Held while a trunk is added.
+    adding: Mutex<()>,
+    other_inbound: OnceLock<TrunkSeries>,
+    other_outbound: OnceLock<TrunkSeries>,
+}
+
+impl Trunks {
+    fn find(
+        &self,
+        trunk: &TrunkId,
+        direction: &'static str,
+        other: &'static OnceLock<TrunkSeries>,
+    ) -> &'static TrunkSeries {
+        let known = self.known.load();
+        if let Some(series) = known.get(trunk) {
+            return series;
+        }
+        // Checked before the lock too, because every call of a further trunk comes here.
+        if has_room(known.len())
+            && let Some(series) = self.add(trunk, direction)
+        {
+            return series;
+        }
+        other.get_or_init(|| TrunkSeries::register(OTHER, direction))
+    }
+
+    fn add(&self, trunk: &TrunkId, direction: &'static str) -> Option<&'static TrunkSeries> {
+        let _adding = self.adding.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut known = HashMap::clone(&self.known.load());
+        // Another SIP thread may have added this trunk, or taken the last place.
+        if !known.contains_key(trunk) && has_room(known.len()) {
+            let label = trunk.as_str().to_owned().leak();
+            let series = Box::new(TrunkSeries::register(label, direction));
+            known.insert(trunk.clone(), Box::leak(series));
+        }
+        let series = known.get(trunk).copied();
+        self.known.store(Arc::new(known));
+        series
+    }
+}
+
+fn has_room(trunks: usize) -> bool {
+    trunks < MAX_TRUNKS.load(Ordering::Relaxed)
+}
