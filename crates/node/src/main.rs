@@ -28,6 +28,8 @@ fn main() -> ExitCode {
                 let lines: Vec<_> = mistakes.iter().map(ToString::to_string).collect();
                 Fault::Input(lines.join("\n"))
             })?;
+            args.provide_certificate()
+                .map_err(|error| node_fault(&error))?;
             run_node(&config, Mode::Dev)
         }
         Command::Serve(args) => run_node(&config::load(&args.config)?, Mode::Serve),
@@ -36,10 +38,12 @@ fn main() -> ExitCode {
 }
 
 fn run_node(config: &Config, mode: Mode) -> Result<(), Fault> {
-    run::run(config, mode).map_err(|error| {
-        Fault::new(
-            format!("{error:#}"),
-            "remove the cause, and start the node again",
-        )
-    })
+    run::run(config, mode).map_err(|error| node_fault(&error))
+}
+
+fn node_fault(error: &anyhow::Error) -> Fault {
+    Fault::new(
+        format!("{error:#}"),
+        "remove the cause, and start the node again",
+    )
 }

@@ -52,7 +52,7 @@ pub fn protect(config: &Config) -> io::Result<()> {
 }
 
 /// Removes access for group and others from a file, or from a directory and its content. Links are not followed.
-fn restrict_all(path: &Path) -> io::Result<()> {
+pub(crate) fn restrict_all(path: &Path) -> io::Result<()> {
     let metadata = fs::symlink_metadata(path)?;
     if metadata.is_symlink() {
         return Ok(());

@@ -44,7 +44,7 @@ const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
 /// The command that has started the node.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Mode {
-    /// `tandem dev` ends with its terminal, unless it has certificates to reload.
+    /// `tandem dev` ends with its terminal.
     Dev,
     /// `tandem serve` never ends by SIGHUP, which service managers and logrotate send.
     Serve,
@@ -69,15 +69,14 @@ pub(crate) fn run(config: &Config, mode: Mode) -> Result<()> {
 }
 
 async fn serve(config: &Config, mode: Mode) -> Result<()> {
-    // `tandem dev` must end with its terminal, unless it needs SIGHUP to reload certificates.
-    let handles_hangup = mode == Mode::Serve || config.sip.tls.is_some();
+    let handles_hangup = mode == Mode::Serve;
     let signals = StartSignals::install(handles_hangup)?;
     let mut node = Node::start(config).await?;
     // A script may stop the node as soon as it has read the banner.
     let mut signals = signals.handle_stop()?;
     // With port 0 in the configuration, the SIP ports are known only now.
     sip_servers::publish(&config.sip, &node);
-    banner::print(config, &node);
+    banner::print(config, &node, mode);
 
     let stop = node.wait_for_stop(&mut signals).await;
     node.refuse_new_work().await;

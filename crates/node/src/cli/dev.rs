@@ -1,19 +1,26 @@
 //! The options of `tandem dev`, and the configuration that they stand for.
 
-use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::collections::BTreeSet;
+use std::net::{IpAddr, Ipv4Addr, SocketAddr, TcpListener};
 use std::num::NonZero;
 use std::path::PathBuf;
 
+use anyhow::Context as _;
 use clap::Args;
 use tandem_control_plane::CallsWithoutTrunk;
 use tandem_limits::LocalSites;
 
-use crate::config::sections::{Answer, Listener, ReceiverUrl, Refusals, Sip, Transport, WebRtc};
+use crate::config::sections::{
+    Answer, Listener, ReceiverUrl, Refusals, Sip, SipTls, Transport, WebRtc,
+};
 use crate::config::values::{Network, PortRange, Secret, parse_origin};
 use crate::config::{Config, DEV_KEY, DEV_SECRET, DEV_VIDEOSDK_KEY, DEV_VIDEOSDK_SECRET, Mistake};
+use crate::dev_certificate::{self, CERTIFICATE_FILE, KEY_FILE};
 
 /// The port of `tandem dev` for SIP over WebSocket. Browsers refuse to connect to 5060 and 5061.
 const DEV_WS_PORT: u16 = 7886;
+/// The port for SIP over TLS (RFC 3261 §18.2.1).
+const SIP_TLS_PORT: u16 = 5061;
 
 /// Options of `tandem dev`; [`DevArgs::to_config`] sets everything else.
 #[derive(Clone, Debug, Args)]
@@ -48,6 +55,9 @@ pub struct DevArgs {
     /// Port for SIP over WebSocket; 7886 with the default SIP port, otherwise a free one
     #[arg(long, value_name = "PORT")]
     pub sip_ws_port: Option<u16>,
+    /// Port for SIP over TLS, with a self-signed certificate; 5061 with the default SIP port if it is free, otherwise a free one
+    #[arg(long, value_name = "PORT")]
+    pub sip_tls_port: Option<u16>,
     /// Signalling threads, 1 to 8.
     #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..=8))]
     pub sip_threads: u8,
@@ -107,6 +117,27 @@ impl DevArgs {
         config.checked()
     }
 
+    /// Creates the certificate for SIP over TLS in the data directory, unless it has one for the same hosts.
+    ///
+    /// # Errors
+    /// If the files cannot be written.
+    pub fn provide_certificate(&self) -> anyhow::Result<()> {
+        let mut hosts = BTreeSet::from(["localhost", "127.0.0.1", "::1"].map(str::to_owned));
+        let own = self.bind.iter().filter(|ip| !ip.is_unspecified());
+        hosts.extend(own.map(IpAddr::to_string));
+        // A certificate can only have names in ASCII (RFC 5280 §4.2.1.6).
+        hosts.extend(
+            self.allow_host
+                .iter()
+                .filter(|host| host.is_ascii())
+                .cloned(),
+        );
+        dev_certificate::provide(&self.data_dir, &hosts).with_context(|| {
+            let dir = self.data_dir.display();
+            format!("the certificate for SIP over TLS in storage.dir {dir}")
+        })
+    }
+
     fn webrtc(&self, default_ip: IpAddr) -> WebRtc {
         let mut webrtc = WebRtc::default();
         // Another UDP port suggests a second node on this machine.
@@ -120,6 +151,7 @@ impl DevArgs {
     fn sip(&self) -> Sip {
         let mut sip = Sip {
             listeners: self.sip_listeners(),
+            tls: Some(self.sip_tls()),
             answer: self.answer,
             threads: NonZero::new(self.sip_threads.into()).unwrap_or(NonZero::<usize>::MIN),
             // A first call needs only a rule; calls from other machines still need a trunk.
@@ -135,31 +167,58 @@ impl DevArgs {
         sip
     }
 
-    /// Listens for SIP over UDP, TCP and WebSocket at each address. A SIP socket has one IP family, so `::` alone adds `0.0.0.0`, to
-    /// accept IPv4 as HTTP does.
+    fn sip_tls(&self) -> SipTls {
+        let port = self.sip_tls_port.unwrap_or_else(|| self.default_tls_port());
+        let addresses = self.sip_addresses().map(|ip| SocketAddr::new(ip, port));
+        SipTls {
+            listen: addresses.collect(),
+            cert: self.data_dir.join(CERTIFICATE_FILE),
+            key: self.data_dir.join(KEY_FILE),
+            ..SipTls::default()
+        }
+    }
+
+    /// A softphone on this machine often has port 5061, and that must not keep the node from starting.
+    fn default_tls_port(&self) -> u16 {
+        let is_free = |ip| TcpListener::bind(SocketAddr::new(ip, SIP_TLS_PORT)).is_ok();
+        if self.is_first_node() && self.sip_addresses().all(is_free) {
+            return SIP_TLS_PORT;
+        }
+        0
+    }
+
+    /// Another SIP port suggests a second node on this machine.
+    fn is_first_node(&self) -> bool {
+        self.sip_port == Listener::default_for(Transport::Udp).address.port()
+    }
+
+    /// Listens for SIP over UDP, TCP and WebSocket at each address.
     fn sip_listeners(&self) -> Vec<Listener> {
-        // Another SIP port suggests a second node on this machine.
-        let is_first = self.sip_port == Listener::default_for(Transport::Udp).address.port();
-        let ws_port = self
-            .sip_ws_port
-            .unwrap_or(if is_first { DEV_WS_PORT } else { 0 });
+        let ws_port =
+            self.sip_ws_port
+                .unwrap_or(if self.is_first_node() { DEV_WS_PORT } else { 0 });
         let ports = [
             (Transport::Udp, self.sip_port),
             (Transport::Tcp, self.sip_port),
             (Transport::Ws, ws_port),
         ];
-        let all = |ip: &IpAddr| {
+        let all = |ip| {
             ports.map(|(transport, port)| Listener {
                 transport,
-                address: SocketAddr::new(*ip, port),
+                address: SocketAddr::new(ip, port),
             })
         };
+        self.sip_addresses().flat_map(all).collect()
+    }
+
+    /// A SIP socket has one IP family, so `::` alone adds `0.0.0.0`, to accept IPv4 as HTTP does.
+    fn sip_addresses(&self) -> impl Iterator<Item = IpAddr> {
         let addresses = &self.bind[..];
         let ipv4 = match addresses {
             [IpAddr::V6(ip)] if ip.is_unspecified() => Some(IpAddr::V4(Ipv4Addr::UNSPECIFIED)),
             _ => None,
         };
-        addresses.iter().chain(&ipv4).flat_map(all).collect()
+        addresses.iter().copied().chain(ipv4)
     }
 }
 
@@ -201,12 +260,28 @@ mod tests {
             transport: Transport::Ws,
             address: ([127, 0, 0, 1], 7886).into(),
         });
+        defaults.sip.tls.clone_from(&config.sip.tls);
         let bare = Config {
             api: defaults.api.clone(),
             webhooks: defaults.webhooks.clone(),
             ..config
         };
         assert_eq!(bare, defaults);
+    }
+
+    #[test]
+    fn dev_tls_port() {
+        // No other test listens on this address.
+        let port = |flags: &[&str]| {
+            let args = dev_args(&[&["--bind", "127.50.61.1"], flags].concat());
+            let tls = args.to_config().expect("no mistakes").sip.tls;
+            tls.expect("TLS").listen[0].port()
+        };
+        assert_eq!(port(&[]), 5061);
+        assert_eq!(port(&["--sip-port", "5070"]), 0);
+        let _softphone = TcpListener::bind("127.50.61.1:5061").expect("a free port");
+        assert_eq!(port(&[]), 0);
+        assert_eq!(port(&["--sip-tls-port", "5061"]), 5061);
     }
 
     #[test]

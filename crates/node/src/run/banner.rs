@@ -5,10 +5,10 @@ use std::io::Write as _;
 use tandem_node::config::Config;
 use tandem_node::config::{DEV_KEY, DEV_VIDEOSDK_KEY};
 
-use super::Node;
+use super::{Mode, Node};
 
 /// Prints the addresses of the node, and environment variables ready to paste.
-pub(super) fn print(config: &Config, node: &Node) {
+pub(super) fn print(config: &Config, node: &Node, mode: Mode) {
     let scheme = if config.http.tls { "https" } else { "http" };
     let url = format!("{scheme}://{}", node.api.http);
     let mut text = format!(
@@ -23,6 +23,9 @@ pub(super) fn print(config: &Config, node: &Node) {
             listener.transport.as_str(),
             listener.address
         ));
+    }
+    if let (Mode::Dev, Some(tls)) = (mode, &config.sip.tls) {
+        text.push_str(&format!("  Cert   {}\n", tls.cert.display()));
     }
     if let Some(peers) = &node.peers {
         text.push_str(&format!("  nodes  {}\n", peers.address()));

@@ -111,3 +111,19 @@ fn restored_node_needs_the_key_of_its_backup() {
     fs::copy(folder.path().join("lost/vault.key"), key_file).expect("copied");
     stop(Node::serve(&configure("")));
 }
+
+#[test]
+fn dev_keeps_its_certificate_for_the_same_hosts() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let certificate = |flags: &[&str]| {
+        let node = Node::start(folder.path(), flags);
+        std::net::TcpStream::connect(node.listener("TLS", true)).expect("it listens");
+        // `tandem dev` ends with its terminal, although it has a certificate that SIGHUP could reload.
+        node.signal("HUP");
+        assert_eq!(node.wait(), None);
+        fs::read(folder.path().join("sip-tls.pem")).expect("a certificate")
+    };
+    let first = certificate(&[]);
+    assert_eq!(certificate(&[]), first);
+    assert_ne!(certificate(&["--allow-host", "pbx.example"]), first);
+}
