@@ -85,6 +85,12 @@ impl ParticipantSink for RoomEventForwarder {
         }
     }
 
+    fn agent_joined(&self, name: &str) {
+        let command = GatewayCommand::AgentJoined(self.slot.number(), name.into());
+        // If the mailbox is full, only the record lacks the agent.
+        let _ = self.command_sender.post(command);
+    }
+
     fn room_bound(&self, residency: &Residency) {
         let command = GatewayCommand::RoomBound(self.slot.number(), residency.clone());
         if self.command_sender.post(command).is_err() {

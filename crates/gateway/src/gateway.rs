@@ -428,6 +428,9 @@ impl TransactionUser for Gateway {
                 .with_call(Slot::of(slot), |call, cx| {
                     events::room_bound(call, &residency, cx)
                 }),
+            GatewayCommand::AgentJoined(slot, name) => cx.with_call(Slot::of(slot), |call, cx| {
+                events::agent_joined(call, &name, cx)
+            }),
             GatewayCommand::Key(slot, key) => route::key(Slot::of(slot), key, cx),
             GatewayCommand::Rpc(slot, request) => cx.with_call(Slot::of(slot), |call, cx| {
                 events::handle_rpc(call, &request, cx)

@@ -49,10 +49,11 @@ impl<'a> Location<'a> {
         self.admit(request.residency.intersection(&of_route))
     }
 
-    /// Whether this gateway may keep the numbers and messages of an inbound call, even of a refused one.
-    pub(crate) fn may_keep_records(&self, decision: &Decision, facts: &Facts) -> bool {
+    /// The regions that may keep the numbers and messages of an inbound call, even of a refused one. `None` if this gateway
+    /// may not.
+    pub(crate) fn of_records(&self, decision: &Decision, facts: &Facts) -> Option<Residency> {
         self.of_inbound(decision, facts)
-            .is_some_and(|residency| self.is_within(&residency))
+            .filter(|residency| self.is_within(residency))
     }
 
     fn of_inbound(&self, decision: &Decision, facts: &Facts) -> Option<Residency> {

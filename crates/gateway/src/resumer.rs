@@ -2,6 +2,7 @@
 
 use std::time::Instant;
 
+use bytes::Bytes;
 use tandem_call_log::CallRecord;
 use tandem_coordination::Coordination;
 use tandem_coordination::failover::{Advice, End, LostCall, Orphan, Resume};
@@ -35,6 +36,12 @@ impl Resumer {
         }
     }
 
+    /// `None` unless the facts are those of a ringing call.
+    fn read_ringing(&self, id: &CallId, facts: Bytes) -> Option<RingingCall> {
+        let here = self.coordination.nodes().here();
+        from_wire::ringing(id, facts, &self.locals, here.region.as_ref())
+    }
+
     fn end_ringing(&self, mut call: RingingCall, take_overs: u32) {
         for dialog in call.invites.iter_mut().flat_map(|invite| &mut invite.early) {
             dialog.skip(SKIPPED_REQUESTS.saturating_mul(take_overs));
@@ -58,7 +65,7 @@ impl Resume for Resumer {
             facts,
             take_overs,
         } = orphan;
-        if let Some(call) = from_wire::ringing(&id, facts.clone(), &self.locals) {
+        if let Some(call) = self.read_ringing(&id, facts.clone()) {
             return self.end_ringing(call, take_overs);
         }
         let Some(mut saved) = from_wire::call(&id, facts) else {
@@ -82,7 +89,7 @@ impl Resume for Resumer {
         let LostCall { id, saved } = call;
         let record = if saved.facts.is_empty() {
             outline::record(&id, saved.outline)
-        } else if let Some(ringing) = from_wire::ringing(&id, saved.facts.clone(), &self.locals) {
+        } else if let Some(ringing) = self.read_ringing(&id, saved.facts.clone()) {
             Some(ringing.record)
         } else {
             from_wire::call(&id, saved.facts).map(|saved| saved.record)

@@ -13,7 +13,7 @@ use tandem_rtp_io::Media;
 use tandem_sip_proto::{Flow, Message, RefusedNetworks};
 use tandem_sip_trace::Capture;
 
-use crate::record::repair;
+use crate::record::{repair, steps};
 use crate::sip::dialog_tags::DialogTags;
 
 /// The services that a gateway uses.
@@ -45,6 +45,18 @@ impl Services {
     /// Whether media may be sent to `ip`. The host of the peer's SIP is always allowed.
     pub(crate) fn may_send(&self, ip: IpAddr, flow: Flow) -> bool {
         ip.is_unspecified() || ip == flow.peer.ip() || !self.refused.contains(ip)
+    }
+
+    /// Adds a transfer to the record of a live call. `status` is that of a REFER that is refused at once.
+    pub(crate) fn record_transfer(&self, call: &CallId, refer_to: &[u8], status: Option<u16>) {
+        let calls = self.plane.calls();
+        calls.update(call, |record| steps::add_transfer(record, refer_to, status));
+    }
+
+    /// Records the final status of a call's pending transfer.
+    pub(crate) fn record_transfer_end(&self, call: &CallId, status: u16) {
+        let calls = self.plane.calls();
+        calls.update(call, |record| steps::end_transfer(record, status));
     }
 
     /// Reports a step of a call's transfer to webhooks.

@@ -27,7 +27,7 @@ pub enum InvalidPlace {
     },
 }
 
-/// All codes that ISO 3166-1 assigns.
+/// All codes that ISO 3166-1 assigns, with exactly one space between them.
 const ASSIGNED: &str = "AD AE AF AG AI AL AM AO AQ AR AS AT AU AW AX AZ BA BB BD BE BF BG BH BI BJ \
     BL BM BN BO BQ BR BS BT BV BW BY BZ CA CC CD CF CG CH CI CK CL CM CN CO CR CU CV CW CX CY CZ DE \
     DJ DK DM DO DZ EC EE EG EH ER ES ET FI FJ FK FM FO FR GA GB GD GE GF GG GH GI GL GM GN GP GQ GR \
@@ -46,12 +46,11 @@ impl CountryCode {
         let refused = || InvalidPlace::Country {
             text: text.to_owned(),
         };
-        let upper = text.to_ascii_uppercase();
-        let code: [u8; 2] = upper.as_bytes().try_into().map_err(|_| refused())?;
-        if !ASSIGNED
-            .split_ascii_whitespace()
-            .any(|assigned| assigned == upper)
-        {
+        let mut code: [u8; 2] = text.as_bytes().try_into().map_err(|_| refused())?;
+        code.make_ascii_uppercase();
+        // Every call looks up its country, so the list is not split into words.
+        let mut assigned = ASSIGNED.as_bytes().chunks(3);
+        if !assigned.any(|entry| entry.first_chunk() == Some(&code)) {
             return Err(refused());
         }
         Ok(Self(code))

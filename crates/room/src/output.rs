@@ -54,6 +54,8 @@ pub enum Notification {
     /// The room has something to hear: an audio track, or another phone. For a caller with a wait policy: an agent or a
     /// person publishes audio.
     Heard,
+    /// The agent with this name publishes audio in the room of this phone. Sent once, and before [`Self::Heard`].
+    Agent(Box<str>),
     /// The participant's track has its first listener: a visible client, or a phone that the audio reaches.
     Subscribed(TrackId),
     /// The room has audio with end-to-end encryption, which this phone cannot hear.

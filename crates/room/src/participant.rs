@@ -26,6 +26,8 @@ pub(crate) struct Participant {
     is_connected: bool,
     /// Whether the participant has had [`Notification::EncryptedAudio`].
     knows_encryption: bool,
+    /// Whether the participant has had [`Notification::Agent`].
+    knows_agent: bool,
 }
 
 impl Participant {
@@ -40,6 +42,7 @@ impl Participant {
             hears_mix: false,
             is_connected: false,
             knows_encryption: false,
+            knows_agent: false,
         }
     }
 
@@ -146,6 +149,15 @@ impl Participant {
     pub(crate) fn is_audible(&self) -> bool {
         let is_phone = self.profile.kind == ParticipantKind::Sip;
         !self.profile.permissions.is_hidden && (is_phone || self.has_audio_track())
+    }
+
+    /// The name of an agent that phones can hear; `None` for all other participants.
+    pub(crate) fn audible_agent(&self) -> Option<&str> {
+        if self.profile.kind != ParticipantKind::Agent || !self.is_audible() {
+            return None;
+        }
+        let name = self.profile.attributes.get("lk.agent_name");
+        Some(name.map_or("", |name| name))
     }
 
     fn has_audio_track(&self) -> bool {
@@ -338,6 +350,14 @@ impl Participant {
             Notification::Unattended
         };
         outputs.notify(self.sid().clone(), notification);
+    }
+
+    /// Tells a phone once that the room has an agent.
+    pub(crate) fn notify_agent(&mut self, name: &str, outputs: &mut Outputs) {
+        if self.profile.kind == ParticipantKind::Sip && !self.knows_agent {
+            self.knows_agent = true;
+            outputs.notify(self.sid().clone(), Notification::Agent(name.into()));
+        }
     }
 
     /// Tells a phone once that the room has audio which it cannot hear.

@@ -442,6 +442,7 @@ impl HostedRoom {
         };
         match notification {
             Notification::Heard => sink.room_event(RoomEvent::Heard),
+            Notification::Agent(name) => sink.agent_joined(&name),
             Notification::Subscribed(track) => sink.room_update(&RoomUpdate::Subscribed(track)),
             Notification::EncryptedAudio => {
                 sink.room_event(RoomEvent::Fault(ReasonCode::EncryptedAudio))
@@ -491,7 +492,8 @@ impl HostedRoom {
             Notification::Unpublished(track) => {
                 debug!(%room, %participant, %track, "a track is no longer permitted");
             }
-            Notification::Subscribed(_)
+            Notification::Agent(_)
+            | Notification::Subscribed(_)
             | Notification::Changed(_)
             | Notification::SubscriptionAllowed { .. } => {}
         }

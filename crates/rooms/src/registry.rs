@@ -336,6 +336,17 @@ room.show_to(&handle.participant, &moved)
         })?
     }
 
+    /// Reads the attributes of a participant without copying them, while its room is locked. `None` if it has left.
+    pub fn read_attributes<T>(
+        &self,
+        handle: &ParticipantHandle,
+        read: impl FnOnce(&Attributes) -> T,
+    ) -> Option<T> {
+        self.change_of(handle, |room| {
+            room.state().attributes(&handle.participant).map(read)
+        })?
+    }
+
     /// Whether this node hosts the room.
     #[must_use]
     pub fn has(&self, name: &RoomName) -> bool {

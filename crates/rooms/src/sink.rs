@@ -22,6 +22,10 @@ pub trait ParticipantSink: Send + Sync {
     /// Called for changes that only participants with signalling see, and for messages. Ignored by default.
     fn room_update(&self, _update: &RoomUpdate) {}
 
+    /// The agent with this name, which may be empty, publishes audio in the room of a caller. May be repeated. Ignored by
+    /// default.
+    fn agent_joined(&self, _name: &str) {}
+
     /// The room must stay in these regions, which the participant may not have asked for. May be repeated. Ignored by default.
     fn room_bound(&self, _residency: &Residency) {}
 

@@ -36,6 +36,7 @@ pub(crate) enum Command {
     Dial(LegId, Box<DialString>),
     Signal(LegId, Toward, Option<Signal>),
     SuppressNoise(LegId),
+    AwaitSpeech(LegId),
     /// Stop or resume the peer's audio.
     Mute(LegId, bool),
     /// Stop or resume the mix for the peer.
@@ -79,6 +80,7 @@ impl Command {
             | Self::Dial(leg, _)
             | Self::Signal(leg, ..)
             | Self::SuppressNoise(leg)
+            | Self::AwaitSpeech(leg)
             | Self::SetTrack(leg, _)
             | Self::Mute(leg, _)
             | Self::Deafen(leg, _)

@@ -271,6 +271,7 @@ impl Engine {
             Command::SuppressNoise(leg) => {
                 self.with(leg, |leg| leg.transcoder_mut().suppress_noise())
             }
+            Command::AwaitSpeech(leg) => self.with(leg, Leg::await_speech),
             Command::Mute(leg, is_muted) => self.with(leg, |leg| leg.set_muted(is_muted)),
             Command::Deafen(leg, is_deaf) => self.with(leg, |leg| leg.set_deaf(is_deaf)),
             Command::SetUnheard(leg, others) => self.with(leg, |leg| leg.set_unheard(others)),
@@ -551,6 +552,10 @@ impl Engine {
         if has_sent_last_key {
             self.events.media_event(leg.cookie(), MediaEvent::Dialled);
         }
+        if leg.take_speech_sent() {
+            self.events
+                .media_event(leg.cookie(), MediaEvent::SpeechSent);
+        }
         if let Some(digit) = leg.take_detected_key() {
             self.events
                 .media_event(leg.cookie(), MediaEvent::DtmfDetected(digit));
@@ -583,7 +588,7 @@ fn slot_of(mix: MixId) -> usize {
     clippy::disallowed_methods,
     reason = "RFC 3550 §6.4.1 wants wall time; an adapter may read it"
 )]
-fn ntp_now() -> u64 {
+pub(crate) fn ntp_now() -> u64 {
     let since = SystemTime::now()
         .duration_since(SystemTime::UNIX_EPOCH)
         .unwrap_or_default();

@@ -27,6 +27,8 @@ pub enum MediaEvent {
     PromptDone(Prompt),
     /// All keys of [`Media::dial`](crate::Media::dial) have been sent.
     Dialled,
+    /// The peer was sent speech of its room, after [`Media::await_speech`](crate::Media::await_speech).
+    SpeechSent,
     /// The peer sends a payload type that was not negotiated. Reported once until the number changes.
     OtherPayloadType(u8),
     /// The peer has sent no RTP, RTCP or keep-alive for this long. Repeated while the silence lasts.
@@ -81,6 +83,23 @@ pub struct LegReport {
     /// Octets of RTP payloads sent.
     pub octets_out: u64,
     /// The estimated mean opinion score in hundredths, 100 to 450; 0 if nothing was received.
+    pub mos_hundredths: u16,
+    /// The peer's last report about the audio that it is sent; `None` if there was none.
+    pub peer: Option<PeerReport>,
+}
+
+/// The peer's view of the audio that it is sent, from an RTCP reception report (RFC 3550 §6.4.1).
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub struct PeerReport {
+    /// RTP packets that had been sent when the report arrived.
+    pub packets_out: u32,
+    /// Those of them that the peer has missed.
+    pub lost: u32,
+    /// The peer's interarrival jitter, in microseconds.
+    pub jitter_us: u32,
+    /// The round-trip time in microseconds; `None` unless a report has named a sender report of this leg.
+    pub round_trip_us: Option<u32>,
+    /// The estimated mean opinion score in hundredths, 100 to 450.
     pub mos_hundredths: u16,
 }
 

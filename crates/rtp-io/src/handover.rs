@@ -111,6 +111,7 @@ impl KeptCommands {
             | Kind::Music
             | Kind::Fork
             | Kind::Noise
+            | Kind::Speech
             | Kind::Track
             | Kind::Record
             | Kind::Mute
@@ -152,6 +153,7 @@ enum Kind {
     SignalToPeer,
     SignalToRoom,
     Noise,
+    Speech,
     Track,
     Record,
     Mute,
@@ -178,6 +180,7 @@ impl Kind {
             Command::Signal(_, Toward::Peer, _) => Self::SignalToPeer,
             Command::Signal(_, Toward::Room, _) => Self::SignalToRoom,
             Command::SuppressNoise(_) => Self::Noise,
+            Command::AwaitSpeech(_) => Self::Speech,
             Command::SetTrack(..) => Self::Track,
             Command::Record(..) => Self::Record,
             Command::Mute(..) => Self::Mute,
@@ -230,6 +233,7 @@ mod tests {
             | Command::Trust(..)
             | Command::Signal(..)
             | Command::SuppressNoise(_)
+            | Command::AwaitSpeech(_)
             | Command::SetTrack(..)
             | Command::Record(..)
             | Command::Mute(..)

@@ -27,6 +27,7 @@ use crate::relay::{RelayEnd, RelayedLeg};
 use crate::relay_link::RelayLink;
 use crate::security::Security;
 use crate::sender::{Destination, PacketTap, RtpSender};
+use crate::sent_audio::SentAudio;
 use crate::shared_port::Claim;
 use crate::sockets::LegSockets;
 use crate::stats::{LegStats, StatsDelta};
@@ -88,6 +89,8 @@ pub(crate) struct Leg {
     /// Created with the peer's first packet, because a call without media then takes a tenth of the memory.
     reception: Option<Box<Reception>>,
     sender: RtpSender,
+    /// Created with the peer's first reception report, or when speech is awaited.
+    sent_audio: Option<Box<SentAudio>>,
     /// A prompt or a key has already used the current 20 ms.
     has_prompted: bool,
     /// Late frames that the peer is waiting for.
@@ -168,6 +171,7 @@ impl Leg {
             latch: latch(&stream, config.signalling),
             reception: None,
             sender: RtpSender::new(&stream),
+            sent_audio: None,
             has_prompted: false,
             awaited: 0,
             dialling: None,
@@ -211,6 +215,7 @@ impl Leg {
             latch: SourceLatch::new(peer),
             reception: None,
             sender: RtpSender::new(&stream),
+            sent_audio: None,
             has_prompted: false,
             awaited: 0,
             dialling: None,
@@ -401,8 +406,8 @@ impl Leg {
 
     /// Sends 20 ms of a prompt, instead of any other audio for the same 20 ms.
     pub(crate) fn send_prompt(&mut self, payload: &[u8]) {
-        self.has_prompted = false;
-        self.send_frame(Some(payload));
+        self.skip_awaited();
+        self.transmit(Some(payload));
         self.has_prompted = true;
     }
 
@@ -417,6 +422,14 @@ impl Leg {
         if std::mem::take(&mut self.has_prompted) {
             return;
         }
+        if let Some(payload) = payload {
+            self.note_room_audio(payload);
+        }
+        self.transmit(payload);
+    }
+
+    /// Sends 20 ms to the peer or to its gateway, if the leg may send.
+    fn transmit(&mut self, payload: Option<&[u8]>) {
         let may_send = self.is_open && self.stream.direction.sends();
         match (&self.sockets, &mut self.relay) {
             (Some(_), _) if may_send => self.send(|sender, to| sender.send(to, payload)),
@@ -446,6 +459,27 @@ impl Leg {
         };
         packet(&mut self.sender, to);
         self.latch.count_sent(self.sender.packets - before);
+    }
+
+    /// Begins to look for speech in the room's audio.
+    pub(crate) fn await_speech(&mut self) {
+        let sent_audio = self.sent_audio.get_or_insert_default();
+        sent_audio.await_speech(self.stream.codec);
+    }
+
+    /// Whether the awaited speech was sent. Returns `true` once.
+    pub(crate) fn take_speech_sent(&mut self) -> bool {
+        let sent_audio = self.sent_audio.as_deref_mut();
+        sent_audio.is_some_and(SentAudio::take_speech)
+    }
+
+    fn note_room_audio(&mut self, payload: &[u8]) {
+        if let Some(sent_audio) = &mut self.sent_audio
+            && self.is_open
+            && self.stream.direction.sends()
+        {
+            sent_audio.examine(self.stream.codec, payload);
+        }
     }
 
     /// Ends 20 ms in which another node provides the audio.
@@ -481,29 +515,27 @@ impl Leg {
 
     /// Counts since the last call.
     pub(crate) fn take_stats_delta(&mut self) -> StatsDelta {
-        let now = StatsDelta {
-            packets_out: self.sender.packets,
-            concealed: self.stats.concealed,
+        let delta = StatsDelta {
+            packets_out: self.sender.packets - self.stats.reported_packets_out,
+            concealed: self.stats.concealed - self.stats.reported_concealed,
             ..StatsDelta::default()
         };
-        let reported = std::mem::replace(&mut self.stats.reported, now);
-        StatsDelta {
-            packets_out: now.packets_out - reported.packets_out,
-            concealed: now.concealed - reported.concealed,
-            ..StatsDelta::default()
-        }
+        self.stats.reported_packets_out = self.sender.packets;
+        self.stats.reported_concealed = self.stats.concealed;
+        delta
     }
 
     /// The statistics of the leg so far.
     pub(crate) fn summary(&self) -> LegReport {
         let reception = self.reception.as_deref();
         let lost = reception.map_or(0, |reception| reception.stats.lost());
+        let lost = self.stats.lost_before + u64::from(lost);
         let jitter_us = reception.map_or(0, |reception| reception.stats.jitter_us());
         let late = reception.map_or(0, |reception| reception.jitter.counters().late);
         LegReport {
             packets_in: self.stats.packets_in,
             packets_out: self.sender.packets,
-            lost: self.stats.lost_before + u64::from(lost),
+            lost,
             concealed: self.stats.concealed,
             late,
             foreign: self.stats.foreign,
@@ -516,7 +548,8 @@ impl Leg {
                 .or(self.transcoder.level.mean()),
             octets_in: self.stats.octets_in,
             octets_out: self.sender.octets,
-            mos_hundredths: self.stats.score(self.stream.codec, jitter_us),
+            mos_hundredths: self.stats.score(self.stream.codec, lost, jitter_us),
+            peer: self.sent_audio.as_deref().and_then(SentAudio::report),
         }
     }
 }

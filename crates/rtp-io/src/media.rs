@@ -188,6 +188,12 @@ impl Media {
         self.send(leg, Command::SuppressNoise(leg));
     }
 
+    /// Asks for one [`MediaEvent::SpeechSent`](crate::MediaEvent::SpeechSent) when the peer is next sent speech of its room.
+    /// Prompts, music and keys do not count. The request expires after 6,000 frames or packets, which is about two minutes.
+    pub fn await_speech(&self, leg: LegId) {
+        self.send(leg, Command::AwaitSpeech(leg));
+    }
+
     /// Starts early media before the answer. No timeout runs yet.
     pub fn start_early(&self, leg: LegId) {
         self.send(leg, Command::Early(leg));

@@ -22,8 +22,10 @@ pub(crate) struct LegStats {
     /// Concealed frames since the last packet. They count as a gap only if another packet follows; otherwise the stream
     /// has ended.
     pub(crate) pending_concealed: u64,
-    /// The counts already added to the engine's counters.
-    pub(crate) reported: StatsDelta,
+    /// The sent packets that were already added to the engine's counters.
+    pub(crate) reported_packets_out: u64,
+    /// The same for concealed frames.
+    pub(crate) reported_concealed: u64,
 }
 
 /// Changes of a leg's counters since the last report.
@@ -44,22 +46,42 @@ impl AddAssign for StatsDelta {
 }
 
 impl LegStats {
-    /// The mean opinion score in hundredths, estimated from the share of concealed frames and the jitter.
-    pub(crate) fn score(&self, codec: Codec, jitter_us: u64) -> u16 {
-        let played = self.packets_in;
-        if played == 0 {
+    /// The mean opinion score in hundredths, estimated from the share of missing audio and the jitter.
+    pub(crate) fn score(&self, codec: Codec, lost: u64, jitter_us: u64) -> u16 {
+        if self.packets_in == 0 {
             return 0;
         }
-        #[expect(clippy::cast_precision_loss, reason = "counts of packets are exact")]
-        let missing = self.concealed as f64 / (played + self.concealed) as f64;
-        let jitter = Duration::from_micros(jitter_us);
-        let score = mean_opinion_score(codec, missing, jitter);
-        #[expect(
-            clippy::cast_possible_truncation,
-            clippy::cast_sign_loss,
-            reason = "a score is 1 to 4.5"
-        )]
-        let hundredths = (score * 100.0).round() as u16;
-        hundredths
+        // A gateway that relays to the node of a room conceals nothing, and only sees the lost packets.
+        let missing = self.concealed.max(lost);
+        score(codec, missing, self.packets_in + missing, jitter_us)
+    }
+}
+
+/// The mean opinion score in hundredths of a stream that lacks `missing` of its `expected` packets.
+pub(crate) fn score(codec: Codec, missing: u64, expected: u64, jitter_us: u64) -> u16 {
+    #[expect(clippy::cast_precision_loss, reason = "counts of packets are exact")]
+    let share = missing as f64 / expected.max(1) as f64;
+    let score = mean_opinion_score(codec, share, Duration::from_micros(jitter_us));
+    #[expect(
+        clippy::cast_possible_truncation,
+        clippy::cast_sign_loss,
+        reason = "a score is 1 to 4.5"
+    )]
+    let hundredths = (score * 100.0).round() as u16;
+    hundredths
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn loss_lowers_the_score_without_concealment() {
+        let relayed = LegStats {
+            packets_in: 910,
+            ..LegStats::default()
+        };
+        assert!(relayed.score(Codec::Pcmu, 0, 0) > 430);
+        assert!(relayed.score(Codec::Pcmu, 90, 0) < 360);
     }
 }

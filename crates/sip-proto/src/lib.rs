@@ -75,6 +75,8 @@ pub use reliable::{Reliable, ReliableDue};
 pub use stream::{Framed, StreamFramer};
 pub use timer::Deadlines;
 pub use transaction::Timing;
-pub use uac::{Answered, ForkTarget, ForkingUac, Refused, RefusedBy, Uac, UacEvent, UacPolicy};
+pub use uac::{
+    Answered, ForkTarget, ForkingUac, Refused, RefusedBy, TriedTarget, Uac, UacEvent, UacPolicy,
+};
 pub use uri::Uri;
 pub use via::{Rport, Via};

@@ -9,7 +9,7 @@ mod forking;
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-pub use event::{Answered, Refused, RefusedBy, UacEvent};
+pub use event::{Answered, Refused, RefusedBy, TriedTarget, UacEvent};
 pub use forking::{ForkTarget, ForkingUac};
 
 use crate::digest::{DigestClient, DigestRefusal, Login, add_credentials};
@@ -71,6 +71,8 @@ pub struct Uac {
     /// Random; generates cnonces.
     seed: u64,
     attempt: Option<Attempt>,
+    /// Oldest first. The given targets and the limit of redirections bound it.
+    tried: Vec<TriedTarget>,
     redirections: u8,
     /// When [`UacPolicy::ringing`] has elapsed.
     ends_at: Option<Instant>,
@@ -119,6 +121,7 @@ impl Uac {
             sequence: 0,
             seed,
             attempt: None,
+            tried: Vec::new(),
             redirections: 0,
             ends_at: None,
             is_over: false,
@@ -141,6 +144,12 @@ impl Uac {
     #[must_use]
     pub fn uri(&self) -> &[u8] {
         &self.invitation.uri
+    }
+
+    /// The value of From, without the tag.
+    #[must_use]
+    pub fn from(&self) -> &str {
+        &self.invitation.from
     }
 
     /// Sends the INVITE to the first target; the others are used for failover. Targets that did not respond recently
@@ -202,6 +211,7 @@ impl Uac {
     ) {
         if let Some(attempt) = self.attempt.take() {
             endpoint.release_call(attempt.tx, self.digest.as_ref(), now);
+            self.set_status(Some(status));
         }
         self.end(Refused {
             status,
@@ -301,11 +311,19 @@ impl Uac {
         if let Some(attempt) = self.attempt.as_ref().filter(|one| !one.has_response) {
             endpoint.unresponsive_targets().insert(&attempt.flow, now);
         }
+        self.set_status(Some(failure.status()));
         self.try_next(endpoint, now, |_| Refused {
             status: failure.status(),
             message: None,
             cause: RefusedBy::Failure(failure),
         });
+    }
+
+    /// Sets the final status of the current target.
+    fn set_status(&mut self, status: Option<u16>) {
+        if let Some(current) = self.tried.last_mut() {
+            current.status = status;
+        }
     }
 
     fn is_current_attempt(&self, tx: ClientTx) -> bool {
@@ -329,6 +347,9 @@ impl Uac {
         if let Some(attempt) = &mut self.attempt {
             attempt.has_response = true;
             endpoint.unresponsive_targets().remove(&attempt.flow);
+        }
+        if message.status() >= 200 {
+            self.set_status(Some(message.status()));
         }
         match message.status() {
             // A 100 shows that the target is alive, but says nothing about the callee.
@@ -533,7 +554,14 @@ impl Uac {
             endpoint.release_call(attempt.tx, self.digest.as_ref(), now);
         }
         match self.targets.pop_front().filter(|_| !has_rung) {
-            Some(flow) => self.invite(flow, endpoint, now),
+            Some(flow) => {
+                self.tried.push(TriedTarget {
+                    peer: flow.peer,
+                    started: now,
+                    status: None,
+                });
+                self.invite(flow, endpoint, now);
+            }
             None => {
                 let refused = refused(self);
                 self.end(refused);
@@ -544,6 +572,7 @@ impl Uac {
     fn invite(&mut self, flow: Flow, endpoint: &mut Endpoint, now: Instant) {
         // Each attempt is a new transaction, and one with credentials needs a higher number (RFC 3261 §22.2).
         self.sequence += 1;
+        self.set_status(None);
         let mut invite = self
             .invitation
             .invite(self.sequence, flow, self.owner, self.features);

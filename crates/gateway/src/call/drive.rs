@@ -3,7 +3,7 @@
 use std::time::Instant;
 
 use tandem_call::{CallStatus, Input, Output};
-use tandem_call_log::{CallEvent, CallState};
+use tandem_call_log::{CallEvent, CallRecord, CallState};
 use tandem_coordination::phones::DialogState;
 use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, ReasonCode};
 use tandem_rtp_io::LegReport;
@@ -178,6 +178,7 @@ impl LiveCall {
             Output::Ring => {
                 if let Side::Inbound(inbound) = &mut self.side {
                     inbound.ring(self.peer.flow(), cx.endpoint, cx.now);
+                    self.details.note_ringing(&self.id, cx.services, |_| {});
                 }
                 self.note_ringing(cx.now);
             }
@@ -210,7 +211,7 @@ impl LiveCall {
             Output::Cancel(reason) => {
                 let fields = self.closing_fields(cx.services);
                 if let Side::Outbound(outbound) = &mut self.side
-                    && outbound.cancel(reason, &fields, cx.endpoint, cx.now)
+                    && outbound.cancel(reason, &fields, cx.services, cx.endpoint, cx.now)
                 {
                     // The call is released without waiting for the callee's response, which is normally 487 (RFC 3261 §9.2).
                     self.final_status = 487;
@@ -320,6 +321,7 @@ impl LiveCall {
             record.times.answered = Some(tandem_telemetry::now());
             record.final_status = Some(200);
         });
+        self.details.await_first_word(&self.media, services);
     }
 
     /// Releases the resources of an ended call. [`Self::finish`] follows when its media leg has reported its
@@ -346,6 +348,7 @@ impl LiveCall {
                 outbound.end(reason);
             }
         }
+        self.details.keep_attributes(&self.participant, cx.services);
         self.participant
             .depart(&self.side, self.final_status, reason, cx.services);
         self.closing = Some(reason);
@@ -381,8 +384,9 @@ impl LiveCall {
         trace::ended(self.side.sip_call_id(), report.as_ref(), cx.services);
         let now = tandem_telemetry::now();
         let calls = cx.services.plane.calls();
-        let complete = |entry: &mut _| {
+        let complete = |entry: &mut CallRecord| {
             record::ended(entry, self.final_status, reason, report.as_ref());
+            self.details.finish(entry, report.as_ref());
             count_attempt(entry);
         };
         let is_flood = cx.edge.shares().remove(self.slot, Instant::now());

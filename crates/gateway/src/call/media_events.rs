@@ -10,8 +10,7 @@ use tandem_sip_proto::Reply;
 use super::failover::in_place;
 use super::media::dtmf::{self, DtmfSource};
 use super::media::trace;
-use super::{CallContext, LiveCall};
-use crate::record;
+use super::{CallContext, LiveCall, details};
 use crate::sip::request::IncomingRequest;
 
 pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContext<'_>) {
@@ -20,9 +19,12 @@ pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
         MediaEvent::Closed(report) => call.finish(Some(report), cx),
         MediaEvent::Report(report) => {
             let calls = cx.services.plane.calls();
-            calls.update(&call.id, |entry| {
-                entry.media = Some(record::media_report(&report))
-            });
+            calls.update(&call.id, |record| call.details.note_report(record, &report));
+        }
+        MediaEvent::SpeechSent => {
+            tracing::debug!(call = %call.id, "the peer is sent the first word of an agent");
+            let calls = cx.services.plane.calls();
+            calls.update(&call.id, details::note_first_word);
         }
         // Before the ACK, the ACK timeout ends the call.
         MediaEvent::Silent(_) if cx.calls.awaits_first_ack(&call.side) => {}

@@ -15,6 +15,7 @@
 //! Only code that connects several parts, or two calls, takes the whole.
 
 mod authority;
+mod details;
 mod dialog;
 mod drive;
 pub(crate) mod failover;
@@ -49,6 +50,7 @@ use tandem_sip_proto::{
 };
 use tandem_telemetry::instruments::{TrunkCall, TrunkSeries};
 
+use self::details::DetailsWriter;
 use self::failover::{CallFailover, Failover};
 use self::hold::CallHold;
 use self::media::CallMedia;
@@ -106,6 +108,7 @@ pub(crate) struct LiveCall {
     /// The last call that the peer requested by REFER.
     referral: IncomingTransfer,
     failover: CallFailover,
+    details: DetailsWriter,
     began: Instant,
     /// Its entry in the timers of the [`CallTable`].
     deadline: Option<Instant>,
@@ -386,6 +389,7 @@ impl LiveCall {
             transfer: OutgoingTransfer::default(),
             referral: IncomingTransfer::default(),
             failover: CallFailover::default(),
+            details: DetailsWriter::default(),
             began: call.began,
             deadline: None,
             final_status: 0,

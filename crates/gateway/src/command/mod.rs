@@ -29,6 +29,8 @@ pub enum GatewayCommand {
     RoomMoved(u64, Box<tandem_rooms::Checkpoint>),
     /// The room of a participant must stay in these regions.
     RoomBound(u64, Residency),
+    /// The agent with this name publishes audio in the room of a participant.
+    AgentJoined(u64, Box<str>),
     /// Play a DTMF key that another participant has sent.
     Key(u64, char),
     /// Another participant calls a method of this one.

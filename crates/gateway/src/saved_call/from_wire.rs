@@ -7,11 +7,13 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use prost::Message as _;
-use tandem_call_log::{CallRecord, CallState, Direction, Parties, Times, VerdictRecord};
+use tandem_call_log::{
+    CallDetails, CallRecord, CallState, Direction, Parties, Times, VerdictRecord,
+};
 use tandem_coordination::outbound::OutboundRequest;
 use tandem_dispatch::{Entry, PinInput};
 use tandem_model::{
-    AccountId, BRIDGE_ATTRIBUTE, CallId, DispatchRuleId, PhoneNumber, PinTag, ReasonCode,
+    AccountId, BRIDGE_ATTRIBUTE, CallId, DispatchRuleId, PhoneNumber, PinTag, ReasonCode, Region,
     Residency, Revision, RoomName, Timestamp, TrunkId,
 };
 use tandem_registrar::SavedPhone;
@@ -23,7 +25,7 @@ use tandem_sip_io::Locals;
 use tandem_sip_proto::{PendingInvite, SavedDialog, Transport};
 use tandem_wire::internal as wire;
 
-use super::{RingingCall, SavedCall};
+use super::{RingingCall, SavedCall, details};
 use crate::facts::Facts;
 use crate::record;
 use crate::sip::headers;
@@ -95,10 +97,20 @@ pub(crate) fn call(id: &CallId, facts: Bytes) -> Option<SavedCall> {
     })
 }
 
-/// `None` also for the copy of an answered call. An INVITE is left out if `locals` has no flow to its peer.
-pub(crate) fn ringing(id: &CallId, facts: Bytes, locals: &Locals) -> Option<RingingCall> {
+/// `None` also for the copy of an answered call. An INVITE is left out if `locals` has no flow to its peer. `here` is
+/// the region of this node.
+pub(crate) fn ringing(
+    id: &CallId,
+    facts: Bytes,
+    locals: &Locals,
+    here: Option<&Region>,
+) -> Option<RingingCall> {
     let mut call = wire::SavedCall::decode(facts).ok()?;
     let ringing = call.ringing.take()?;
+    // An earlier release has not saved the regions of a ringing call. Only this one is known to be among them.
+    if call.record.as_ref()?.details.is_none() {
+        call.residency = Residency::within(here.cloned()).names();
+    }
     let transport = Transport::of(ringing.transport.as_bytes())?;
     let entry = optional(call.participant.take(), entry)?;
     let record = CallRecord {
@@ -147,9 +159,16 @@ fn call_record(
     Some(CallRecord {
         times: Times {
             started: at(saved.started_unix_nanos),
-            ringing: None,
+            ringing: saved.ringing_unix_nanos.map(at),
             answered: saved.answered_unix_nanos.map(at),
             ended: None,
+        },
+        details: CallDetails {
+            residency: Residency::from_names(&call.residency).ok()?,
+            ..saved
+                .details
+                .as_ref()
+                .map_or_else(details::unknown, details::from_wire)
         },
         verdict: Some(verdict(saved, account.as_deref())?),
         notices: saved

@@ -1,5 +1,6 @@
 //! The copy of a call that lets another process continue it, and its wire format.
 
+mod details;
 pub(crate) mod from_wire;
 pub(crate) mod outline;
 pub(crate) mod to_wire;

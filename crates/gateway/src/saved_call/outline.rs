@@ -44,7 +44,8 @@ fn encode(record: &CallRecord) -> Bytes {
     outline.encode_to_vec().into()
 }
 
-/// A record without parties, room and verdict. `None` if the outline is damaged.
+/// A record without parties, room, verdict and details. Every region may keep it, like the outline. `None` if the outline is
+/// damaged.
 pub(crate) fn record(id: &CallId, outline: Bytes) -> Option<CallRecord> {
     let outline = wire::CallOutline::decode(outline).ok()?;
     let direction = if outline.is_outbound {
@@ -97,5 +98,6 @@ mod tests {
         assert_eq!(&*read.sip_call_id, "a84b4c76");
         assert_eq!(read.direction, call.direction);
         assert_eq!(read.times, call.times);
+        assert_eq!(read.details, tandem_call_log::CallDetails::default());
     }
 }

@@ -12,7 +12,7 @@ use tandem_rtp_proto::sdp::{Encryption, SavedSession};
 use tandem_sip_proto::{Flow, SavedDialog};
 use tandem_wire::internal as wire;
 
-use super::{RingingCall, SavedCall};
+use super::{RingingCall, SavedCall, details};
 
 /// The most octets of a room in the copy of each of its calls. Nearly all of them are the metadata of the room and of
 /// its dispatches. A larger room starts again from its rule.
@@ -102,6 +102,7 @@ pub(crate) fn ringing(call: RingingCall, tls_name: impl Fn(Flow) -> Option<Strin
         to_account: account.filter(|_| call.request.is_some()),
         request: call.request.map(|request| request.encode()),
         ringing: Some(ringing),
+        residency: call.record.details.residency.names(),
         ..wire::SavedCall::default()
     };
     message.encode_to_vec().into()
@@ -124,6 +125,8 @@ fn record(record: &CallRecord) -> Option<wire::SavedRecord> {
         is_private: verdict.is_private,
         notices: texts(&record.notices),
         former_sip_call_ids: texts(&record.former_sip_call_ids),
+        ringing_unix_nanos: record.times.ringing.map(|at| at.unix_nanos),
+        details: Some(details::to_wire(&record.details)),
     })
 }
 

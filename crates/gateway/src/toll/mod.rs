@@ -8,6 +8,7 @@ pub(crate) mod policy;
 use tandem_control_plane::ControlPlane;
 use tandem_coordination::outbound::{OutboundRequest, TransferRequest};
 use tandem_coordination::usage::{Budget, CallOwner, Denied, NewDestination, QuotaOwner, Usage};
+use tandem_dispatch::residency;
 use tandem_model::{ACCOUNTS_TRUNK, CallId, InboundTrunk, ReasonCode};
 use tandem_sip_proto::locate::Destination;
 use tandem_telemetry::instruments;
@@ -228,14 +229,19 @@ fn check_host(request: &OutboundRequest) -> Result<(), Denied> {
 
 fn record_refusal(plane: &ControlPlane, request: &OutboundRequest, denied: &Denied) {
     report(&request.call, &request.owner, denied);
-    plane.calls().refuse(
-        record::unplaced(request),
-        tandem_telemetry::now(),
-        |record| {
+    let mut entry = record::unplaced(request);
+    // Until it begins, a call that continues another one only has the regions of that call.
+    let of_route = residency::of_outbound(&plane.catalog(), request.country());
+    match request.residency.intersection(&of_route) {
+        Some(residency) => entry.details.residency = residency,
+        None => record::anonymize(&mut entry),
+    }
+    plane
+        .calls()
+        .refuse(entry, tandem_telemetry::now(), |record| {
             record.reason = Some(denied.reason);
             count_attempt(record);
-        },
-    );
+        });
 }
 
 fn report(call: &CallId, owner: &CallOwner, denied: &Denied) {

@@ -12,15 +12,15 @@ use tandem_coordination::failover::MovableCalls as _;
 use tandem_coordination::{Coordination, CoordinationOwner};
 use tandem_gateway::{
     AnswerPolicy, EdgeConfig, Gateway, GatewayCommand, GatewayConfig, MediaEventForwarder, Mover,
-    Services,
+    Originator, Services,
 };
 use tandem_model::{
     AllowedAddress, Auth, CallId, DispatchRuleSpec, InboundTrunkSpec, MediaEncryption, Pin,
     RoomName, RoomOptions, RuleAttributes, RuleKind, RuleScope,
 };
 use tandem_provisioning::{Actor, Command, Envelope};
-use tandem_rooms::{ParticipantInfo, RoomDefaults, Rooms};
-use tandem_rtp_io::{MediaConfig, MediaOwner, PortRange, start as start_media};
+use tandem_rooms::{Cluster, ParticipantInfo, RoomDefaults, Rooms};
+use tandem_rtp_io::{Media, MediaConfig, MediaOwner, PortRange, start as start_media};
 use tandem_sip_io::{
     CommandSender, Listener, Resolver, ResolverConfig, ResolverOwner, SipIo, TransactionUser,
 };
@@ -75,7 +75,10 @@ pub(crate) struct Bench {
     pub(crate) address: SocketAddr,
     pub(crate) commands: CommandSender<GatewayCommand>,
     pub(crate) plane: ControlPlane,
-    rooms: Rooms,
+    pub(crate) rooms: Rooms,
+    pub(crate) media: Media,
+    pub(crate) coordination: Coordination,
+    pub(crate) originator: Originator,
     clock_offset: Arc<AtomicU64>,
     /// Dropped last, because the log waits until its handles are gone.
     owners: Owners,
@@ -93,20 +96,25 @@ struct Owners {
 
 impl Bench {
     pub(crate) fn new() -> Self {
-        Self::with(None, AnswerPolicy::AtOnce)
+        Self::with(rule(), None, AnswerPolicy::AtOnce)
     }
 
     /// A bench whose room needs a PIN.
     pub(crate) fn with_pin(pin: &str) -> Self {
-        Self::with(Some(pin), AnswerPolicy::AtOnce)
+        Self::with(rule(), Some(pin), AnswerPolicy::AtOnce)
     }
 
     /// A bench whose calls ring until another participant is in the room.
     pub(crate) fn ringing() -> Self {
-        Self::with(None, AnswerPolicy::WhenHeard)
+        Self::with(rule(), None, AnswerPolicy::WhenHeard)
     }
 
-    fn with(pin: Option<&str>, answer: AnswerPolicy) -> Self {
+    /// A bench with this rule in place of its own.
+    pub(crate) fn with_rule(rule: DispatchRuleSpec) -> Self {
+        Self::with(rule, None, AnswerPolicy::AtOnce)
+    }
+
+    fn with(rule: DispatchRuleSpec, pin: Option<&str>, answer: AnswerPolicy) -> Self {
         let runtime = tokio::runtime::Builder::new_multi_thread()
             .worker_threads(1)
             .enable_all()
@@ -126,7 +134,7 @@ impl Bench {
         let started = Coordination::start(plane.clone(), dir.path(), Arc::new(()));
         let (coordination, coordination_owner) = runtime.block_on(started);
         let pin = pin.map(|pin| plane.vault().seal_pin(&Pin::new(pin).expect("a PIN")));
-        let rule = DispatchRuleSpec { pin, ..rule() };
+        let rule = DispatchRuleSpec { pin, ..rule };
         let made = runtime.block_on(plane.execute(
             Actor::new("test"),
             Command::CreateDispatchRule(Box::new(rule)),
@@ -141,9 +149,9 @@ impl Bench {
         let rooms = Rooms::new(Arc::new(media.clone()), RoomDefaults::default());
         let services = Services {
             plane: plane.clone(),
-            coordination,
+            coordination: coordination.clone(),
             rooms: rooms.clone(),
-            media,
+            media: media.clone(),
             capture: tandem_sip_trace::Capture::new(tandem_sip_trace::Bounds::default()),
             refused: RefusedNetworks::default(),
         };
@@ -170,12 +178,22 @@ impl Bench {
         post.deliver_to(&sip.command_sender());
         let resolver = Resolver::start(ResolverConfig::default(), sip.locals());
         let (resolver, resolver_owner) = resolver.expect("a thread");
+        let cluster = Cluster::alone(rooms.clone());
+        let originator = Originator::new(
+            &coordination,
+            sip.command_sender(),
+            cluster,
+            resolver.clone(),
+        );
         post_and_wait(&sip.command_sender(), GatewayCommand::Resolver(resolver));
         Self {
             address: sip.listeners()[0].address,
             commands: sip.command_sender(),
             plane,
             rooms,
+            media,
+            coordination,
+            originator,
             clock_offset,
             owners: Owners {
                 sip: Some(sip),
@@ -203,6 +221,11 @@ impl Bench {
         let phone = ScriptedDialog::new(self);
         phone.send(&phone.request("OPTIONS", 1, "", ""));
         phone.expect("an answer", |message| message.status() == 200);
+    }
+
+    /// Waits for a future of the originator.
+    pub(crate) fn block_on<T>(&self, future: impl Future<Output = T>) -> T {
+        self.owners.runtime.block_on(future)
     }
 
     /// Records a change of the catalog.
@@ -319,7 +342,7 @@ impl Drop for Owners {
     }
 }
 
-fn rule() -> DispatchRuleSpec {
+pub(crate) fn rule() -> DispatchRuleSpec {
     DispatchRuleSpec {
         name: "all".into(),
         metadata: "".into(),

@@ -111,7 +111,7 @@ fn invite(phone: &mut ScriptedDialog, sdp: &str) -> SocketAddr {
     SocketAddr::new(Ipv4Addr::LOCALHOST.into(), port.expect("a port"))
 }
 
-fn confirm(phone: &mut ScriptedDialog, sdp: &str) -> SocketAddr {
+pub(crate) fn confirm(phone: &mut ScriptedDialog, sdp: &str) -> SocketAddr {
     let media = invite(phone, sdp);
     phone.send(&phone.request("ACK", 1, "", ""));
     media

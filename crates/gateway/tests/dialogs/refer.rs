@@ -115,6 +115,10 @@ fn refer_connects_target_and_hangs_up_caller() {
     );
     assert_eq!(scene.bench.ended().reason, Some(ReasonCode::Transferred));
     scene.bench.participant_named("sip_+4930333");
+    let transfers = scene.bench.ended().details.transfers;
+    let statuses: Vec<_> = transfers.iter().map(|transfer| transfer.status).collect();
+    assert_eq!(statuses, [Some(200), Some(491)]);
+    assert_eq!(&*transfers[0].target, "sip:+4930333@elsewhere.example");
 }
 
 /// Phones put the host that they have called behind the number that they transfer to.

@@ -62,6 +62,8 @@ pub(crate) struct Caller {
     joining: Option<Span>,
     /// Whether the room has had a participant for the caller to talk to. Reset when a caller has to wait again.
     is_heard: bool,
+    /// Whether the gateway was told of an agent in the room.
+    has_reported_agent: bool,
 }
 
 struct AudioSender(mpsc::Sender<TrackPacket>);
@@ -104,6 +106,7 @@ impl Caller {
             permission: None,
             joining: Some(joining),
             is_heard: false,
+            has_reported_agent: false,
         }
     }
 
@@ -283,6 +286,14 @@ impl Caller {
             } else {
                 RoomEvent::Unattended
             });
+        }
+    }
+
+    /// Reports the first agent that publishes a track.
+    pub(crate) fn report_agent(&mut self, name: &str) {
+        if !std::mem::replace(&mut self.has_reported_agent, true) && !self.link.changes.is_closed()
+        {
+            self.join.sink.agent_joined(name);
         }
     }
 

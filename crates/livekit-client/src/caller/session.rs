@@ -233,6 +233,9 @@ impl<'a> Session<'a> {
                     self.agents.supervise(|supervisor| {
                         supervisor.add_agent(&sid, &info.identity, name, now)
                     });
+                    if !info.tracks.is_empty() {
+                        self.caller.report_agent(name);
+                    }
                 }
             }
         }

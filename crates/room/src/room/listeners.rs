@@ -68,6 +68,20 @@ impl Room {
         track.is_mixed && !track.unheard_by.contains(sid) && listener.is_listening_phone()
     }
 
+    /// Tells phones once which agent they can hear, for the records of their calls.
+    pub(super) fn notify_agent(&mut self) {
+        let agent = self
+            .participants
+            .iter()
+            .find_map(Participant::audible_agent);
+        let Some(name) = agent.map(str::to_owned) else {
+            return;
+        };
+        for participant in &mut self.participants {
+            participant.notify_agent(&name, &mut self.outputs);
+        }
+    }
+
     /// Tells phones once that the room has audio which they cannot hear.
     pub(super) fn notify_encrypted(&mut self) {
         if !self

@@ -459,6 +459,8 @@ impl Room {
     /// the participants that have waited for this change.
     fn announce_change(&mut self, index: usize) {
         self.participants[index].update_muting(&mut self.outputs);
+        // First, so that the record has the agent when the call is answered for it.
+        self.notify_agent();
         self.notify_heard(index);
         self.end_waits(index);
         self.notify_encrypted();

@@ -106,6 +106,22 @@ fn call_rings_until_there_is_something_to_hear() {
 }
 
 #[test]
+fn phone_learns_of_an_agent_once() {
+    let mut room = with_agent();
+    room.join(phone(OTHER), vec![audio(OTHER)]).expect("joined");
+    let mut agent = web(3);
+    agent.kind = ParticipantKind::Agent;
+    agent
+        .attributes
+        .insert("lk.agent_name".into(), "desk".into());
+    room.join(agent, vec![audio(3)]).expect("joined");
+    room.set(OTHER, "sip.callStatus", "active");
+    let mut agents = room.notifications();
+    agents.retain(|(_, one)| matches!(one, Notification::Agent(_)));
+    assert_eq!(agents, [(sid(OTHER), Notification::Agent("desk".into()))]);
+}
+
+#[test]
 fn phone_learns_of_encrypted_audio_once() {
     let mut room = Observed::new("r", &RoomConfig::default());
     let mut encrypted = audio(AGENT);

@@ -56,6 +56,8 @@ fn waiting_callers_need_an_audio_track() {
         room.notifications(),
         [
             (sid(3), Notification::Subscribed(track(3))),
+            (sid(1), Notification::Agent("".into())),
+            (sid(2), Notification::Agent("".into())),
             (sid(1), Notification::Heard),
             (sid(2), Notification::Heard)
         ]

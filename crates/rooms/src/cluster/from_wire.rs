@@ -191,6 +191,7 @@ pub(crate) fn event(message: wire::RoomNotice) -> Option<RoomEvent> {
         | Notice::Full(_)
         | Notice::IdentityTaken(_)
         | Notice::OutsideResidency(_)
+        | Notice::Agent(_)
         | Notice::Key(_)
         | Notice::Packet(_)
         | Notice::Checkpoint(_) => None,

@@ -447,6 +447,9 @@ impl JoinTask {
                 .sink
                 .room_update(&RoomUpdate::Data(Arc::new(data)));
         }
+        if let Some(Notice::Agent(name)) = &message.notice {
+            self.join.sink.agent_joined(name);
+        }
         match from_wire::event(message) {
             Some(removed @ RoomEvent::Removed(_)) => return Err(removed),
             Some(event) => self.join.sink.room_event(event),
@@ -716,6 +719,7 @@ impl JoinTask {
                 | Notice::Unattended(_)
                 | Notice::Fault(_)
                 | Notice::Recorded(_)
+                | Notice::Agent(_)
                 | Notice::Checkpoint(_)
                 | Notice::Moved(_)
                 | Notice::Key(_)

@@ -364,6 +364,7 @@ impl RelayedParticipant {
                 self.is_heard = false;
                 Notice::Unattended(wire::Done {})
             }
+            ParticipantEvent::Agent(name) => Notice::Agent(name),
             ParticipantEvent::Recorded => Notice::Recorded(wire::Done {}),
             ParticipantEvent::Fault(reason) => Notice::Fault(reason.code().into()),
             ParticipantEvent::Moved(node, last) => {
@@ -435,6 +436,7 @@ enum ParticipantEvent {
     Heard,
     Unattended,
     Recorded,
+    Agent(String),
     Fault(ReasonCode),
     Removed(RemovalReason),
     /// This node has adopted the room.
@@ -467,6 +469,12 @@ impl ParticipantSink for EventForwarder {
         }
     }
 
+    fn agent_joined(&self, name: &str) {
+        if self.0.capacity() > RESERVED_NOTICES {
+            self.forward(ParticipantEvent::Agent(name.to_owned()));
+        }
+    }
+
     fn room_moved(&self, checkpoint: Checkpoint) {
         // Without a destination, the end of the stream makes the gateway look for the room.
         if let Some(node) = checkpoint.destination {
@@ -494,7 +502,7 @@ impl MediaEvents for EventForwarder {
         match event {
             MediaEvent::RelayLost => self.forward(ParticipantEvent::RelayLost),
             MediaEvent::Digit(_) | MediaEvent::DtmfDetected(_) => {}
-            MediaEvent::PromptDone(_) | MediaEvent::Dialled => {}
+            MediaEvent::PromptDone(_) | MediaEvent::Dialled | MediaEvent::SpeechSent => {}
             MediaEvent::Silent(_) | MediaEvent::Returned | MediaEvent::OtherPayloadType(_) => {}
             MediaEvent::Latched(_) | MediaEvent::Closed(_) | MediaEvent::WebRtcFailed => {}
             MediaEvent::Foreign(_) | MediaEvent::Report(_) | MediaEvent::AfterEnd { .. } => {}

@@ -141,7 +141,7 @@ impl Leg {
         if self.transcoder.is_prompting() || self.is_sounding {
             return;
         }
-
+        self.note_room_audio(&frame.payload);
         self.send(|sender, to| sender.forward(to, frame.sequence, frame.timestamp, &frame.payload));
     }
 

@@ -5,6 +5,7 @@ use tandem_rtp_proto::{SenderReport, bye, parse_reports, report, rtcp};
 
 use super::Leg;
 use crate::config::MediaConfig;
+use crate::engine::ntp_now;
 use crate::security::Security;
 use crate::sockets::LegSockets;
 
@@ -28,7 +29,11 @@ impl Leg {
             length = opened;
         }
         self.clock.mark_received(now);
-        let (sender, _) = parse_reports(&octets[..length], self.sender.ssrc());
+        let (sender, about_us) = parse_reports(&octets[..length], self.sender.ssrc());
+        if let Some(about_us) = about_us {
+            let sent_audio = self.sent_audio.get_or_insert_default();
+            sent_audio.take_report(about_us, self.stream.codec, self.sender.packets, ntp_now());
+        }
         if let (Some(sender), Some(reception)) = (sender, &mut self.reception) {
             // Reports echo the middle 32 bits of the NTP timestamp (LSR, RFC 3550 §6.4.1).
             let [_, _, high, low, more, less, _, _] = sender.ntp.to_be_bytes();

@@ -1,3 +1,6 @@
+use std::net::SocketAddr;
+use std::time::Instant;
+
 use crate::digest::{DigestClient, DigestRefusal};
 use crate::{Contacts, Dialog, Failure, Flow, Message};
 
@@ -34,6 +37,17 @@ pub struct Answered {
     pub sequence: u32,
     /// The credentials for later requests in the dialog.
     pub digest: Option<DigestClient>,
+}
+
+/// A target that was sent the INVITE. The repetitions after a challenge or a 422 belong to it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct TriedTarget {
+    /// The target's address.
+    pub peer: SocketAddr,
+    /// When the first INVITE was sent.
+    pub started: Instant,
+    /// The final status, or an equivalent one: 408 after silence, 487 after our CANCEL. `None` while there is none.
+    pub status: Option<u16>,
 }
 
 /// Why a call was not answered.

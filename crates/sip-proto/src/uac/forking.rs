@@ -2,7 +2,7 @@ use std::time::{Duration, Instant};
 
 use smallvec::{SmallVec, smallvec};
 
-use super::{Refused, Uac, UacEvent, UacPolicy};
+use super::{Refused, TriedTarget, Uac, UacEvent, UacPolicy};
 use crate::{ClientTx, Dialog, Endpoint, Failure, Flow, Message, PendingInvite};
 
 /// How long a contact may take for its first response: three retransmissions. With 64·T1, an unplugged phone would delay
@@ -15,6 +15,8 @@ pub struct ForkingUac {
     branches: SmallVec<[Branch; 1]>,
     /// The best refusal so far.
     refusal: Option<Refused>,
+    /// The targets of the branches that have ended.
+    tried: Vec<TriedTarget>,
 }
 
 /// A registered contact.
@@ -48,6 +50,7 @@ impl ForkingUac {
         Self {
             branches,
             refusal: None,
+            tried: Vec::new(),
         }
     }
 
@@ -109,6 +112,15 @@ impl ForkingUac {
             .collect()
     }
 
+    /// The targets that were sent the INVITE, oldest first.
+    #[must_use]
+    pub fn tried(&self) -> Vec<TriedTarget> {
+        let pending = self.branches.iter().flat_map(|branch| &branch.uac.tried);
+        let mut tried: Vec<_> = self.tried.iter().chain(pending).copied().collect();
+        tried.sort_by_key(|target| target.started);
+        tried
+    }
+
     /// The early dialog with this remote tag.
     pub fn early(&mut self, remote_tag: &[u8]) -> Option<&mut Dialog> {
         self.uacs().find_map(|uac| uac.early(remote_tag))
@@ -130,14 +142,16 @@ impl ForkingUac {
             match event {
                 UacEvent::Progress(_) | UacEvent::Redirected { .. } => return Some(event),
                 UacEvent::Answered(_) => {
-                    self.branches.remove(index);
+                    self.remove_branch(index);
                     self.mark_completed_elsewhere(endpoint);
                     self.cancel(endpoint, now);
-                    self.branches.clear();
+                    while !self.branches.is_empty() {
+                        self.remove_branch(0);
+                    }
                     return Some(event);
                 }
                 UacEvent::Refused(refused) => {
-                    self.branches.remove(index);
+                    self.remove_branch(index);
                     // A 6xx speaks for all phones of the callee (RFC 3261 §16.7, step 5).
                     if refused.status >= 600 {
                         self.cancel(endpoint, now);
@@ -195,6 +209,11 @@ impl ForkingUac {
         if let Some(uac) = self.uacs().find(|uac| uac.is_current_attempt(tx)) {
             uac.handle_response(tx, message, flow, endpoint, now);
         }
+    }
+
+    fn remove_branch(&mut self, index: usize) {
+        let branch = self.branches.remove(index);
+        self.tried.extend(branch.uac.tried);
     }
 
     fn uacs(&mut self) -> impl Iterator<Item = &mut Uac> {

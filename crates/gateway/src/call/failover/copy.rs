@@ -16,6 +16,8 @@ const SAVE_DELAY: Duration = Duration::from_millis(20);
 pub(super) struct CopyState {
     exists: bool,
     shows_ringing: bool,
+    /// Whether the call has got other regions since it was saved.
+    has_former_residency: bool,
     /// Whether the call is in the [`SaveQueue`].
     is_queued: bool,
     /// Whether another node reports the end of the call.
@@ -29,6 +31,15 @@ impl CopyState {
             exists: true,
             ..Self::default()
         }
+    }
+
+    /// Whether there is a copy with the present regions of the call.
+    pub(super) fn has_residency(&self) -> bool {
+        self.exists && !self.has_former_residency
+    }
+
+    pub(super) fn note_residency(&mut self) {
+        self.has_former_residency = true;
     }
 
     pub(super) fn exists(&self) -> bool {
@@ -57,6 +68,7 @@ impl CopyState {
     ) {
         self.shows_ringing = is_ringing;
         self.exists = true;
+        self.has_former_residency = false;
         copies.save(call, saved);
     }
 

@@ -144,6 +144,11 @@ impl CallFailover {
         self.has_moved = true;
     }
 
+    /// Notes that the call has other regions than its copy says.
+    pub(super) fn note_residency(&mut self) {
+        self.copy.note_residency();
+    }
+
     /// Whether the call is a resumed one that has yet to enter its former room.
     pub(super) fn is_reentering(&self) -> bool {
         self.entry.is_some()

@@ -19,6 +19,7 @@ use super::copy::CopyState;
 use super::in_place::InPlace;
 use super::resume::TakeOver;
 use super::{CallFailover, arrival, fence};
+use crate::call::details::DetailsWriter;
 use crate::call::inbound::intake;
 use crate::call::media::{CallMedia, trace};
 use crate::call::outbound::Outbound;
@@ -98,6 +99,7 @@ pub(super) fn restore(
     let call = restore_call(saved, side, media, flow, cx);
     cx.add_call(call, |call, cx| {
         call.failover = failover;
+        call.details = DetailsWriter::resumed();
         call.final_status = 200;
         call.peer.add_addresses(&peer_addresses);
         call.peer.begin_dialog(call.side.dialog(), &call.facts);

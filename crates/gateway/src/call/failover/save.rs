@@ -29,7 +29,7 @@ pub(super) fn may_have_news(call: &LiveCall) -> bool {
         return call.media.trust() != Trust::Unconfirmed;
     }
     // A received INVITE never changes. Ours does, with each challenge, target and early dialog.
-    matches!(call.side, Side::Outbound(_)) || !call.failover.copy.exists()
+    matches!(call.side, Side::Outbound(_)) || !call.failover.copy.has_residency()
 }
 
 /// Saves the calls whose changes are old enough.

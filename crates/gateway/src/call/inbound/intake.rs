@@ -304,7 +304,7 @@ impl Intake<'_> {
             remote_headers: RemoteHeaders::of(self.invite),
             ..self.facts
         };
-        let mut entry = record::record(&self.id, sip_call_id, &facts, self.flow, Some(decision));
+        let mut entry = record::record(&self.id, self.invite, &facts, self.flow, Some(decision));
         prepared.media.note_offer(&mut entry, self.flow);
         if cx.stale_credentials.take(sip_call_id) {
             entry.notice(ReasonCode::StaleProof);
@@ -371,15 +371,24 @@ impl Intake<'_> {
         }
     }
 
-    /// Whether this gateway may keep the numbers and messages of a refused INVITE.
-    fn may_keep_records(&self, decision: Option<&Decision>, cx: &CallContext<'_>) -> bool {
-        if let Some(decision) = decision {
-            return cx.location().may_keep_records(decision, &self.facts);
+    /// Applies the regions and the privacy of a refused INVITE's trunk and rule to its record and its trace.
+    fn protect(&self, entry: &mut CallRecord, decision: Option<&Decision>, cx: &CallContext<'_>) {
+        let Some(decision) = decision else {
+            // A gateway that is full or draining refuses before it knows the trunk.
+            let matcher = cx.services.plane.matcher();
+            let decision = matcher.evaluate(&self.attempt(None)).cloned();
+            return self.protect(entry, Some(&decision), cx);
+        };
+        let rule = record::rule_of(decision);
+        entry.details.is_number_hidden |= rule.is_some_and(|rule| rule.spec.hide_phone_number);
+        match cx.location().of_records(decision, &self.facts) {
+            Some(residency) => entry.details.residency = residency,
+            None => {
+                record::anonymize(entry);
+                let sip_call_id = self.invite.call_id().unwrap_or_default();
+                cx.services.capture.withhold(sip_call_id);
+            }
         }
-        // A gateway that is full or draining refuses before it knows the trunk.
-        let matcher = cx.services.plane.matcher();
-        let decision = matcher.evaluate(&self.attempt(None)).cloned();
-        cx.location().may_keep_records(&decision, &self.facts)
     }
 
     /// Makes room for a call within the share of its source. Otherwise refuses the call, and returns `false`.
@@ -427,12 +436,8 @@ impl Intake<'_> {
         let reason = refused.reason;
         self.spans.ended(status, reason, None);
         instruments::call_refused(reason.code(), status);
-        let sip_call_id = self.invite.call_id().unwrap_or_default();
-        let mut entry = record::record(&self.id, sip_call_id, &self.facts, self.flow, decision);
-        if !self.may_keep_records(decision, cx) {
-            record::anonymize(&mut entry);
-            cx.services.capture.withhold(sip_call_id);
-        }
+        let mut entry = record::record(&self.id, self.invite, &self.facts, self.flow, decision);
+        self.protect(&mut entry, decision, cx);
         let notice = record::repair(&self.id, self.invite);
         let now = tandem_telemetry::now();
         let complete = |entry: &mut CallRecord| {

@@ -116,11 +116,19 @@ impl LiveCall {
                 account: attempt.account.cloned(),
                 ..record::verdict_record(&decision)
             });
+            if let Some(rule) = record::rule_of(&decision) {
+                record::follow_rule(&mut record.details, rule);
+            }
         });
         if matches!(decision.verdict, Verdict::Enter(_) | Verdict::AskPin(_)) {
             // The rule of this PIN may have other regions than the rule that has asked for it.
             match cx.location().admit_inbound(&decision, &self.facts) {
-                Ok(residency) => self.facts.residency = residency,
+                Ok(residency) => {
+                    cx.services.plane.calls().update(&self.id, |record| {
+                        record.details.residency = residency.clone();
+                    });
+                    self.facts.residency = residency;
+                }
                 Err(breach) => {
                     tracing::debug!(call = %self.id, %breach, "the rule of a PIN has other regions");
                     let capture = &cx.services.capture;

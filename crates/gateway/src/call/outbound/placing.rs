@@ -28,6 +28,7 @@ use crate::command::orders::{CallOrder, Placed, ReferTarget};
 use crate::facts::Facts;
 use crate::login::outbound_login;
 use crate::owner::Owner;
+use crate::record::{SentInvite, steps};
 use crate::services::Services;
 use crate::sip::offer::{outbound_media, session};
 use crate::sip::{headers, invitation};
@@ -75,6 +76,15 @@ pub(crate) fn begin(order: CallOrder, cx: &mut CallContext<'_>) {
             requester.report_refused(reason, text);
         }
         Ok((media, uac)) => {
+            // Each phone of an account has a Request-URI of its own, and the record has that of the first.
+            let contact = contacts.first().map(|contact| contact.uri.as_bytes());
+            let invite = SentInvite {
+                sip_call_id: &sip_call_id,
+                from: uac.from(),
+                request_uri: contact.unwrap_or(uac.uri()),
+            };
+            let entry = record::outbound(&request, invite, first);
+            cx.services.plane.calls().begin(entry);
             let outbound = Outbound {
                 request,
                 requester,
@@ -164,9 +174,6 @@ fn add_call(mut outbound: Outbound, media: CallMedia, flow: Flow, cx: &mut CallC
     };
     let facts = Facts::of_outbound(request, &cx.services.plane);
     let state_machine = OutboundCall::new(config, cx.now).with_role(request.role, cx.now);
-    let sip_call_id = headers::text(&outbound.sip_call_id);
-    let entry = record::outbound(request, &sip_call_id, flow);
-    cx.services.plane.calls().begin(entry);
     instruments::call_began();
     tracing::debug!(
         call = %id,
@@ -237,6 +244,7 @@ impl Outbound {
         &mut self,
         reason: ReasonCode,
         fields: &[(String, String)],
+        services: &Services,
         endpoint: &mut Endpoint,
         now: Instant,
     ) -> bool {
@@ -251,6 +259,10 @@ impl Outbound {
             uac.add_cancel_field(name, value, endpoint);
         }
         uac.cancel(endpoint, now);
+        let tried = uac.tried();
+        services.plane.calls().update(&self.request.call, |record| {
+            steps::set_attempts(record, &tried, now);
+        });
         self.stage = Stage::Over;
         true
     }

@@ -6,7 +6,7 @@ use tandem_call::Input;
 use tandem_coordination::outbound::CallFailed;
 use tandem_model::{Attributes, MediaEncryption, ReasonCode};
 use tandem_rtp_proto::sdp::NotAgreed;
-use tandem_sip_proto::{Answered, DialogClient, Message, UacEvent};
+use tandem_sip_proto::{Answered, DialogClient, Message, TriedTarget, UacEvent};
 
 use super::Stage;
 use crate::call::room::RoomParticipant;
@@ -14,6 +14,7 @@ use crate::call::session_timer::SessionRefresh;
 use crate::call::{CallContext, LiveCall, Side};
 use crate::facts::Facts;
 use crate::owner::Owner;
+use crate::record::steps;
 use crate::services::Services;
 use crate::sip::headers;
 use crate::sip::offer::{outbound_media, reason_of};
@@ -26,18 +27,23 @@ pub(crate) fn next_inputs(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Opti
         return None;
     };
     let referrer = outbound.referrer;
-    let event = outbound.invite()?.poll_event(cx.endpoint, cx.now)?;
+    let invite = outbound.invite()?;
+    let event = invite.poll_event(cx.endpoint, cx.now)?;
+    let tried = invite.tried();
     let mut reported = None;
     let inputs = match event {
         UacEvent::Progress(message) => {
             reported = Some(message.status());
             if matches!(message.status(), 180 | 183) {
                 call.note_ringing(cx.now);
+                call.details.note_ringing(&call.id, cx.services, |record| {
+                    steps::set_attempts(record, &tried, cx.now);
+                });
             }
             apply_progress(call, &message, cx.services)
         }
         UacEvent::Answered(answered) => {
-            let input = apply_answer(call, *answered, cx.now, cx.services);
+            let input = apply_answer(call, *answered, &tried, cx.now, cx.services);
             // An answer with unusable SDP is hung up, so the referrer must not take it for a success.
             reported = Some(if input == Input::Answered { 200 } else { 488 });
             vec![input]
@@ -57,7 +63,10 @@ pub(crate) fn next_inputs(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Opti
             call.final_status = refused.status;
             let said = refused.message.as_ref().and_then(headers::peer_reason);
             let calls = cx.services.plane.calls();
-            calls.update(&call.id, |record| record.peer_reason = said);
+            calls.update(&call.id, |record| {
+                record.peer_reason = said;
+                steps::set_attempts(record, &tried, cx.now);
+            });
             reported = Some(refused.status);
             outbound.failure = Some(why);
             outbound.stage = Stage::Over;
@@ -91,6 +100,7 @@ fn apply_progress(call: &mut LiveCall, message: &Message, services: &Services) -
 fn apply_answer(
     call: &mut LiveCall,
     answered: Answered,
+    tried: &[TriedTarget],
     now: Instant,
     services: &Services,
 ) -> Input {
@@ -113,6 +123,7 @@ fn apply_answer(
     services.plane.calls().update(&call.id, |record| {
         record.parties.source = flow.peer;
         record.parties.transport = flow.transport.as_str();
+        steps::set_attempts(record, tried, now);
     });
     call.final_status = message.status();
     if let Side::Outbound(outbound) = &mut call.side {

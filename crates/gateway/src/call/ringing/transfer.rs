@@ -22,6 +22,7 @@ use crate::call::room::{RoomParticipant, move_room};
 use crate::call::{CallContext, LiveCall, authority};
 use crate::command::RingCommand;
 use crate::command::orders::{ReferredBridge, TransferOrder};
+use crate::record::steps::transfer_status;
 use crate::sip::headers;
 use crate::toll;
 
@@ -193,6 +194,8 @@ pub(in crate::call) fn take_order(
         return None;
     }
     cx.services
+        .record_transfer(call.id, request.to.as_bytes(), None);
+    cx.services
         .report_transfer(call.id, TransferStep::Initiated);
     let ringback = request.dialtone.map(ringback);
     media.with_leg(cx.services, |media, leg| {
@@ -268,6 +271,8 @@ pub(super) fn finish(
     let step = outcome
         .as_ref()
         .map_or(TransferStep::Failed, |_| TransferStep::Completed);
+    cx.services
+        .record_transfer_end(&call.id, transfer_status(&outcome));
     cx.services.report_transfer(&call.id, step);
     // The requester may have disconnected.
     let _ = transfer.requester.send(outcome);

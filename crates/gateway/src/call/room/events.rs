@@ -59,6 +59,14 @@ pub(crate) fn participant_updated(call: &mut LiveCall, cx: &mut CallContext<'_>)
     call.save_soon(cx.failover, cx.services, cx.now);
 }
 
+/// Notes an agent that the peer can hear, for the record.
+pub(crate) fn agent_joined(call: &mut LiveCall, name: &str, cx: &CallContext<'_>) {
+    call.details.note_agent(&call.id, name, cx.services);
+    if call.is_answered() {
+        call.details.await_first_word(&call.media, cx.services);
+    }
+}
+
 /// Binds a call to the regions of its room. Its SIPREC session has the audio of the others, and its copies have the room.
 pub(crate) fn room_bound(call: &mut LiveCall, of_room: &Residency, cx: &mut CallContext<'_>) {
     let common = call.facts.residency.intersection(of_room);
@@ -66,7 +74,11 @@ pub(crate) fn room_bound(call: &mut LiveCall, of_room: &Residency, cx: &mut Call
         return;
     };
     tracing::debug!(call = %call.id, regions = %common, "a call is bound to the regions of its room");
+    cx.services.plane.calls().update(&call.id, |record| {
+        record.details.residency = common.clone();
+    });
     call.facts.residency = common;
+    call.failover.note_residency();
     if recording::is_outside(call.profile(), cx.node()) {
         cx.siprec.withhold(&call.id, cx.endpoint, cx.now);
     }

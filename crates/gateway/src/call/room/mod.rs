@@ -65,6 +65,23 @@ impl RoomParticipant {
         }
     }
 
+    /// Like [`Self::attributes`], but without a copy if the room is on this node.
+    pub(super) fn read_attributes<T: Default>(
+        &self,
+        services: &Services,
+        read: fn(&Attributes) -> T,
+    ) -> T {
+        match self {
+            Self::Local(handle) => services
+                .rooms
+                .read_attributes(handle, read)
+                .unwrap_or_default(),
+            Self::Remote(handle) => read(&handle.attributes()),
+            Self::Removed(attributes) => read(attributes),
+            Self::Absent => T::default(),
+        }
+    }
+
     /// Changes attributes. An empty value removes one.
     pub(super) fn set_attributes(&mut self, attributes: &[(&str, &str)], services: &Services) {
         match self {

@@ -91,6 +91,12 @@ pub(super) fn handle_refer(
         &own,
         cx.node(),
     );
+    // `r` is the compact form of Refer-To (RFC 3515 §2.1).
+    let refer_to = refer.message.header_by_text(b"Refer-To");
+    let refer_to = refer_to.or_else(|| refer.message.header_by_text(b"r"));
+    let refusal = requested.as_ref().err().map(|refused| refused.status);
+    cx.services
+        .record_transfer(&call.id, refer_to.unwrap_or_default(), refusal);
     let (refer_request, mut request, resolver) = match requested {
         Ok(all) => all,
         Err(refused) => return refer.refuse_in_call(&call.id, &refused, cx.endpoint, cx.now),

@@ -99,6 +99,10 @@ impl IncomingTransfer {
         services: &Services,
     ) -> Option<ReferrerStep> {
         let last = self.last.as_mut()?;
+        // Before the state machine, which has no step for a failure that the peer does not want to hear of.
+        if status >= 200 && !last.state_machine.is_over() {
+            services.record_transfer_end(call, status);
+        }
         let step = last.state_machine.handle_status(status)?;
         if (200..300).contains(&status) {
             services.report_transfer(call, TransferStep::Completed);

@@ -13,6 +13,7 @@ use tokio::sync::oneshot;
 use crate::call::authority::live_record;
 use crate::call::media::{CallMedia, ringback};
 use crate::command::orders::TransferOrder;
+use crate::record::steps::transfer_status;
 use crate::services::Services;
 use crate::sip::dialog_tags::named_call;
 use crate::sip::headers;
@@ -53,7 +54,9 @@ impl OutgoingTransfer {
         now: Instant,
     ) {
         let transfer = self.last.insert(Box::new(LiveTransfer::new(order, now)));
-        services.report_transfer(&transfer.request.call, Step::Initiated);
+        let request = &transfer.request;
+        services.record_transfer(&request.call, request.to.as_bytes(), None);
+        services.report_transfer(&request.call, Step::Initiated);
         transfer.set_ringback(true, media, services);
     }
 
@@ -203,6 +206,7 @@ impl LiveTransfer {
             TransferOutcome::Unsubscribed => Err(TransferError::Unsubscribed),
             TransferOutcome::Unanswered | TransferOutcome::TimedOut => Err(TransferError::TimedOut),
         };
+        services.record_transfer_end(&self.request.call, transfer_status(&result));
         for requester in self.requesters.drain(..) {
             // The requester may have disconnected.
             let _ = requester.send(result.clone());

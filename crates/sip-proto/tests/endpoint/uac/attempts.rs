@@ -241,3 +241,25 @@ fn only_ringing_contacts_fail_with_their_connection() {
         assert_eq!(has_failed, !contacts.is_empty());
     }
 }
+
+#[test]
+fn each_tried_target_has_its_status() {
+    let mut rig = Rig::new();
+    let uac = Uac::new(invitation(), UacPolicy::default(), 1, 1).expect("an invitation");
+    let mut call = ForkingUac::new(uac, &[]);
+    let began = rig.now;
+    call.place(1, vec![udp(), second()], &mut rig.endpoint, began);
+    let later = began + Duration::from_secs(2);
+    call.handle_timeout(&mut rig.endpoint, later);
+    let tried = |call: &ForkingUac| -> Vec<_> {
+        let targets = call.tried().into_iter();
+        targets
+            .map(|one| (one.peer, one.started, one.status))
+            .collect()
+    };
+    let silent = (udp().peer, began, Some(408));
+    assert_eq!(tried(&call), [silent, (second().peer, later, None)]);
+    call.cancel(&mut rig.endpoint, later);
+    assert!(call.poll_event(&mut rig.endpoint, later).is_some());
+    assert_eq!(tried(&call), [silent, (second().peer, later, Some(487))]);
+}

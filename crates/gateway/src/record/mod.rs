@@ -1,20 +1,25 @@
 //! Fills in the records of calls.
 
+pub(crate) mod attributes;
+pub(crate) mod quality;
+pub(crate) mod steps;
+mod texts;
+
 use tandem_call_log::{
     CallDetails, CallRecord, CallState, Direction, MediaReport, Parties, Times, VerdictRecord,
 };
 use tandem_coordination::outbound::OutboundRequest;
 use tandem_dispatch::{Decision, PinInput, Verdict};
-use tandem_model::{CallId, PhoneNumber, ReasonCode};
+use tandem_model::{CallId, DispatchRule, PhoneNumber, ReasonCode};
 use tandem_rtp_io::LegReport;
-use tandem_sip_proto::{Flow, Message};
+use tandem_sip_proto::{Flow, Message, NameAddr};
 
 use crate::facts::Facts;
 
 /// The record of a new or refused inbound call. `decision` is `None` if the matcher was not asked.
 pub(crate) fn record(
     id: &CallId,
-    sip_call_id: &[u8],
+    invite: &Message,
     facts: &Facts,
     flow: Flow,
     decision: Option<&Decision>,
@@ -25,8 +30,20 @@ pub(crate) fn record(
         source: flow.peer,
         transport: flow.transport.as_str(),
     };
+    let mut details = CallDetails {
+        from_uri: invite.from().ok().map(|from| texts::uri(from.uri().raw())),
+        to_uri: Some(texts::uri(invite.request_uri())),
+        is_number_hidden: facts.is_private,
+        country: parties.from.country(),
+        residency: facts.residency.clone(),
+        ..CallDetails::default()
+    };
+    if let Some(rule) = decision.and_then(rule_of) {
+        follow_rule(&mut details, rule);
+    }
     CallRecord {
-        sip_call_id: String::from_utf8_lossy(sip_call_id).into(),
+        details,
+        sip_call_id: String::from_utf8_lossy(invite.call_id().unwrap_or_default()).into(),
         verdict: decision.map(|decision| VerdictRecord {
             is_private: facts.is_private,
             account: facts.account_id().cloned(),
@@ -36,10 +53,47 @@ pub(crate) fn record(
     }
 }
 
+/// The rule that has taken a call.
+pub(crate) fn rule_of(decision: &Decision) -> Option<&DispatchRule> {
+    match &decision.verdict {
+        Verdict::Enter(rule) | Verdict::AskPin(rule) => Some(rule),
+        Verdict::Challenge | Verdict::Refuse(_) => None,
+    }
+}
+
+/// Fills in what a rule decides. A number that an earlier rule has hidden stays hidden.
+pub(crate) fn follow_rule(details: &mut CallDetails, rule: &DispatchRule) {
+    details.is_number_hidden |= rule.spec.hide_phone_number;
+    let config = rule.spec.room.config.as_ref();
+    let agent = config.and_then(|config| config.agents.first());
+    details.agent = agent.and_then(|agent| name(&agent.agent_name));
+}
+
+/// The name of an agent or an API key for a record; `None` if it is empty.
+pub(crate) fn name(text: &str) -> Option<Box<str>> {
+    (!text.is_empty()).then(|| texts::cut(text).into())
+}
+
+/// The parts of an outbound call's INVITE that its record has.
+#[derive(Clone, Copy)]
+pub(crate) struct SentInvite<'a> {
+    pub(crate) sip_call_id: &'a str,
+    /// The value of From.
+    pub(crate) from: &'a str,
+    pub(crate) request_uri: &'a [u8],
+}
+
 /// The record of a new outbound call.
-pub(crate) fn outbound(request: &OutboundRequest, sip_call_id: &str, flow: Flow) -> CallRecord {
+pub(crate) fn outbound(
+    request: &OutboundRequest,
+    invite: SentInvite<'_>,
+    flow: Flow,
+) -> CallRecord {
     let mut record = unplaced(request);
-    record.sip_call_id = sip_call_id.into();
+    let from = NameAddr::parse(invite.from.as_bytes()).ok();
+    record.details.from_uri = from.map(|from| texts::uri(from.uri().raw()));
+    record.details.to_uri = Some(texts::uri(invite.request_uri));
+    record.sip_call_id = invite.sip_call_id.into();
     record.parties.source = flow.peer;
     record.parties.transport = flow.transport.as_str();
     record
@@ -54,6 +108,13 @@ pub(crate) fn unplaced(request: &OutboundRequest) -> CallRecord {
         transport: "",
     };
     CallRecord {
+        details: CallDetails {
+            is_number_hidden: request.participant.hide_phone_number,
+            country: parties.to.country().or(request.country()),
+            api_key: name(&request.owner.key),
+            residency: request.residency.clone(),
+            ..CallDetails::default()
+        },
         verdict: Some(VerdictRecord {
             code: "place",
             trunk: request.dial.trunk_id.clone(),
@@ -102,25 +163,26 @@ pub(crate) fn begun(id: &CallId, direction: Direction, parties: Parties) -> Call
 }
 
 /// Removes all that identifies the parties, from the record of a call that is bound to other regions. The verdict goes
-/// too, because *explain* would repeat it without the numbers.
+/// too, because *explain* would repeat it without the numbers. The residency stays: it must allow this node already.
 pub(crate) fn anonymize(record: &mut CallRecord) {
     record.sip_call_id = "".into();
     record.parties.from = PhoneNumber::new("");
     record.parties.to = PhoneNumber::new("");
     record.parties.source = (std::net::Ipv4Addr::UNSPECIFIED, 0).into();
     record.verdict = None;
+    record.details = CallDetails {
+        is_number_hidden: record.details.is_number_hidden,
+        residency: std::mem::take(&mut record.details.residency),
+        ..CallDetails::default()
+    };
 }
 
 /// The matcher's decision, for the record.
 pub(crate) fn verdict_record(decision: &Decision) -> VerdictRecord {
-    let rule = match &decision.verdict {
-        Verdict::Enter(rule) | Verdict::AskPin(rule) => Some(rule.id.clone()),
-        Verdict::Challenge | Verdict::Refuse(_) => None,
-    };
     VerdictRecord {
         code: decision.verdict.code(),
         trunk: decision.trunk.as_ref().map(|trunk| trunk.id.clone()),
-        rule,
+        rule: rule_of(decision).map(|rule| rule.id.clone()),
         revision: decision.revision,
         pin: PinInput::NotAsked,
         is_private: false,

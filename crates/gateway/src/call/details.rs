@@ -1,0 +1,128 @@
+//! Writes the details of a record that arise during its call.
+
+use std::time::Duration;
+
+use tandem_call_log::CallRecord;
+use tandem_model::{CallId, Timestamp};
+use tandem_rtp_io::{LegReport, Media};
+
+use super::media::CallMedia;
+use super::room::RoomParticipant;
+use crate::record::quality::{QualityMeter, sent_quality};
+use crate::record::{self, attributes};
+use crate::services::Services;
+
+/// Remembers what a call's record has already, so that repeated events take no lock.
+#[derive(Default)]
+pub(super) struct DetailsWriter {
+    has_rung: bool,
+    first_word: FirstWord,
+    quality: QualityMeter,
+    /// The last attributes of the participant, from the release of the call until its record is complete.
+    attributes: Vec<(Box<str>, Box<str>)>,
+}
+
+/// The measurement of an agent's first word, which begins when the call has both an agent and an answer.
+#[derive(Clone, Copy, PartialEq, Eq, Default)]
+enum FirstWord {
+    #[default]
+    AwaitsAgent,
+    AwaitsAnswer,
+    /// The media leg was asked for it, or the call comes from another process, where it may have been spoken.
+    Settled,
+}
+
+impl DetailsWriter {
+    /// For a call that another process has answered.
+    pub(super) fn resumed() -> Self {
+        Self {
+            first_word: FirstWord::Settled,
+            ..Self::default()
+        }
+    }
+
+    /// Records the first 180 or 183, together with the changes of `also`. Ignores later ones.
+    pub(super) fn note_ringing(
+        &mut self,
+        call: &CallId,
+        services: &Services,
+        also: impl FnOnce(&mut CallRecord),
+    ) {
+        if std::mem::replace(&mut self.has_rung, true) {
+            return;
+        }
+        services.plane.calls().update(call, |record| {
+            record.times.ringing = Some(tandem_telemetry::now());
+            also(record);
+        });
+    }
+
+    /// Records the first agent that the peer can hear, in place of the one that the rule has requested.
+    pub(super) fn note_agent(&mut self, call: &CallId, name: &str, services: &Services) {
+        let is_first = self.first_word == FirstWord::AwaitsAgent;
+        if is_first {
+            self.first_word = FirstWord::AwaitsAnswer;
+        }
+        let Some(name) = record::name(name) else {
+            return;
+        };
+        services.plane.calls().update(call, |record| {
+            if is_first || record.details.agent.is_none() {
+                record.details.agent = Some(name);
+            }
+        });
+    }
+
+    /// Lets the media leg of an answered call report the first word, if the call has an agent.
+    pub(super) fn await_first_word(&mut self, media: &CallMedia, services: &Services) {
+        if self.first_word == FirstWord::AwaitsAnswer {
+            self.first_word = FirstWord::Settled;
+            media.with_leg(services, Media::await_speech);
+        }
+    }
+
+    /// Records the statistics of a media leg that goes on.
+    pub(super) fn note_report(&mut self, record: &mut CallRecord, report: &LegReport) {
+        record.media = Some(record::media_report(report));
+        note_peer_report(record, report);
+        if let Some(offset) = since_answer(record, tandem_telemetry::now()) {
+            self.quality
+                .add(&mut record.details.quality, report, offset);
+        }
+    }
+
+    /// Keeps the attributes of a participant that is about to leave.
+    pub(super) fn keep_attributes(&mut self, participant: &RoomParticipant, services: &Services) {
+        self.attributes = participant.read_attributes(services, attributes::for_record);
+    }
+
+    /// Completes the record of an ended call.
+    pub(super) fn finish(&mut self, record: &mut CallRecord, report: Option<&LegReport>) {
+        record.details.attributes = std::mem::take(&mut self.attributes);
+        let Some(report) = report else { return };
+        note_peer_report(record, report);
+        if let Some(offset) = record.times.duration() {
+            self.quality
+                .finish(&mut record.details.quality, report, offset);
+        }
+    }
+}
+
+/// Records that the peer has just been sent an agent's first word.
+pub(super) fn note_first_word(record: &mut CallRecord) {
+    record.details.first_word = since_answer(record, tandem_telemetry::now());
+}
+
+/// Keeps the report that a former gateway has received until this one has its own.
+fn note_peer_report(record: &mut CallRecord, report: &LegReport) {
+    if let Some(peer) = report.peer {
+        record.details.sent_quality = Some(sent_quality(peer));
+    }
+}
+
+fn since_answer(record: &CallRecord, now: Timestamp) -> Option<Duration> {
+    let nanos = now
+        .unix_nanos
+        .saturating_sub(record.times.answered?.unix_nanos);
+    Some(Duration::from_nanos(nanos))
+}

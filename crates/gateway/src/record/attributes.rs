@@ -1,0 +1,108 @@
+//! Chooses the attributes of a participant that its call's record keeps.
+
+use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, Attributes, Hold, SEND_ONLY_ATTRIBUTE};
+
+/// The most attributes in a record.
+const MAX_ATTRIBUTES: usize = 64;
+/// The most octets of their names and values together.
+const MAX_ATTRIBUTES_LEN: usize = 8_000;
+
+/// Attributes that repeat a field of the record, or that only mean something while the call is live.
+const REPEATED: [&str; 14] = [
+    "sip.accountID",
+    "sip.callID",
+    "sip.callIDFull",
+    "sip.callStatus",
+    "sip.callTag",
+    "sip.hostname",
+    "sip.phoneNumber",
+    "sip.ruleID",
+    "sip.trunkID",
+    "sip.trunkPhoneNumber",
+    ANNOUNCEMENT_ATTRIBUTE,
+    SEND_ONLY_ATTRIBUTE,
+    Hold::PEER_ATTRIBUTE,
+    Hold::APPLICATION_ATTRIBUTE,
+];
+/// The beginnings of the times of a call, and of the settings that its rule has already.
+const REPEATED_PREFIXES: [&str; 3] = ["lk.sip.", "tandem.ring.", "tandem.wait."];
+
+/// Parts of names that announce a secret. Records are kept for years, and more people read them than are in a room.
+const SECRET_WORDS: [&str; 10] = [
+    "api-key",
+    "api_key",
+    "apikey",
+    "authorization",
+    "cookie",
+    "credential",
+    "passcode",
+    "passw",
+    "secret",
+    "token",
+];
+
+/// The attributes for a record, sorted by name. One that does not fit is left out, and never cut.
+pub(crate) fn for_record(attributes: &Attributes) -> Vec<(Box<str>, Box<str>)> {
+    let mut kept = Vec::new();
+    let mut free = MAX_ATTRIBUTES_LEN;
+    for (name, value) in attributes {
+        let len = name.len() + value.len();
+        if kept.len() < MAX_ATTRIBUTES && len <= free && !is_repeated(name) && !is_secret(name) {
+            free -= len;
+            kept.push((name.clone(), value.clone()));
+        }
+    }
+    kept
+}
+
+fn is_repeated(name: &str) -> bool {
+    REPEATED.contains(&name)
+        || REPEATED_PREFIXES
+            .iter()
+            .any(|prefix| name.starts_with(prefix))
+}
+
+fn is_secret(name: &str) -> bool {
+    let lower = name.to_ascii_lowercase();
+    // "pin" must begin or end a word, because it is also a part of "shipping".
+    let is_pin = |(at, word): (usize, &str)| {
+        let is_within = |letter: char| letter.is_ascii_lowercase();
+        let begins_word = name[at..].starts_with("Pi") || !lower[..at].ends_with(is_within);
+        begins_word || !name[at + word.len()..].starts_with(is_within)
+    };
+    SECRET_WORDS.iter().any(|word| lower.contains(word)) || lower.match_indices("pin").any(is_pin)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn secrets_and_repetitions_are_left_out() {
+        let names = [
+            "customerPinCode",
+            "lk.sip.inviteTime",
+            "pin",
+            "shipping",
+            "sip.callID",
+            "sip.h.x-api-key",
+            "sip.h.x-case",
+            "sip.h.x-userpin",
+            "userPassword",
+        ];
+        let kept = for_record(&names.map(|name| (name.into(), "1".into())).into());
+        let kept: Vec<_> = kept.iter().map(|(name, _)| &**name).collect();
+        assert_eq!(kept, ["shipping", "sip.h.x-case"]);
+    }
+
+    #[test]
+    fn number_and_size_are_bounded() {
+        let count_kept = |value_len| {
+            let pair = |number| (format!("{number:03}").into(), "x".repeat(value_len).into());
+            for_record(&(0..100).map(pair).collect()).len()
+        };
+        assert_eq!(count_kept(1), 64);
+        assert_eq!(count_kept(997), 8);
+        assert_eq!(count_kept(9_000), 0);
+    }
+}

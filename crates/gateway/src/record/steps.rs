@@ -1,0 +1,64 @@
+//! The attempts and the transfers in a record.
+
+use std::time::Instant;
+
+use tandem_call_log::{CallRecord, DialAttempt, TransferRecord};
+use tandem_coordination::outbound::{TransferError, Transferred};
+use tandem_model::Timestamp;
+use tandem_sip_proto::{NameAddr, TriedTarget};
+
+use super::texts;
+
+/// The most attempts, and the most transfers, in a record. The latest are kept, because they have the outcome.
+const MAX_STEPS: usize = 16;
+
+/// Replaces the attempts by all targets that were tried until `now`.
+pub(crate) fn set_attempts(record: &mut CallRecord, tried: &[TriedTarget], now: Instant) {
+    let wall_clock = tandem_telemetry::now();
+    let attempt = |target: &TriedTarget| {
+        let age = now.saturating_duration_since(target.started).as_nanos();
+        let age = u64::try_from(age).unwrap_or(u64::MAX);
+        let unix_nanos = wall_clock.unix_nanos.saturating_sub(age);
+        DialAttempt {
+            // The two clocks are not read at the same moment.
+            started: record.times.started.max(Timestamp { unix_nanos }),
+            target: target.peer.to_string().into(),
+            status: target.status,
+        }
+    };
+    let latest = &tried[tried.len().saturating_sub(MAX_STEPS)..];
+    record.details.attempts = latest.iter().map(attempt).collect();
+}
+
+/// Adds a transfer to the target in this value of `Refer-To`. `status` is that of a REFER that is refused at once.
+pub(crate) fn add_transfer(record: &mut CallRecord, refer_to: &[u8], status: Option<u16>) {
+    let target = NameAddr::parse(refer_to).map(|target| texts::uri(target.uri().raw()));
+    let transfers = &mut record.details.transfers;
+    if transfers.len() >= MAX_STEPS {
+        transfers.remove(0);
+    }
+    transfers.push(TransferRecord {
+        started: tandem_telemetry::now(),
+        target: target.unwrap_or_default(),
+        status,
+    });
+}
+
+/// Sets the final status of the latest transfer that has none.
+pub(crate) fn end_transfer(record: &mut CallRecord, status: u16) {
+    let mut transfers = record.details.transfers.iter_mut();
+    if let Some(pending) = transfers.rfind(|transfer| transfer.status.is_none()) {
+        pending.status = Some(status);
+    }
+}
+
+/// The status that stands for the result of a transfer that an API client has requested.
+pub(crate) fn transfer_status(result: &Result<Transferred, TransferError>) -> u16 {
+    match result {
+        Ok(_) => 200,
+        Err(TransferError::Status { status, .. }) => *status,
+        Err(TransferError::TimedOut) => 408,
+        // The call or the subscription has ended without an outcome.
+        Err(_) => 487,
+    }
+}
