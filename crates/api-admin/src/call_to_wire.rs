@@ -2,10 +2,14 @@
 
 use tandem_api_base::ApiError;
 use tandem_api_base::forward::other_nodes::unknown_call;
+use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::time::rfc3339;
-use tandem_call_log::{CallRecord, CallState, Direction, KeyExchange, MediaReport};
+use tandem_call_log::{
+    CallDetails, CallRecord, CallState, DialAttempt, Direction, Impairment, KeyExchange,
+    MediaReport, QualitySample, SentQuality, TransferRecord,
+};
 use tandem_dispatch::Outcome as Considered;
-use tandem_model::{ReasonCode, RoomName};
+use tandem_model::{CountryCode, ReasonCode, RoomName};
 use tandem_wire::admin as wire;
 
 /// The error when no node has the call.
@@ -83,8 +87,75 @@ pub fn call_to_wire(record: &CallRecord) -> wire::Call {
         media_encryption: encryption.unwrap_or_default().to_owned(),
         media: record.media.map(media),
         notices: record.notices.iter().copied().map(notice).collect(),
+        start_time: Some(timestamp(record.times.started)),
+        ring_time: record.times.ringing.map(timestamp),
+        answer_time: record.times.answered.map(timestamp),
+        end_time: record.times.ended.map(timestamp),
+        duration_seconds: record.times.duration().unwrap_or_default().as_secs_f64(),
+        end_is_estimated: record.is_end_estimated(),
+        q850_cause: record.q850_cause().unwrap_or_default().into(),
+        ..details(&record.details)
+    }
+}
+
+/// A call with only the fields of the details. The quality over time is too large for lists and webhooks.
+fn details(details: &CallDetails) -> wire::Call {
+    let text = |text: &Option<Box<str>>| text.as_deref().unwrap_or_default().to_owned();
+    let attribute = |(name, value): &(Box<str>, Box<str>)| (name.to_string(), value.to_string());
+    let country = details.country.as_ref().map_or("", CountryCode::as_str);
+    wire::Call {
+        from_uri: text(&details.from_uri),
+        to_uri: text(&details.to_uri),
+        number_is_hidden: details.is_number_hidden,
+        country: country.to_owned(),
+        api_key: text(&details.api_key),
+        agent_name: text(&details.agent),
+        first_word_seconds: details.first_word.map(|time| time.as_secs_f64()),
+        attempts: details.attempts.iter().map(attempt).collect(),
+        transfers: details.transfers.iter().map(transfer).collect(),
+        attributes: details.attributes.iter().map(attribute).collect(),
+        sent_quality: details.sent_quality.map(sent_quality),
         ..wire::Call::default()
     }
+}
+
+fn attempt(attempt: &DialAttempt) -> wire::DialAttempt {
+    wire::DialAttempt {
+        start_time: Some(timestamp(attempt.started)),
+        target: attempt.target.to_string(),
+        status: attempt.status.unwrap_or_default().into(),
+    }
+}
+
+fn transfer(transfer: &TransferRecord) -> wire::CallTransfer {
+    wire::CallTransfer {
+        start_time: Some(timestamp(transfer.started)),
+        target: transfer.target.to_string(),
+        status: transfer.status.unwrap_or_default().into(),
+    }
+}
+
+fn sent_quality(sent: SentQuality) -> wire::SentQuality {
+    wire::SentQuality {
+        packets_lost: sent.packets_lost,
+        jitter_ms: sent.jitter_ms,
+        round_trip_ms: sent.round_trip_ms,
+        mos: sent.mos,
+    }
+}
+
+/// The quality of a call over time.
+pub(crate) fn quality_to_wire(record: &CallRecord) -> Vec<wire::QualitySample> {
+    let impairment = |one: Impairment| wire::Impairment {
+        loss: one.loss,
+        jitter_ms: one.jitter_ms,
+    };
+    let sample = |sample: &QualitySample| wire::QualitySample {
+        offset_seconds: sample.offset.as_secs_f32(),
+        received: sample.received.map(impairment),
+        sent: sample.sent.map(impairment),
+    };
+    record.details.quality.iter().map(sample).collect()
 }
 
 fn candidate(kind: &str, id: &str, outcome: Considered) -> wire::Candidate {

@@ -13,6 +13,7 @@ use tandem_wire::admin as wire;
 
 use super::evidence::Evidence;
 use super::offer::allows;
+use super::poor_audio::PoorAudio;
 
 /// A call, with the objects that it used as they were then.
 pub(super) struct Diagnosis<'a> {
@@ -60,6 +61,7 @@ impl<'a> Diagnosis<'a> {
                 answer.remedy = remedy;
             }
         }
+        PoorAudio::of(self.record).amend(answer);
     }
 
     fn of_reason(&self) -> Option<Finding> {

@@ -9,6 +9,7 @@ mod evidence;
 pub(crate) mod from_wire;
 mod offer;
 mod policy_tests;
+mod poor_audio;
 mod recorded;
 mod replay;
 mod to_wire;

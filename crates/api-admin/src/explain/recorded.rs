@@ -15,7 +15,7 @@ use super::diagnosis::Diagnosis;
 use super::evidence::Evidence;
 use super::replay::{attempt, changes};
 use super::{ExplainService, to_wire};
-use crate::call_to_wire::{call_to_wire, unknown};
+use crate::call_to_wire::{call_to_wire, quality_to_wire, unknown};
 use crate::records::{FoundCall, HiddenNumber, as_seen_by};
 
 const UNKNOWN_CALL_REMEDY: &str = "Take an id from `tandem call list`. If the call is not listed, its record has expired or \
@@ -73,6 +73,7 @@ impl ExplainService {
         let call = wire::Call {
             node_id: found.call.node_id,
             region: found.call.region.clone(),
+            quality: quality_to_wire(record),
             cause: explained.cause,
             remedy: explained.remedy,
             considered: explained.considered,

@@ -30,7 +30,11 @@ fn successful_transfer_ends_call() {
         (&json!("STS_TRANSFER_SUCCESSFUL"), &json!("STR_COMPLETED"))
     );
     provider.assert_success();
-    assert_eq!(testbed.ended()["reason"], "transferred");
+    let record = testbed.ended();
+    assert_eq!(record["reason"], "transferred");
+    assert_eq!(record["attempts"][0]["status"], 200, "{record}");
+    assert_eq!(record["transfers"][0]["status"], 200, "{record}");
+    assert_eq!(record["q850_cause"], 16, "{record}");
 
     let provider = testbed.provider("transfer-gone", &[]);
     assert_eq!(testbed.create(&provider, &json!({})).0, 200);
