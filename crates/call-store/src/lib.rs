@@ -23,6 +23,7 @@ mod sql;
 mod store;
 mod writer;
 
+pub use codec::details as stored_details;
 pub use config::{PostgresConfig, Retention, StoreConfig};
 pub use copies::{Copies, Uncopied};
 pub use database::{AbandonedCall, CallName, Search, StoredCall, Table};

@@ -1,4 +1,4 @@
-//! The stored form of a record's details.
+//! The stored form of a record's details. The copies of calls for failover use it too.
 
 use std::time::Duration;
 
@@ -10,7 +10,9 @@ use tandem_wire::internal as wire;
 
 use super::{optional, status, text};
 
-pub(super) fn encode(details: &CallDetails) -> wire::StoredDetails {
+/// The message for these details.
+#[must_use]
+pub fn encode(details: &CallDetails) -> wire::StoredDetails {
     let step = |started: Timestamp, target: &str, status: Option<u16>| wire::StoredStep {
         started_unix_nanos: started.unix_nanos,
         target: target.to_owned(),
@@ -50,7 +52,8 @@ pub(super) fn encode(details: &CallDetails) -> wire::StoredDetails {
 }
 
 /// `None` if the residency is malformed.
-pub(super) fn decode(stored: &wire::StoredDetails) -> Option<CallDetails> {
+#[must_use]
+pub fn decode(stored: &wire::StoredDetails) -> Option<CallDetails> {
     let started = |step: &wire::StoredStep| Timestamp {
         unix_nanos: step.started_unix_nanos,
     };

@@ -2,7 +2,7 @@
 //!
 //! Reading is lenient, because a later release may have written the message: an unknown name is left out.
 
-mod details;
+pub mod details;
 pub(crate) mod record;
 pub(crate) mod trace;
 

@@ -180,7 +180,6 @@ impl LiveCall {
                     inbound.ring(self.peer.flow(), cx.endpoint, cx.now);
                     self.details.note_ringing(&self.id, cx.services, |_| {});
                 }
-                self.note_ringing(cx.now);
             }
             Output::Enter => return self.enter(cx),
             Output::Answer => self.answer(cx),
@@ -301,17 +300,9 @@ impl LiveCall {
         self.hold.report(&self.id, cx.services);
     }
 
-    /// Ends the post-dial delay, unless an earlier response has.
-    pub(super) fn note_ringing(&mut self, now: Instant) {
-        if let Some(call) = &mut self.trunk_call {
-            call.rang(now - self.began);
-        }
-    }
-
     /// Records that the call was answered.
     pub(super) fn remember_answer(&mut self, now: Instant, services: &Services) {
         self.spans.answered();
-        self.note_ringing(now);
         services.coordination.usage().answer(&self.id);
         self.profile()
             .report_dialog(DialogState::Confirmed, services);

@@ -119,7 +119,7 @@ pub(crate) struct LiveCall {
     /// Its record is complete, and it has left the table.
     is_finished: bool,
     /// Its part in the metrics of its trunk; `None` without a trunk.
-    trunk_call: Option<TrunkCall>,
+    _trunk_call: Option<TrunkCall>,
     spans: CallSpans,
 }
 
@@ -373,7 +373,7 @@ impl LiveCall {
             id: call.id,
             slot,
             state_machine: call.state_machine,
-            trunk_call: call.side.trunk_series().map(TrunkSeries::begin_call),
+            _trunk_call: call.side.trunk_series().map(TrunkSeries::begin_call),
             side: call.side,
             requests: DialogClient::new(Owner::Call(slot).pack(), None, rand::random()),
             peer: CallPeer::new(call.flow),

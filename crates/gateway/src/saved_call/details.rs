@@ -1,82 +1,18 @@
 //! The details of a record in the copy of its call. The copy has the residency and the attributes elsewhere.
 
-use std::time::Duration;
-
-use tandem_call_log::{
-    CallDetails, DialAttempt, Impairment, QualitySample, SentQuality, TransferRecord,
-};
-use tandem_model::{CountryCode, Timestamp};
+use tandem_call_log::CallDetails;
+use tandem_call_store::stored_details;
 use tandem_wire::internal as wire;
 
 pub(super) fn to_wire(details: &CallDetails) -> wire::StoredDetails {
-    let text = |text: &Option<Box<str>>| text.as_deref().unwrap_or_default().to_owned();
-    let attempt = |one: &DialAttempt| step(one.started, &one.target, one.status);
-    let transfer = |one: &TransferRecord| step(one.started, &one.target, one.status);
-    let country = details.country.as_ref().map_or("", CountryCode::as_str);
-    wire::StoredDetails {
-        from_uri: text(&details.from_uri),
-        to_uri: text(&details.to_uri),
-        is_number_hidden: details.is_number_hidden,
-        country: country.to_owned(),
-        api_key: text(&details.api_key),
-        agent: text(&details.agent),
-        first_word_nanos: details
-            .first_word
-            .and_then(|time| time.as_nanos().try_into().ok()),
-        attempts: details.attempts.iter().map(attempt).collect(),
-        transfers: details.transfers.iter().map(transfer).collect(),
-        sent_quality: details.sent_quality.map(|sent| wire::StoredSentQuality {
-            packets_lost: sent.packets_lost,
-            jitter_ms: sent.jitter_ms,
-            round_trip_ms: sent.round_trip_ms,
-            mos: sent.mos,
-        }),
-        quality: details.quality.iter().map(sample_to_wire).collect(),
-        ..wire::StoredDetails::default()
-    }
-}
-
-fn step(started: Timestamp, target: &str, status: Option<u16>) -> wire::StoredStep {
-    wire::StoredStep {
-        started_unix_nanos: started.unix_nanos,
-        target: target.to_owned(),
-        status: status.unwrap_or_default().into(),
-    }
-}
-
-fn sample_to_wire(sample: &QualitySample) -> wire::StoredQualitySample {
-    let impairment = |one: Impairment| wire::StoredImpairment {
-        loss: one.loss,
-        jitter_ms: one.jitter_ms,
-    };
-    wire::StoredQualitySample {
-        offset_millis: sample.offset.as_millis().try_into().unwrap_or(u64::MAX),
-        received: sample.received.map(impairment),
-        sent: sample.sent.map(impairment),
-    }
+    let mut saved = stored_details::encode(details);
+    saved.residency.clear();
+    saved.attributes.clear();
+    saved
 }
 
 pub(super) fn from_wire(saved: &wire::StoredDetails) -> CallDetails {
-    let text = |text: &str| (!text.is_empty()).then(|| text.into());
-    CallDetails {
-        from_uri: text(&saved.from_uri),
-        to_uri: text(&saved.to_uri),
-        is_number_hidden: saved.is_number_hidden,
-        country: CountryCode::try_new(&saved.country).ok(),
-        api_key: text(&saved.api_key),
-        agent: text(&saved.agent),
-        first_word: saved.first_word_nanos.map(Duration::from_nanos),
-        attempts: saved.attempts.iter().map(attempt).collect(),
-        transfers: saved.transfers.iter().map(transfer).collect(),
-        sent_quality: saved.sent_quality.map(|sent| SentQuality {
-            packets_lost: sent.packets_lost,
-            jitter_ms: sent.jitter_ms,
-            round_trip_ms: sent.round_trip_ms,
-            mos: sent.mos,
-        }),
-        quality: saved.quality.iter().map(sample_from_wire).collect(),
-        ..CallDetails::default()
-    }
+    stored_details::decode(saved).unwrap_or_else(unknown)
 }
 
 /// The details of a call that an earlier release has saved. Its rule may have hidden the number, so it counts as hidden.
@@ -87,51 +23,19 @@ pub(super) fn unknown() -> CallDetails {
     }
 }
 
-fn attempt(step: &wire::StoredStep) -> DialAttempt {
-    DialAttempt {
-        started: Timestamp {
-            unix_nanos: step.started_unix_nanos,
-        },
-        target: step.target.as_str().into(),
-        status: status(step),
-    }
-}
-
-fn transfer(step: &wire::StoredStep) -> TransferRecord {
-    TransferRecord {
-        started: Timestamp {
-            unix_nanos: step.started_unix_nanos,
-        },
-        target: step.target.as_str().into(),
-        status: status(step),
-    }
-}
-
-fn status(step: &wire::StoredStep) -> Option<u16> {
-    u16::try_from(step.status)
-        .ok()
-        .filter(|status| *status != 0)
-}
-
-fn sample_from_wire(sample: &wire::StoredQualitySample) -> QualitySample {
-    let impairment = |one: wire::StoredImpairment| Impairment {
-        loss: one.loss,
-        jitter_ms: one.jitter_ms,
-    };
-    QualitySample {
-        offset: Duration::from_millis(sample.offset_millis),
-        received: sample.received.map(impairment),
-        sent: sample.sent.map(impairment),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use std::net::Ipv4Addr;
+    use std::time::Duration;
 
     use prost::Message as _;
-    use tandem_call_log::{CallRecord, Direction, Parties, VerdictRecord};
-    use tandem_model::{CallId, PhoneNumber, PinInput, Region, Residency, Revision};
+    use tandem_call_log::{
+        CallRecord, DialAttempt, Direction, Impairment, Parties, QualitySample, SentQuality,
+        TransferRecord, VerdictRecord,
+    };
+    use tandem_model::{
+        CallId, CountryCode, PhoneNumber, PinInput, Region, Residency, Revision, Timestamp,
+    };
     use tandem_sip_io::{Advertised, Locals};
 
     use super::*;

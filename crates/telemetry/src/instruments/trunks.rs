@@ -110,10 +110,7 @@ impl TrunkSeries {
     #[must_use]
     pub fn begin_call(&'static self) -> TrunkCall {
         self.concurrent.increment(1.0);
-        TrunkCall {
-            series: self,
-            has_rung: false,
-        }
+        TrunkCall { series: self }
     }
 
     /// Records the end of an answered call, with the time since its answer.
@@ -131,6 +128,11 @@ impl TrunkSeries {
         }
     }
 
+    /// Adds the post-dial delay of an ended call.
+    pub fn record_pdd(&self, delay: Duration) {
+        self.pdd.record(delay);
+    }
+
     /// Records the mean opinion score of a call's received audio, 1 to 4.5.
     pub fn record_mos(&self, score: f32) {
         self.mos.record(score);
@@ -140,16 +142,6 @@ impl TrunkSeries {
 /// A call in progress.
 pub struct TrunkCall {
     series: &'static TrunkSeries,
-    has_rung: bool,
-}
-
-impl TrunkCall {
-    /// Reports a 180, a 183 or the answer, with the time since the INVITE. Only the first report counts.
-    pub fn rang(&mut self, after: Duration) {
-        if !std::mem::replace(&mut self.has_rung, true) {
-            self.series.pdd.record(after);
-        }
-    }
 }
 
 impl Drop for TrunkCall {

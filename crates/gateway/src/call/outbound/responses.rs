@@ -35,7 +35,6 @@ pub(crate) fn next_inputs(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Opti
         UacEvent::Progress(message) => {
             reported = Some(message.status());
             if matches!(message.status(), 180 | 183) {
-                call.note_ringing(cx.now);
                 call.details.note_ringing(&call.id, cx.services, |record| {
                     steps::set_attempts(record, &tried, cx.now);
                 });
