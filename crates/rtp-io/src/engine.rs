@@ -12,7 +12,7 @@ use std::collections::HashMap;
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, Instant};
 
 use ahash::RandomState;
 use nix::sys::epoll::EpollEvent;
@@ -30,6 +30,7 @@ use crate::id::{LegId, MixId};
 use crate::input::InputFrame;
 use crate::leg::{Leg, Place, Work};
 use crate::mixer::Mixer;
+use crate::ntp::ntp_now;
 use crate::port_table::{LatePackets, PortTable};
 use crate::ports::{KEEP_TIME, Ports};
 use crate::priority::raise_priority;
@@ -53,8 +54,6 @@ const PREFETCHED_MIXES: usize = 16;
 const COMMAND_BUDGET: usize = 4096;
 /// How long a stopping engine waits for legs that move between shards. A move takes one or two slots.
 const HANDOVER_TIMEOUT: Duration = Duration::from_secs(1);
-/// Seconds from 1900, where NTP begins, to 1970.
-const NTP_OFFSET_S: u64 = 2_208_988_800;
 
 /// A media thread, which owns one shard of the legs.
 pub(crate) struct Engine {
@@ -581,17 +580,4 @@ fn remove(solos: &mut Vec<usize>, index: usize) {
 
 fn slot_of(mix: MixId) -> usize {
     usize::try_from(mix.0 % SLOTS as u64).expect("a remainder below 4 fits")
-}
-
-/// The wall-clock time in NTP format, for sender reports.
-#[expect(
-    clippy::disallowed_methods,
-    reason = "RFC 3550 §6.4.1 wants wall time; an adapter may read it"
-)]
-pub(crate) fn ntp_now() -> u64 {
-    let since = SystemTime::now()
-        .duration_since(SystemTime::UNIX_EPOCH)
-        .unwrap_or_default();
-    let fraction = (u64::from(since.subsec_nanos()) << 32) / 1_000_000_000;
-    (since.as_secs() + NTP_OFFSET_S) << 32 | fraction
 }

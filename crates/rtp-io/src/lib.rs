@@ -15,6 +15,7 @@ mod engine;
 mod event;
 mod fork;
 mod id;
+mod ntp;
 mod priority;
 mod relay_port;
 

@@ -5,7 +5,7 @@ use tandem_rtp_proto::{SenderReport, bye, parse_reports, report, rtcp};
 
 use super::Leg;
 use crate::config::MediaConfig;
-use crate::engine::ntp_now;
+use crate::ntp::ntp_now;
 use crate::security::Security;
 use crate::sockets::LegSockets;
 
