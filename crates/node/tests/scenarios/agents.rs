@@ -117,6 +117,12 @@ fn late_and_killed_workers_at_other_nodes() {
     );
     let first = Worker::start(cluster.http(2), ECHO, "parrot");
     expect_echo(&mut caller);
+    let call = until("the record has the first word", || {
+        let path = "/twirp/tandem.admin.v1.Admin/ListCalls";
+        let call = twirp_write(cluster.http(1), path, &json!({}))["calls"][0].clone();
+        call["first_word_seconds"].is_number().then_some(call)
+    });
+    assert_eq!(call["agent_name"], "parrot");
 
     let _second = Worker::start(cluster.http(1), ECHO, "parrot");
     talk_until("both have registered", &mut [&mut caller], |_| {
