@@ -30,6 +30,7 @@ pub(crate) enum Target {
     Local {
         file: LocalFile,
         origin: u64,
+        region: String,
         /// Whether it also takes the entries that other nodes have meant for PostgreSQL.
         is_only_database: bool,
     },
@@ -45,13 +46,19 @@ impl Target {
     }
 
     fn takes(&self, entry: &wire::RecordEntry) -> bool {
-        is_for_all_databases(entry)
-            || match self {
-                Self::Local {
-                    is_only_database, ..
-                } => *is_only_database || !entry.is_for_postgres,
-                Self::Postgres(_) => entry.is_for_postgres,
+        match self {
+            _ if is_for_all_databases(entry) => true,
+            Self::Postgres(_) => entry.is_for_postgres,
+            Self::Local {
+                region,
+                is_only_database,
+                ..
+            } => {
+                // A node outside a call's regions may refuse the request for it. Only the second node keeps that record.
+                let is_allowed = entry.residency.is_empty() || entry.residency.contains(region);
+                is_allowed && (*is_only_database || !entry.is_for_postgres)
             }
+        }
     }
 
     fn open(&self, must_repair: bool) -> Result<Box<dyn Sql>, StoreError> {

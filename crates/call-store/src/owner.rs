@@ -110,6 +110,7 @@ impl StoreOwner {
         let mut local = applier(Target::Local {
             file: file.clone(),
             origin,
+            region: author.writer.region.clone(),
             is_only_database: server.is_none(),
         });
         local.prepare();

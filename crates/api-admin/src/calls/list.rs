@@ -160,9 +160,16 @@ impl Cursor {
 
     /// Reduces the calls of all nodes to one page. Returns the token of the next page, which is empty after the last.
     fn cut_page(mut self, calls: &mut Vec<wire::Call>, limit: usize) -> String {
-        // A second node has a copy, and after a partition a record of its own. A node that has not lost the call knows more.
+        // A second node has a copy, and after a partition a record of its own. A node that has not lost the call knows more,
+        // and one outside the call's regions has no parties.
         let is_lost = |call: &wire::Call| call.reason == ReasonCode::NodeLost.code();
-        calls.sort_by_cached_key(|call| (Reverse(Position::of(call)), is_lost(call)));
+        calls.sort_by_cached_key(|call| {
+            (
+                Reverse(Position::of(call)),
+                is_lost(call),
+                call.to.is_empty(),
+            )
+        });
         calls.dedup_by(|one, other| {
             one.call_id == other.call_id && one.started_at == other.started_at
         });

@@ -71,9 +71,13 @@ impl CallLogService {
         // Nodes without the call answer with an error, and those answers are not among the replies.
         calls.extend(replies.into_iter().flat_map(Reply::read::<wire::Call>));
         // A copy may still lack the trace, and then explains less.
-        let best = calls
-            .into_iter()
-            .max_by_key(|call| (!call.end_is_estimated, call.cause.len()));
+        let best = calls.into_iter().max_by_key(|call| {
+            (
+                !call.end_is_estimated,
+                !call.to.is_empty(),
+                call.cause.len(),
+            )
+        });
         best.map(Into::into)
             .ok_or_else(|| found.err().unwrap_or_else(unknown))
     }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
+use tandem_call_log::CallRecord;
 use tandem_model::{CallId, ReasonCode, Timestamp};
 use tandem_wire::internal as wire;
 
@@ -44,7 +45,9 @@ impl NewCalls {
         };
         match self.calls.entry(key) {
             Entry::Vacant(place) => drop(place.insert(call)),
-            Entry::Occupied(mut earlier) if replaces(&call) => drop(earlier.insert(call)),
+            Entry::Occupied(mut earlier) if replaces(&call, earlier.get()) => {
+                drop(earlier.insert(call))
+            }
             Entry::Occupied(_) => {}
         }
     }
@@ -55,16 +58,21 @@ impl NewCalls {
         figures: &mut FigureChanges,
     ) -> Result<(), StoreError> {
         let mut known = self.insert(sql, self.calls.values().collect(), figures)?;
-        known.retain(|call| replaces(call));
+        known.retain(|call| Knowledge::of(&call.record) > Knowledge::Outline);
+        // As in `replaces`.
         let delete = format!(
-            "DELETE FROM {} WHERE started_ns = $1 AND call_id = $2 RETURNING {}",
+            "DELETE FROM {} WHERE started_ns = $1 AND call_id = $2 AND ($3 = CAST(1 AS BIGINT) OR {}) RETURNING {}",
             self.table.name(),
+            Knowledge::IS_OUTLINE,
             StoredCall::COLUMNS,
         );
-        let keys = known
-            .iter()
-            .map(|call| key_values(&codec::record::key(&call.record)));
-        let replaced = sql.query_each(&delete, &keys.collect::<Vec<_>>())?;
+        let parameters = |call: &&StoredCall| {
+            let mut values = key_values(&codec::record::key(&call.record));
+            values.push((Knowledge::of(&call.record) == Knowledge::Whole).into());
+            values
+        };
+        let replaced =
+            sql.query_each(&delete, &known.iter().map(parameters).collect::<Vec<_>>())?;
         for earlier in replaced.iter().filter_map(StoredCall::read) {
             figures.remove_call(self.table, &earlier);
         }
@@ -110,7 +118,35 @@ impl NewCalls {
     }
 }
 
-/// A node that has seen the end knows more than one that has only missed the call's node.
-fn replaces(call: &StoredCall) -> bool {
-    call.record.reason != Some(ReasonCode::NodeLost)
+/// How much the writer of a record knew.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Knowledge {
+    /// A node outside the call's regions has reported the loss of its gateway, and has no parties.
+    Outline,
+    /// The gateway was lost, and nobody saw the end.
+    Lost,
+    Whole,
+}
+
+impl Knowledge {
+    /// Selects the rows of outlines.
+    pub(super) const IS_OUTLINE: &str =
+        "(reason = 'node-lost' AND from_number = '' AND to_number = '')";
+
+    pub(super) fn of(record: &CallRecord) -> Self {
+        let has_parties = [&record.parties.from, &record.parties.to]
+            .iter()
+            .any(|party| !party.as_str().is_empty());
+        match record.reason {
+            Some(ReasonCode::NodeLost) if has_parties => Self::Lost,
+            Some(ReasonCode::NodeLost) => Self::Outline,
+            Some(_) | None => Self::Whole,
+        }
+    }
+}
+
+/// A whole record also replaces another whole one, because it may have a late notice.
+fn replaces(later: &StoredCall, earlier: &StoredCall) -> bool {
+    let knowledge = Knowledge::of(&later.record);
+    knowledge == Knowledge::Whole || knowledge > Knowledge::of(&earlier.record)
 }

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use tandem_wire::internal as wire;
 
+use super::calls::Knowledge;
 use super::{StoredCall, Table};
 use crate::figures::{Group, SUM_COLUMNS};
 use crate::period::{HOUR, MINUTE, round_down};
@@ -51,6 +52,10 @@ impl FigureChanges {
         let record = &call.record;
         // A network scan must not lower the ASR.
         if table == Table::Refused && record.is_of_stranger() {
+            return;
+        }
+        // A node within the call's regions counts it, with its trunk.
+        if Knowledge::of(record) == Knowledge::Outline {
             return;
         }
         for dimension in Dimension::ALL {

@@ -7,6 +7,7 @@ use tandem_call_log::CallRecord;
 use tandem_model::{ReasonCode, Timestamp};
 use tandem_wire::internal as wire;
 
+use super::calls::Knowledge;
 use super::{Table, key_values};
 use crate::sql::{Sql, Value};
 use crate::{StoreError, codec};
@@ -68,7 +69,10 @@ impl<'a> OpenCallChanges<'a> {
     }
 
     pub(super) fn end(&mut self, writer: &wire::RecordWriter, record: &wire::StoredRecord) {
-        if record.answered_unix_nanos != 0 {
+        // After an outline, the open call still has more to tell.
+        let has_parties = !record.from.is_empty() || !record.to.is_empty();
+        let is_outline = !has_parties && record.reason == ReasonCode::NodeLost.code();
+        if record.answered_unix_nanos != 0 && !is_outline {
             self.opened.remove(record.call_id.as_str());
             self.ended.push(vec![record.call_id.as_str().into()]);
         }
@@ -170,7 +174,7 @@ pub(crate) fn abandoned(
     Ok(calls.collect())
 }
 
-/// Those of these calls that have a record.
+/// Those of these calls that have a record with their parties.
 pub(crate) fn stored_keys(
     sql: &mut dyn Sql,
     keys: &[wire::RecordKey],
@@ -179,8 +183,9 @@ pub(crate) fn stored_keys(
     let mut stored = Vec::new();
     for table in Table::ALL {
         let select = format!(
-            "SELECT started_ns, call_id FROM {} WHERE started_ns = $1 AND call_id = $2",
-            table.name()
+            "SELECT started_ns, call_id FROM {} WHERE started_ns = $1 AND call_id = $2 AND {} IS NOT TRUE",
+            table.name(),
+            Knowledge::IS_OUTLINE,
         );
         stored.extend(sql.query_each(&select, &keys)?.iter().map(super::read_key));
     }

@@ -43,6 +43,8 @@ with_both_databases!(
     pages_across_blocks,
     figures_of_a_trunk,
     abandoned_call_gets_an_estimated_end,
+    outline_gives_way_to_the_open_call,
+    record_of_other_regions_is_not_kept,
     erasure,
     retention_by_age_and_size,
     hostile_texts_are_stored,
@@ -421,6 +423,42 @@ async fn abandoned_call_gets_an_estimated_end(node: Node) {
         (figures.sums().attempts(), figures.sums().acd_seconds()),
         (1, Some(60.0))
     );
+}
+
+async fn outline_gives_way_to_the_open_call(node: Node) {
+    node.calls.resume(call(1));
+    let node = node.restart().await;
+    let mut outline = call(1);
+    outline.parties.from = PhoneNumber::new("");
+    outline.parties.to = PhoneNumber::new("");
+    outline.reason = Some(ReasonCode::NodeLost);
+    node.end(&outline);
+    assert_eq!(node.all().await, [1]);
+
+    let abandoned = node.store().abandoned(Duration::MAX).await;
+    assert_eq!(
+        node.reader().await.stored(vec![abandoned[0].key()]).await,
+        []
+    );
+    node.store()
+        .close_abandoned(abandoned, Vec::new())
+        .await
+        .unwrap();
+    node.end(&outline);
+    let with_parties = CallQuery {
+        from: "+4930".into(),
+        ..CallQuery::default()
+    };
+    assert_eq!(node.list(Table::Calls, &with_parties).await, [1]);
+    assert_eq!(node.figures("all", "").await.sums().attempts(), 1);
+}
+
+async fn record_of_other_regions_is_not_kept(node: Node) {
+    let mut bound = failed(1, 403);
+    bound.details.residency = Residency::within([Region::try_new("ap").unwrap()]);
+    node.end(&bound);
+    node.end(&call(2));
+    assert_eq!(node.all().await, [2]);
 }
 
 async fn erasure(node: Node) {
