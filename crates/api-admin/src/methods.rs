@@ -1,6 +1,7 @@
 //! This crate's part of the table of methods.
 
 use tandem_api_base::{Handles, method_table};
+use tandem_api_livekit::CallRecordings;
 use tandem_call_store::CallStore;
 use tandem_sip_trace::Capture;
 use tandem_webhooks::Webhooks;
@@ -36,8 +37,14 @@ pub struct AdminMethods {
 impl AdminMethods {
     /// `capture` has the latest SIP traces of this node, `store` its records, and `webhooks` its events.
     #[must_use]
-    pub fn new(handles: &Handles, capture: Capture, store: CallStore, webhooks: Webhooks) -> Self {
-        let records = Records::new(handles.plane.clone(), store.clone(), capture);
+    pub fn new(
+        handles: &Handles,
+        capture: Capture,
+        store: CallStore,
+        recordings: CallRecordings,
+        webhooks: Webhooks,
+    ) -> Self {
+        let records = Records::new(handles.plane.clone(), store.clone(), capture, recordings);
         let explain = ExplainService::new(handles, records.clone());
         Self {
             calls: CallLogService::new(handles, records.clone(), explain.clone()),
@@ -71,6 +78,7 @@ method_table! {
         AnyNode "GetCallStats" => stats.get_call_stats,
         AnyNode "EraseCalls" => erasure.erase_calls,
         Internal "FindCallsToErase" => erasure.find_calls_to_erase,
+        Internal "FindRecordedCalls" => erasure.recordings.find_recorded_calls,
         AnyNode "HangUpCall" => calls.hang_up_call,
         AnyNode "TraceCall" => calls.trace_call,
         Leader "Apply" => drafts.apply,

@@ -81,5 +81,7 @@ method_table! {
     }
     "tandem.admin.v1.Admin" {
         Internal "GetCallerNumber" => calls.get_caller_number,
+        Internal "FindRecordings" => egress.index.find_recordings,
+        Internal "ForgetRecordings" => egress.index.forget_recordings,
     }
 }

@@ -21,7 +21,7 @@ use tandem_api_base::request::RequestLimits;
 use tandem_api_base::secrets::Secrets;
 use tandem_api_base::signer::SigningKeyGenerator;
 use tandem_api_base::warnings::{KnownWorkers, RuleWarnings};
-use tandem_api_livekit::{EgressService, LiveKitMethods};
+use tandem_api_livekit::{CallRecordings, EgressService, LiveKitMethods};
 use tandem_api_videosdk::VideoSdk;
 use tandem_coordination::Coordination;
 use tandem_rooms::Cluster;
@@ -172,6 +172,7 @@ async fn start(
         &config.recordings,
         &format!("{scheme}://{http}"),
         notifier.events.clone(),
+        records.store().clone(),
         stopped.clone(),
     );
     tasks.spawn(recorder);
@@ -197,6 +198,7 @@ async fn start(
                 &handles,
                 config.capture.clone(),
                 records.store().clone(),
+                CallRecordings::new(egress.clone()),
                 notifier.webhooks.clone(),
             )),
         ],

@@ -191,6 +191,12 @@ impl Reader {
             .await
     }
 
+    /// The records of the admitted calls among [`Self::calls_of_number`].
+    pub async fn records_of_number(&mut self, number: String) -> Vec<StoredCall> {
+        self.gather(move |sql: &mut dyn Sql| database::calls_of_number(sql, &number))
+            .await
+    }
+
     /// Those of these calls that have a record.
     pub async fn stored(&mut self, keys: Vec<wire::RecordKey>) -> Vec<wire::RecordKey> {
         self.gather(move |sql: &mut dyn Sql| database::stored_keys(sql, &keys))

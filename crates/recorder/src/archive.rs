@@ -17,6 +17,7 @@ use crate::cipher::{Cipher, PREAMBLE, decrypt, encrypt};
 use crate::error::blocking;
 use crate::http_client::{Transport, new_client};
 use crate::index::{Index, remove_file};
+use crate::publisher::{Publisher, SharedIndex};
 use crate::recording::{Store, unix_nanos};
 use crate::upload_queue::{Endpoint, Upload};
 use crate::{
@@ -38,6 +39,7 @@ pub struct FilePart {
 pub(crate) struct Archive {
     pub(crate) config: RecorderConfig,
     pub(crate) key: [u8; 32],
+    pub(crate) publisher: Publisher,
     index: Arc<Index>,
     events: Arc<dyn RecordingEvents>,
     /// Created on first use, because most nodes have no bucket.
@@ -62,9 +64,12 @@ impl Archive {
         config: RecorderConfig,
         key: [u8; 32],
         events: Arc<dyn RecordingEvents>,
+        shared: Arc<dyn SharedIndex>,
     ) -> Self {
+        let index = Arc::new(Index::new(config.index_dir.clone()));
         Self {
-            index: Arc::new(Index::new(config.index_dir.clone())),
+            publisher: Publisher::new(Arc::clone(&index), shared),
+            index,
             config,
             key,
             events,
@@ -101,6 +106,7 @@ impl Archive {
         tracing::debug!(recording = %recording.id, status = ?recording.status, "the state of a recording has changed");
         let saved = recording.clone();
         self.with_index(move |index| index.save(&saved)).await;
+        self.publisher.note_change(recording.id);
         self.events.recording_event(event, recording).await;
         // The entry is closed only after the report. If the node stops in between, the next start reports the end
         // again.
@@ -302,11 +308,12 @@ impl Archive {
             .await
             .inspect_err(|error| recording.report_fault("delete", error))?;
         self.with_index(move |index| index.remove(id)).await?;
+        self.publisher.note_change(id);
         tracing::debug!(recording = %id, "a recording was deleted");
         Ok(recording)
     }
 
-    async fn delete_file(&self, recording: &Recording) -> io::Result<()> {
+    pub(crate) async fn delete_file(&self, recording: &Recording) -> io::Result<()> {
         if !recording.is_in_bucket() {
             let recording = recording.clone();
             return blocking(move || delete_local(&recording)).await;
@@ -351,11 +358,25 @@ impl Archive {
         .await
     }
 
-    fn bucket(&self, recording: &Recording) -> io::Result<Bucket> {
+    fn node_bucket(&self, recording: &Recording) -> io::Result<Bucket> {
+        let bucket = self.config.bucket.clone();
+        let has_file = |bucket: &Bucket| {
+            recording.location == format!("{}/{}", bucket.url(), recording.file_name())
+        };
+        // In another bucket, a deletion would succeed and leave the file.
+        if recording.is_foreign && !bucket.as_ref().is_some_and(has_file) {
+            return Err(io::Error::other(
+                "the file is not in this node's bucket: ask a node whose `[recordings.s3]` names the bucket in the recording's location",
+            ));
+        }
+        bucket.ok_or_else(|| {
+            io::Error::other("the node no longer has a bucket: set `[recordings.s3]` again")
+        })
+    }
+
+    pub(crate) fn bucket(&self, recording: &Recording) -> io::Result<Bucket> {
         let Store::RequestedBucket(sealed) = &recording.store else {
-            return self.config.bucket.clone().ok_or_else(|| {
-                io::Error::other("the node no longer has a bucket: set `[recordings.s3]` again")
-            });
+            return self.node_bucket(recording);
         };
         let sealed = BASE64_STANDARD.decode(sealed).map_err(io::Error::other)?;
         let mut json = Vec::new();

@@ -19,6 +19,12 @@ impl RecordingId {
         Self(milliseconds << 48 | room_hash(room) << 32 | u128::from(rand::random::<u32>()))
     }
 
+    /// Sorts before the ids of all recordings that start at this time in Unix nanoseconds, or later.
+    #[must_use]
+    pub fn first_at(unix_nanos: u64) -> Self {
+        Self(u128::from(unix_nanos / 1_000_000) << 48)
+    }
+
     /// `None` if the text does not have the form of an id.
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {

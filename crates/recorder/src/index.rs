@@ -12,6 +12,8 @@ use crate::{Recording, RecordingId};
 
 /// The folder of recordings that are not final. Only this one is read when a node starts.
 const OPEN: &str = "open";
+/// The file with the id of the shared index that has been sent all entries.
+const PUBLISHED: &str = "published";
 const DAY_NANOS: u64 = 86_400_000_000_000;
 /// Entries that wait in memory while the disk is full. Beyond that, the oldest is forgotten.
 const MAX_UNSAVED: usize = 10_000;
@@ -121,6 +123,27 @@ impl Index {
             .collect()
     }
 
+    /// The latest `limit` ids, the latest first.
+    pub(crate) fn latest_ids(&self, limit: usize) -> Vec<RecordingId> {
+        self.ids(false, u64::MAX).rev().take(limit).collect()
+    }
+
+    /// The id of the shared index that has been sent all entries.
+    pub(crate) fn published_to(&self) -> Option<u64> {
+        let text = fs::read_to_string(self.dir.join(PUBLISHED)).ok()?;
+        text.parse().ok()
+    }
+
+    /// Sets [`Self::published_to`].
+    pub(crate) fn set_published_to(&self, shared: Option<u64>) -> io::Result<()> {
+        let path = self.dir.join(PUBLISHED);
+        let Some(shared) = shared else {
+            return remove_file(&path);
+        };
+        fs::create_dir_all(&self.dir)?;
+        fs::write(path, shared.to_string())
+    }
+
     /// The ids in ascending order. The folder of a day is read only when the iterator reaches it.
     fn ids(&self, only_open: bool, last_day: u64) -> impl DoubleEndedIterator<Item = RecordingId> {
         let open = self.open_ids();
@@ -143,7 +166,7 @@ impl Index {
         })
     }
 
-    fn write(&self, recording: &Recording) -> io::Result<()> {
+    pub(crate) fn write(&self, recording: &Recording) -> io::Result<()> {
         let path = self.path(recording.id, recording.status.is_final());
         let folder = path.parent().expect("entries are in folders");
         fs::create_dir_all(folder)?;
@@ -209,6 +232,8 @@ mod tests {
             location: String::new(),
             size: 0,
             error: None,
+            regions: None,
+            is_foreign: false,
         });
         id
     }

@@ -10,15 +10,18 @@
 
 mod archive;
 mod audio_file;
+mod backup;
 mod bucket;
 mod cipher;
 mod config;
 mod error;
+mod foreign;
 mod format;
 mod http_client;
 mod id;
 mod index;
 mod participant;
+mod publisher;
 mod recorder;
 mod recording;
 mod route;
@@ -28,14 +31,17 @@ mod upload_queue;
 mod uploads;
 
 pub use archive::FilePart;
+pub use backup::{BackupWriter, read_backup, restore_entry};
 pub use bucket::Bucket;
 pub use cipher::decrypt;
 pub use config::{PauseKeys, RecorderConfig};
 pub use error::RecordingError;
+pub use foreign::ForeignFiles;
 pub use format::{Format, SampleRate};
 pub use id::RecordingId;
 pub use index::Filter;
 pub use participant::Layout;
+pub use publisher::SharedIndex;
 pub use recorder::{Recorder, RecorderOwner};
 pub use recording::{Labels, Recording, RecordingEvent, RecordingEvents, Request, Status};
 pub use route::{Channels, Route, Voices};

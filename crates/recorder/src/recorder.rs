@@ -19,8 +19,8 @@ use crate::session::Session;
 use crate::upload_queue::{Endpoint, Upload};
 use crate::uploads::Uploads;
 use crate::{
-    FilePart, Filter, RecorderConfig, Recording, RecordingError, RecordingEvents, RecordingId,
-    Request, Status,
+    FilePart, Filter, ForeignFiles, RecorderConfig, Recording, RecordingError, RecordingEvents,
+    RecordingId, Request, SharedIndex, Status,
 };
 
 /// The most uploads that a sweep has found, and the owner has not queued yet.
@@ -61,10 +61,11 @@ impl Recorder {
         key: [u8; 32],
         rooms: Rooms,
         events: Arc<dyn RecordingEvents>,
+        shared: Arc<dyn SharedIndex>,
     ) -> (Self, RecorderOwner) {
         let (sender, sessions) = mpsc::channel(MAX_RECORDINGS);
         let recorder = Self {
-            archive: Arc::new(Archive::new(config, key, events)),
+            archive: Arc::new(Archive::new(config, key, events, shared)),
             rooms,
             live: Arc::default(),
             sessions: sender,
@@ -142,6 +143,8 @@ impl Recorder {
             location: String::new(),
             size: 0,
             error: None,
+            regions: None,
+            is_foreign: false,
         });
         live.insert(
             id,
@@ -242,6 +245,20 @@ impl Recorder {
         }
     }
 
+    /// Sends the changes so far to the [`SharedIndex`].
+    ///
+    /// # Errors
+    /// If that index lacks some of this node's recordings.
+    pub async fn publish(&self) -> io::Result<()> {
+        self.archive.publisher.settle().await
+    }
+
+    /// The files that other nodes have uploaded.
+    #[must_use]
+    pub fn foreign_files(&self) -> ForeignFiles {
+        ForeignFiles(Arc::clone(&self.archive))
+    }
+
     async fn participant(&self, id: RecordingId) -> Result<Arc<Participant>, RecordingError> {
         let live = self.live().get(&id).cloned();
         match live.filter(|live| live.saved.borrow().ended_at.is_none()) {
@@ -276,6 +293,8 @@ impl RecorderOwner {
         let mut sweeps = JoinSet::new();
         let (found, mut found_uploads) = mpsc::channel(MAX_FOUND_UPLOADS);
         sweeps.spawn(complete_open(Arc::clone(&archive), found));
+        let publishing = Arc::clone(&archive);
+        sweeps.spawn(async move { publishing.publisher.run().await });
         if let Some(retention) = archive.config.retention {
             sweeps.spawn(delete_expired(Arc::clone(&archive), retention));
         }
@@ -305,6 +324,9 @@ impl RecorderOwner {
             }
         }
         sweeps.shutdown().await;
+        if let Err(error) = archive.publisher.settle().await {
+            tracing::debug!(%error, "the next start publishes the latest recordings");
+        }
     }
 }
 

@@ -2,7 +2,7 @@ use std::time::SystemTime;
 
 use futures::future::BoxFuture;
 use serde::{Deserialize, Serialize};
-use tandem_model::RoomName;
+use tandem_model::{Region, Residency, RoomName};
 use tandem_rooms::Subject;
 use tandem_telemetry::instruments;
 
@@ -58,6 +58,12 @@ pub struct Recording {
     pub size: u64,
     /// The reason for [`Status::Failed`], or for a delay in another status.
     pub error: Option<String>,
+    /// The regions that the room was bound to, empty for none. `None` in the entries of earlier releases.
+    #[serde(default)]
+    pub regions: Option<Vec<String>>,
+    /// Whether the entry comes from another node or from a backup, whose `[recordings.s3]` may have named another bucket.
+    #[serde(default)]
+    pub(crate) is_foreign: bool,
 }
 
 /// The progress of a recording.
@@ -127,8 +133,38 @@ impl Recording {
         }
     }
 
-    pub(crate) fn is_in_bucket(&self) -> bool {
+    /// Whether the file has been uploaded, and so outlives its node.
+    #[must_use]
+    pub fn is_in_bucket(&self) -> bool {
         self.store != Store::Directory && self.status == Status::Complete
+    }
+
+    /// Whether a node of this region may keep the entry.
+    #[must_use]
+    pub fn may_be_kept_in(&self, region: &str) -> bool {
+        let region = Region::try_new(region).ok();
+        self.residency().allows(region.as_ref())
+    }
+
+    /// The regions that may keep the entry, as far as they are known.
+    #[must_use]
+    pub fn residency(&self) -> Residency {
+        let names = self.regions.iter().flatten();
+        Residency::within(names.filter_map(|name| Region::try_new(name).ok()))
+    }
+
+    /// Narrows the regions. They never widen, because the file keeps the audio of a bound call that has left.
+    pub(crate) fn bind_to(&mut self, residency: &Residency) {
+        if let Some(common) = self.residency().intersection(residency) {
+            self.regions = Some(common.names());
+        }
+    }
+
+    pub(crate) fn to_foreign(&self) -> Self {
+        Self {
+            is_foreign: true,
+            ..self.clone()
+        }
     }
 
     /// Logs and counts a failed step.

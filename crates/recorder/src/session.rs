@@ -70,13 +70,11 @@ impl Session {
     /// Keeps the file on this node if its bucket is not known to be within the room's regions. Called after every write,
     /// because a call that is bound to regions may enter the room later.
     fn keep_within_regions(&self, recording: &mut Recording) {
-        if recording.store == Store::Directory {
-            return;
-        }
         let Some(residency) = self.rooms.residency(&self.handle.room) else {
             return;
         };
-        if residency.allows(self.bucket_location.as_ref()) {
+        recording.bind_to(&residency);
+        if recording.store == Store::Directory || residency.allows(self.bucket_location.as_ref()) {
             return;
         }
         tracing::debug!(recording = %recording.id, "a recording stays on its node: its bucket is outside the room's regions");

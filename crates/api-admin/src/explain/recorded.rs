@@ -67,10 +67,13 @@ impl ExplainService {
         found: &FoundCall,
     ) -> Result<wire::Call, ApiError> {
         let record = &found.call.record;
-        let explained = self
-            .explain_record(record.clone(), found.trace.clone())
-            .await?;
+        let (explained, recording_ids) = tokio::join!(
+            self.explain_record(record.clone(), found.trace.clone()),
+            self.records.recordings().ids(record)
+        );
+        let explained = explained?;
         let call = wire::Call {
+            recording_ids,
             node_id: found.call.node_id,
             region: found.call.region.clone(),
             quality: quality_to_wire(record),

@@ -13,9 +13,12 @@ use tandem_model::PhoneNumber;
 use tandem_wire::admin as wire;
 
 use super::Records;
+use super::recordings::RecordingErasure;
 
 /// The most ids in an answer.
 const MAX_LISTED: usize = 10_000;
+const RECORDS_STAY: &str =
+    "the call records were kept, so that a repeat finds the remaining recordings";
 
 #[derive(Clone)]
 pub(crate) struct ErasureService {
@@ -23,6 +26,7 @@ pub(crate) struct ErasureService {
     commands: Commands,
     forwarder: Forwarder,
     records: Records,
+    pub(crate) recordings: RecordingErasure,
 }
 
 impl ErasureService {
@@ -31,6 +35,7 @@ impl ErasureService {
             plane: handles.plane.clone(),
             commands: handles.commands.clone(),
             forwarder: handles.forwarder.clone(),
+            recordings: RecordingErasure::new(handles, records.clone()),
             records,
         }
     }
@@ -53,12 +58,23 @@ impl ErasureService {
         {
             merge(&mut answer, found);
         }
-        let (here, others) = tokio::join!(
-            self.erase_here(number),
-            self.ask_other_nodes(context, "EraseCalls", &request)
-        );
-        for erased in others.into_iter().chain([here]) {
-            merge(&mut answer, erased);
+        // Recordings come first, because only the records lead to them.
+        let recordings = self.recordings.erase(context, &number).await;
+        answer.recording_ids = recordings.ids;
+        if recordings.problems.is_empty() {
+            let (here, others) = tokio::join!(
+                self.erase_here(number),
+                self.ask_other_nodes(context, "EraseCalls", &request)
+            );
+            for erased in others.into_iter().chain([here]) {
+                merge(&mut answer, erased);
+            }
+        } else {
+            answer.call_ids.clear();
+            answer.problems.extend(recordings.problems);
+            answer.problems.sort();
+            answer.problems.dedup();
+            answer.problems.push(RECORDS_STAY.to_owned());
         }
         let mut seen = BTreeSet::new();
         answer.call_ids.retain(|id| seen.insert(id.clone()));
@@ -66,6 +82,7 @@ impl ErasureService {
         answer.unreachable_nodes = context.missing_nodes.count();
         tracing::info!(
             calls = seen.len(),
+            recordings = answer.recording_ids.len(),
             key = context.caller.key(),
             "the calls of a number were erased"
         );

@@ -3,12 +3,14 @@
 mod erasure;
 pub(crate) mod exchange;
 mod hidden;
+mod recordings;
 mod stats;
 
 use std::collections::HashSet;
 
 use tandem_api_base::context::Context;
 use tandem_api_base::{ApiError, Code};
+use tandem_api_livekit::CallRecordings;
 use tandem_call_log::{CallFilter, CallPosition, CallQuery, CallRecord, CallState};
 use tandem_call_store::{CallName, CallStore, Reader, Scope, Search, StoredCall, Table};
 use tandem_control_plane::ControlPlane;
@@ -36,15 +38,26 @@ pub(crate) struct Records {
     plane: ControlPlane,
     store: CallStore,
     capture: Capture,
+    recordings: CallRecordings,
 }
 
 impl Records {
-    pub(crate) fn new(plane: ControlPlane, store: CallStore, capture: Capture) -> Self {
+    pub(crate) fn new(
+        plane: ControlPlane,
+        store: CallStore,
+        capture: Capture,
+        recordings: CallRecordings,
+    ) -> Self {
         Self {
             plane,
             store,
             capture,
+            recordings,
         }
+    }
+
+    pub(crate) fn recordings(&self) -> &CallRecordings {
+        &self.recordings
     }
 
     pub(crate) fn capture(&self) -> &Capture {

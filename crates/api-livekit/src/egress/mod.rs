@@ -5,6 +5,7 @@ pub(crate) mod config;
 mod events;
 mod file_name;
 mod from_wire;
+pub(crate) mod index;
 mod links;
 mod refused_methods;
 mod requested;
@@ -25,7 +26,8 @@ use tandem_api_base::forward::Forwarder;
 use tandem_api_base::messages::from_wire::room_name;
 use tandem_api_base::shutdown::until;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
-use tandem_recorder::{Filter, Recorder, Recording, RecordingError, RecordingId, Status};
+use tandem_call_store::CallStore;
+use tandem_recorder::{FilePart, Filter, Recorder, Recording, RecordingError, RecordingId, Status};
 use tandem_rooms::Cluster;
 use tandem_wire::livekit as wire;
 use tokio::sync::watch;
@@ -33,6 +35,7 @@ use tokio::sync::watch;
 use automatic::Automatic;
 use config::RecordingsConfig;
 use events::EgressWebhooks;
+use index::{ClusterIndex, Orphans, StoredIndex};
 use links::Links;
 use requested::StartRequest;
 use to_wire::{egress_info, recording_failed};
@@ -51,6 +54,8 @@ pub struct EgressService {
     endpoints: Endpoints,
     recorder: Recorder,
     links: Arc<Links>,
+    pub(crate) index: ClusterIndex,
+    orphans: Orphans,
 }
 
 impl EgressService {
@@ -60,6 +65,7 @@ impl EgressService {
         config: &RecordingsConfig,
         own_url: &str,
         queue: EventQueue,
+        store: CallStore,
         stopped: watch::Receiver<bool>,
     ) -> (Self, BoxFuture<'static, ()>) {
         let vault = handles.plane.vault();
@@ -73,7 +79,11 @@ impl EgressService {
             queue,
             links: Arc::clone(&links),
         });
-        let (recorder, owner) = Recorder::new(config.recorder.clone(), key, rooms.clone(), events);
+        let shared = Arc::new(StoredIndex(store.clone()));
+        let (recorder, owner) =
+            Recorder::new(config.recorder.clone(), key, rooms.clone(), events, shared);
+        let index = ClusterIndex::new(handles, recorder.clone(), store);
+        let orphans = Orphans::new(index.clone());
         let automatic = Automatic {
             config: config.clone(),
             recorder: recorder.clone(),
@@ -87,8 +97,23 @@ impl EgressService {
             endpoints: handles.endpoints.clone(),
             recorder,
             links,
+            index,
+            orphans: orphans.clone(),
         };
-        (service, Box::pin(owner.run(automatic.run(until(stopped)))))
+        let retention = config.recorder.retention;
+        let task = async move {
+            tokio::select! {
+                () = owner.run(automatic.run(until(stopped))) => {}
+                () = orphans.expire(retention) => {}
+            }
+        };
+        (service, Box::pin(task))
+    }
+
+    /// The index of the recordings of all nodes.
+    #[must_use]
+    pub fn index(&self) -> &ClusterIndex {
+        &self.index
     }
 
     /// Whether the signature of a link is valid for a recording at `now`, in seconds since 1970.
@@ -171,6 +196,22 @@ impl EgressService {
         context: &Context,
         request: wire::DeleteEgressRequest,
     ) -> Outcome {
+        let id = permitted_id(context, &request.egress_id)?;
+        let error = match self.delete_at_node(context, &request).await {
+            Ok(answer) => return Ok(answer),
+            Err(error) => error,
+        };
+        let orphan = self.orphans.find(context, id, error).await?;
+        self.orphans.delete(&orphan).await?;
+        Ok(self.shown(&orphan).into())
+    }
+
+    /// Deletes a recording at the node that has it in its own index.
+    async fn delete_at_node(
+        &self,
+        context: &Context,
+        request: &wire::DeleteEgressRequest,
+    ) -> Outcome {
         let deleted = self
             .recorder
             .delete(permitted_id(context, &request.egress_id)?)
@@ -178,7 +219,7 @@ impl EgressService {
         self.or_other_node(
             context,
             "DeleteEgress",
-            &request,
+            request,
             deleted.map(|one| self.shown(&one)),
         )
         .await
@@ -192,15 +233,20 @@ impl EgressService {
     ) -> Outcome<wire::ReadEgressResponse> {
         let id = permitted_id(context, &request.egress_id)?;
         let part = self.recorder.read(id, request.position).await;
-        let part = part.map(|part| wire::ReadEgressResponse {
-            data: part.data,
-            next_position: part.next.unwrap_or_default(),
-        });
-        self.or_other_node(context, "ReadEgress", &request, part)
+        let part = part.map(part_to_wire);
+        let error = match self
+            .or_other_node(context, "ReadEgress", &request, part)
             .await
+        {
+            Ok(answer) => return Ok(answer),
+            Err(error) => error,
+        };
+        let orphan = self.orphans.find(context, id, error).await?;
+        let part = self.orphans.read(&orphan, request.position).await?;
+        Ok(part_to_wire(part).into())
     }
 
-    /// `ListEgress`: the recordings of all nodes that answer, the latest first.
+    /// `ListEgress`: the recordings of all nodes that answer and those in buckets, the latest first.
     pub async fn list_egress(
         &self,
         context: &Context,
@@ -208,26 +254,39 @@ impl EgressService {
     ) -> Outcome<wire::ListEgressResponse> {
         context.caller.check(Grant::RoomRecord)?;
         if !request.egress_id.is_empty() {
-            let found = self
-                .recorder
-                .get(permitted_id(context, &request.egress_id)?)
-                .await;
-            // An id that this node does not have is looked for at the others.
-            let page = found.map(|one| page(vec![self.shown(&one)]));
-            return self
-                .or_other_node(context, "ListEgress", &request, page)
-                .await;
+            return self.list_one(context, &request).await;
         }
-        let own = self.recorder.list(filter(&request)?, PAGE_LENGTH).await;
+        let filter = filter(&request)?;
+        let call = Call::protobuf(context, &request);
+        let (own, replies, orphans) = tokio::join!(
+            self.recorder.list(filter.clone(), PAGE_LENGTH),
+            self.forwarder
+                .ask_other_nodes((SERVICE, "ListEgress"), &call),
+            self.orphans.list(context, filter)
+        );
         let mut items: Vec<_> = own.iter().map(|one| self.shown(one)).collect();
-        for reply in self
-            .forwarder
-            .ask_other_nodes((SERVICE, "ListEgress"), &Call::protobuf(context, &request))
-            .await
-        {
+        for reply in replies {
             items.extend(reply.read::<wire::ListEgressResponse>()?.items);
         }
+        items.extend(orphans.iter().map(|one| self.shown(one)));
         Ok(page(items).into())
+    }
+
+    async fn list_one(
+        &self,
+        context: &Context,
+        request: &wire::ListEgressRequest,
+    ) -> Outcome<wire::ListEgressResponse> {
+        let id = permitted_id(context, &request.egress_id)?;
+        let page_of = |one: Recording| page(vec![self.shown(&one)]);
+        let own = self.recorder.get(id).await.map(page_of);
+        match self
+            .or_other_node(context, "ListEgress", request, own)
+            .await
+        {
+            Ok(answer) => Ok(answer),
+            Err(error) => Ok(page_of(self.orphans.find(context, id, error).await?).into()),
+        }
     }
 
     /// One recording of any node.
@@ -298,6 +357,13 @@ impl EgressService {
     }
 }
 
+fn part_to_wire(part: FilePart) -> wire::ReadEgressResponse {
+    wire::ReadEgressResponse {
+        data: part.data,
+        next_position: part.next.unwrap_or_default(),
+    }
+}
+
 fn permitted_id(context: &Context, id: &str) -> Result<RecordingId, ApiError> {
     context.caller.check(Grant::RoomRecord)?;
     RecordingId::parse(id).ok_or_else(|| recording_failed(RecordingError::Unknown))
@@ -321,6 +387,8 @@ fn filter(request: &wire::ListEgressRequest) -> Result<Filter, ApiError> {
 /// The latest of these recordings. Ids sort by the time of the start.
 fn page(mut items: Vec<wire::EgressInfo>) -> wire::ListEgressResponse {
     items.sort_by(|one, other| other.egress_id.cmp(&one.egress_id));
+    // A slow node may have answered one request and not the other, so that its recordings also count as orphans.
+    items.dedup_by(|one, other| one.egress_id == other.egress_id);
     items.truncate(PAGE_LENGTH);
     // Every full page gets a token, so the last page may be empty.
     let next_page_token = items

@@ -8,6 +8,8 @@ use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
+use futures::StreamExt as _;
+use futures::stream::BoxStream;
 use http::StatusCode;
 use http::header::{CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_TYPE, HeaderName};
 use tandem_api_base::ApiError;
@@ -36,12 +38,12 @@ pub(crate) async fn backup(State(http): State<Http>, request: Request) -> Respon
         return error.into_response();
     }
     match http.plane.backup() {
-        Ok(backup) => file(backup),
+        Ok(backup) => file(http.egress.index().backup(), backup),
         Err(error) => ApiError::from(error).into_response(),
     }
 }
 
-fn file(backup: Backup) -> Response {
+fn file(recordings: BoxStream<'static, Vec<u8>>, backup: Backup) -> Response {
     let revision = backup.revision().to_string();
     let name = format!("attachment; filename=\"tandem-{revision}.backup\"");
     let headers = [
@@ -50,7 +52,8 @@ fn file(backup: Backup) -> Response {
         (CACHE_CONTROL, "no-store".to_owned()),
         (REVISION, revision),
     ];
-    let parts = Parts::Ready(Box::new(backup));
+    let recordings = recordings.map(|part| Ok(Bytes::from(part)));
+    let parts = recordings.chain(Parts::Ready(Box::new(backup)));
     (headers, Body::from_stream(parts)).into_response()
 }
 

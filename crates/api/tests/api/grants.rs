@@ -142,7 +142,14 @@ const ROWS: [(Needs, &[&str]); 11] = [
     ),
     (
         Needs::Node,
-        &["GetCallerNumber", "FindCallsToErase", "ReadCallEvents"],
+        &[
+            "GetCallerNumber",
+            "FindCallsToErase",
+            "FindRecordedCalls",
+            "FindRecordings",
+            "ForgetRecordings",
+            "ReadCallEvents",
+        ],
     ),
 ];
 

@@ -3,7 +3,7 @@
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 
-use super::{Table, key_values, read_key};
+use super::{StoredCall, Table, key_values, read_key};
 use crate::StoreError;
 use crate::sql::{Dialect, Sql, Value};
 
@@ -40,6 +40,19 @@ pub(crate) fn keys_of_number(
         }
     }
     Ok(keys)
+}
+
+/// The admitted calls among [`keys_of_number`].
+pub(crate) fn calls_of_number(
+    sql: &mut dyn Sql,
+    number: &str,
+) -> Result<Vec<StoredCall>, StoreError> {
+    let keys = keys_of_number(sql, number)?;
+    let keys: Vec<_> = keys.iter().map(key_values).collect();
+    let columns = StoredCall::COLUMNS;
+    let select = format!("SELECT {columns} FROM calls WHERE started_ns = $1 AND call_id = $2");
+    let rows = sql.query_each(&select, &keys)?;
+    Ok(rows.iter().filter_map(StoredCall::read).collect())
 }
 
 pub(super) fn erase(sql: &mut dyn Sql, number: &str) -> Result<(), StoreError> {

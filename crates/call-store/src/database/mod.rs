@@ -19,7 +19,7 @@ use tandem_call_log::CallRecord;
 use tandem_wire::internal as wire;
 
 use self::batch::Batch;
-pub(crate) use self::erasure::keys_of_number;
+pub(crate) use self::erasure::{calls_of_number, keys_of_number};
 pub(crate) use self::figures::read_figures;
 pub use self::open_calls::AbandonedCall;
 pub(crate) use self::open_calls::{Silence, abandoned, stored_keys};

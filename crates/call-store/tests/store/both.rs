@@ -7,13 +7,14 @@ use tandem_call_log::{
     CallDetails, CallKey, CallQuery, CallRecord, CallState, DialAttempt, Direction, Impairment,
     KeyExchange, MediaReport, QualitySample, SentQuality, TransferRecord,
 };
-use tandem_call_store::{CallName, Search, Table};
+use tandem_call_store::{CallName, RecordingIndex, RecordingSearch, Scope, Search, Table};
 use tandem_model::{
     CountryCode, PhoneNumber, PinInput, PinTag, ReasonCode, Region, Residency, RoomName,
 };
 use tandem_sip_proto::{Flow, Transport};
 use tandem_sip_trace::{MediaFact, TraceEvent};
-use tandem_test_kit::until_async;
+use tandem_test_kit::{TIMEOUT, until_async};
+use tandem_wire::internal::StoredRecording;
 
 use crate::records::{call, failed, later, number_of, trunk};
 use crate::support::Node;
@@ -46,6 +47,7 @@ with_both_databases!(
     outline_gives_way_to_the_open_call,
     record_of_other_regions_is_not_kept,
     erasure,
+    index_of_recordings,
     retention_by_age_and_size,
     hostile_texts_are_stored,
 );
@@ -470,6 +472,8 @@ async fn erasure(node: Node) {
     }
     let node = node.restart().await;
     assert!(node.reader().await.trace(&call(1)).await.is_some());
+    let number = "49300000001".to_owned();
+    assert_eq!(node.reader().await.records_of_number(number).await.len(), 2);
     node.store().erase("49300000001".to_owned()).await.unwrap();
 
     assert_eq!(node.all().await, [10]);
@@ -484,6 +488,50 @@ async fn erasure(node: Node) {
         (!is_in_a_file()).then_some(())
     })
     .await;
+}
+
+async fn index_of_recordings(node: Node) {
+    let index = RecordingIndex::new(node.store().clone());
+    let entry = |id: &str, room: &str, call: &str| StoredRecording {
+        id: id.to_owned(),
+        room: room.to_owned(),
+        call_id: call.to_owned(),
+        started_unix_nanos: 1,
+        json: id.to_owned(),
+    };
+    let entries = [
+        ("a", "desk", "one"),
+        ("b", "desk", ""),
+        ("c", "desk", "two"),
+        ("d", "hall", ""),
+        ("e", "desk", ""),
+    ];
+    let entries = entries.map(|(id, room, call)| (entry(id, room, call), Residency::ANYWHERE));
+    index.update(entries.into(), Vec::new()).await.unwrap();
+    index.update(Vec::new(), vec!["e".into()]).await.unwrap();
+    node.store().settle(Scope::All, TIMEOUT).await.unwrap();
+
+    let page = |room: Option<&str>, before: Option<&str>| RecordingSearch::Page {
+        room: room.map(str::to_owned),
+        before: before.map(str::to_owned),
+        limit: 2,
+    };
+    let of_call = RecordingSearch::Of {
+        calls: vec!["one".into()],
+        rooms: vec!["desk".into()],
+    };
+    for (search, expected) in [
+        (RecordingSearch::Id("c".into()), "c"),
+        (page(None, None), "dc"),
+        (page(Some("desk"), None), "cb"),
+        (page(Some("desk"), Some("b")), "a"),
+        (of_call, "ab"),
+    ] {
+        let (found, problems) = index.search(search).await;
+        assert_eq!(problems, [""; 0]);
+        let ids: String = found.into_iter().map(|one| one.json).collect();
+        assert_eq!(ids, expected);
+    }
 }
 
 async fn retention_by_age_and_size(node: Node) {

@@ -7,10 +7,11 @@ use std::path::Path;
 
 use serde_json::{Value, json};
 use tandem_cli::{Client, Fault, Progress, record, show};
-use tandem_control_plane::{Summary, restore, verify};
+use tandem_control_plane::{Summary, restore};
 use tokio::runtime::Builder;
 
 use super::args::{BackupArgs, RestoreArgs, VerifyArgs};
+use super::backup_file::BackupFile;
 use crate::config::{Config, load};
 use crate::{member, private_data};
 
@@ -32,14 +33,14 @@ pub(super) fn run_backup(args: &BackupArgs, out: &mut dyn Write) -> Result<(), F
         // Only the error of the backup itself is reported.
         let _ = fs::remove_file(&partial);
     }
-    show(&args.common.output, &summary_json(&outcome?), out, record)
+    show(&args.common.output, &outcome?, out, record)
 }
 
 /// Verifies a backup.
 pub(super) fn run_verify(args: &VerifyArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let summary = Progress::during("verifying", || verify(&args.file))
         .map_err(|error| file_error(&args.file, &error))?;
-    show(&args.output, &summary_json(&summary), out, record)
+    show(&args.output, &summary, out, record)
 }
 
 /// Creates the data of the configured node from a backup.
@@ -51,18 +52,28 @@ pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(),
     let runtime = Builder::new_current_thread()
         .build()
         .map_err(|error| file_error(&args.file, &error))?;
+    let backup = BackupFile::open(&args.file).map_err(|error| file_error(&args.file, &error))?;
     let dir = config.log_dir();
     let restored = Progress::during("restoring", || {
-        runtime.block_on(restore(&args.file, &dir, config.node.id, first))
+        runtime.block_on(restore(backup.log(), &dir, config.node.id, first))
     });
     let summary = restored.map_err(|error| file_error(&args.file, &error))?;
+    // After the log, whose restore refuses the directory of an existing node.
+    let left_out = Progress::during("restoring recordings", || {
+        backup.restore_recordings(&config)
+    })
+    .map_err(|error| file_error(&config.storage.recording_index(), &error))?;
     private_data::protect(&config).map_err(|error| file_error(&config.storage.dir, &error))?;
-    show(&args.output, &summary_json(&summary), out, record)?;
+    let mut shown = summary_json(&backup, &summary);
+    if left_out > 0 {
+        shown["recordings_left_out"] = left_out.into();
+    }
+    show(&args.output, &shown, out, record)?;
     // The remarks below are for people, and would break JSON or YAML.
     if !args.output.is_text() {
         return Ok(());
     }
-    for remark in remarks(&config, &summary) {
+    for remark in remarks(&config, &summary, left_out) {
         writeln!(out, "{remark}")?;
     }
     let file = args.config.display();
@@ -71,7 +82,7 @@ pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(),
 }
 
 /// Steps and warnings for the operator before the node starts.
-fn remarks(config: &Config, summary: &Summary) -> Vec<String> {
+fn remarks(config: &Config, summary: &Summary, left_out: u64) -> Vec<String> {
     let mut remarks = Vec::new();
     let key = config.key_file();
     if config.secrets.key_env.is_none() && !key.exists() {
@@ -87,11 +98,17 @@ fn remarks(config: &Config, summary: &Summary) -> Vec<String> {
             summary.cluster
         ));
     }
+    if left_out > 0 {
+        remarks.push(format!(
+            "{left_out} recordings are bound to other regions than {:?}, and were left out: see docs/recordings.md",
+            config.node.region
+        ));
+    }
     remarks
 }
 
 /// Downloads a backup to a file that only its owner can read, syncs it to disk, and verifies it.
-fn fetch(client: &Client, partial: &Path) -> Result<Summary, Fault> {
+fn fetch(client: &Client, partial: &Path) -> Result<Value, Fault> {
     let _progress = Progress::start("backing up");
     let mut options = OpenOptions::new();
     let options = options.write(true).create(true).truncate(true).mode(0o600);
@@ -107,18 +124,25 @@ fn fetch(client: &Client, partial: &Path) -> Result<Summary, Fault> {
     verify(partial).map_err(|error| file_error(partial, &error))
 }
 
+/// Verifies both parts of a backup, and returns its summary.
+fn verify(file: &Path) -> io::Result<Value> {
+    let backup = BackupFile::open(file)?;
+    Ok(summary_json(&backup, &backup.verify_log()?))
+}
+
 fn sync_folder(file: &Path) -> io::Result<()> {
     let folder = std::path::absolute(file)?;
     let folder = folder.parent().unwrap_or(&folder);
     File::open(folder)?.sync_all()
 }
 
-fn summary_json(summary: &Summary) -> Value {
+fn summary_json(backup: &BackupFile<'_>, summary: &Summary) -> Value {
     json!({
         "cluster": summary.cluster,
         "revision": summary.revision.0,
         "envelopes": summary.revision.0,
-        "bytes": summary.bytes,
+        "recordings": backup.recordings(),
+        "bytes": backup.bytes(),
     })
 }
 

@@ -5,6 +5,7 @@
 
 mod args;
 mod backup;
+mod backup_file;
 mod completion;
 mod config;
 mod dev;

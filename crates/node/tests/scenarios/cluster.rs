@@ -172,7 +172,7 @@ impl Cluster {
     }
 
     /// Stops a node with SIGTERM, and waits for its end.
-    fn stop(&mut self, node: usize) {
+    pub(crate) fn stop(&mut self, node: usize) {
         if let Some(mut child) = self.nodes[node].take() {
             let status = Command::new("kill").arg(child.id().to_string()).status();
             assert!(status.expect("kill runs").success());

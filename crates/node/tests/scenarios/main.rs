@@ -35,6 +35,7 @@ mod private_data;
 mod privileges;
 mod providers;
 mod receiver;
+mod recording_index;
 mod recordings;
 mod records;
 mod refused_networks;

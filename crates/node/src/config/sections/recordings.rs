@@ -88,7 +88,7 @@ impl Recordings {
         RecordingsConfig {
             recorder: RecorderConfig {
                 dir: dir.unwrap_or_else(|| storage.dir.join("recordings")),
-                index_dir: storage.dir.join("recording-index"),
+                index_dir: storage.recording_index(),
                 bucket: self.s3.as_ref().map(S3::to_bucket),
                 bucket_location: Some(location.expect("checked when it was read")),
                 networks,

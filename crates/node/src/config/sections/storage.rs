@@ -14,6 +14,14 @@ pub struct Storage {
     pub dir: PathBuf,
 }
 
+impl Storage {
+    /// Returns the directory of the node's index of recordings.
+    #[must_use]
+    pub fn recording_index(&self) -> PathBuf {
+        self.dir.join("recording-index")
+    }
+}
+
 impl Default for Storage {
     fn default() -> Self {
         Self {

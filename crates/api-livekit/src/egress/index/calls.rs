@@ -1,0 +1,129 @@
+//! Finds and erases the recordings that have certain calls.
+
+use std::time::Duration;
+
+use futures::{StreamExt as _, stream};
+use tandem_api_base::auth::Caller;
+use tandem_api_base::context::Context;
+use tandem_api_base::{ApiError, Code};
+use tandem_call_log::CallRecord;
+use tandem_wire::livekit::DeleteEgressRequest;
+
+use super::found::{Entry, Owner};
+use super::messages::FindRequest;
+use super::{RecordedCall, SEARCH_TIMEOUT};
+use crate::EgressService;
+
+/// The longest delay of a request for a call. It allows for one round trip to another continent.
+const LOOKUP_TIMEOUT: Duration = Duration::from_millis(750);
+/// The most calls in one request to the other nodes.
+const MAX_CALLS: usize = 100;
+/// The most recordings that an erasure deletes at a time.
+const MAX_DELETIONS: usize = 8;
+
+/// The recordings of calls, at all nodes. It checks no grants.
+#[derive(Clone)]
+pub struct CallRecordings {
+    egress: EgressService,
+}
+
+/// The result of an erasure.
+#[derive(Default, Debug)]
+pub struct ErasedRecordings {
+    /// The recordings that were deleted.
+    pub ids: Vec<String>,
+    /// Why others may remain, in sentences for the operator.
+    pub problems: Vec<String>,
+    /// The number of nodes that did not answer the search. Their recordings are only known from copies.
+    pub missing_nodes: u32,
+}
+
+impl CallRecordings {
+    /// Uses the recorder and the index of this service.
+    #[must_use]
+    pub fn new(egress: EgressService) -> Self {
+        Self { egress }
+    }
+
+    /// The ids of the recordings that have a call, the oldest first. Those of a slow or failing node may be missing.
+    pub async fn ids(&self, record: &CallRecord) -> Vec<String> {
+        let Some(call) = RecordedCall::of(record) else {
+            return Vec::new();
+        };
+        let request = request(&[call]);
+        let found = self.egress.index.find(&request, LOOKUP_TIMEOUT).await;
+        let available = found.entries.into_iter().rev().filter(Entry::is_available);
+        available.map(|entry| entry.recording.id.into()).collect()
+    }
+
+    /// Deletes the files and entries of all recordings that have one of these calls.
+    pub async fn erase(&self, calls: &[RecordedCall]) -> ErasedRecordings {
+        let mut erased = ErasedRecordings::default();
+        for calls in calls.chunks(MAX_CALLS) {
+            let request = request(calls);
+            let found = self.egress.index.find(&request, SEARCH_TIMEOUT).await;
+            erased.problems.extend(found.problems);
+            erased.missing_nodes = erased.missing_nodes.max(found.missing_nodes);
+            let mut deletions = Vec::new();
+            for entry in &found.entries {
+                deletions.push(async move { (entry.recording.id, self.delete(entry).await) });
+            }
+            let mut outcomes = stream::iter(deletions).buffered(MAX_DELETIONS);
+            while let Some((id, outcome)) = outcomes.next().await {
+                match outcome {
+                    Ok(()) => erased.ids.push(id.into()),
+                    Err(error) => {
+                        let problem = format!("recording {id} is not erased: {}", error.message);
+                        erased.problems.push(problem);
+                    }
+                }
+            }
+        }
+        erased
+    }
+
+    async fn delete(&self, entry: &Entry) -> Result<(), ApiError> {
+        let id = entry.recording.id;
+        match entry.owner {
+            // A node whose database was damaged may still have a recording that seems deleted.
+            Owner::Present | Owner::Deleted => self.delete_at_owner(entry).await?,
+            // The entry stays, so that a repeat also removes it from the index of that node.
+            Owner::Silent => return Err(unanswered(entry)),
+            Owner::Lost if entry.is_orphan() => {
+                return self.egress.orphans.delete(&entry.recording).await;
+            }
+            Owner::Lost => {}
+        }
+        self.egress.index.forget(vec![id]).await
+    }
+
+    async fn delete_at_owner(&self, entry: &Entry) -> Result<(), ApiError> {
+        let context = Context {
+            // This caller has the grant for recordings and no other. The operator's token need not have it.
+            caller: Caller::of_recording_link(),
+            ..Context::default()
+        };
+        let request = DeleteEgressRequest {
+            egress_id: entry.recording.id.into(),
+        };
+        match self.egress.delete_at_node(&context, &request).await {
+            Err(error) if error.code != Code::NotFound => Err(error),
+            Err(_) if context.missing_nodes.count() > 0 => Err(unanswered(entry)),
+            Ok(_) | Err(_) => Ok(()),
+        }
+    }
+}
+
+fn request(calls: &[RecordedCall]) -> FindRequest {
+    FindRequest {
+        calls: calls.to_vec(),
+        ..FindRequest::default()
+    }
+}
+
+fn unanswered(entry: &Entry) -> ApiError {
+    let node = entry.node_id;
+    let text =
+        format!("node {node} has it, and did not answer: start it, or remove it from the cluster");
+    ApiError::new(Code::Unavailable, text)
+}

@@ -1,0 +1,125 @@
+//! Merges the entries and copies that the nodes have.
+
+use std::collections::BTreeMap;
+
+use tandem_recorder::{Recording, RecordingId};
+
+use super::messages::{FindReply, Row};
+
+/// What has become of the node that has written an entry.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Owner {
+    /// It has the entry, and serves the recording itself.
+    Present,
+    /// It has deleted the recording, and the holder of a copy has missed that.
+    Deleted,
+    /// It is a member, but has not answered, or cannot read its database.
+    Silent,
+    /// It has left the cluster, or has lost its disk.
+    Lost,
+}
+
+pub(super) struct Entry {
+    pub(super) recording: Recording,
+    pub(super) node_id: u64,
+    pub(super) owner: Owner,
+}
+
+impl Entry {
+    /// Whether other nodes serve the recording in place of its own.
+    pub(super) fn is_orphan(&self) -> bool {
+        matches!(self.owner, Owner::Silent | Owner::Lost) && self.recording.is_in_bucket()
+    }
+
+    /// Whether some node serves the recording.
+    pub(super) fn is_available(&self) -> bool {
+        self.owner == Owner::Present || self.is_orphan()
+    }
+
+    /// A former holder may have an earlier state.
+    fn rank(&self) -> (bool, bool) {
+        let is_final = self.recording.status.is_final();
+        (self.owner == Owner::Present, is_final)
+    }
+}
+
+/// One entry for each recording, the latest first.
+pub(super) fn merge(replies: &[FindReply], is_member: impl Fn(u64) -> bool) -> Vec<Entry> {
+    let mut entries = BTreeMap::<RecordingId, Entry>::new();
+    for reply in replies {
+        for row in &reply.rows {
+            let Ok(recording) = serde_json::from_str::<Recording>(&row.json) else {
+                continue;
+            };
+            let entry = Entry {
+                recording,
+                node_id: row.node_id,
+                owner: owner(row, reply, replies, &is_member),
+            };
+            let other = entries.get(&entry.recording.id);
+            if other.is_none_or(|other| other.rank() < entry.rank()) {
+                entries.insert(entry.recording.id, entry);
+            }
+        }
+    }
+    entries.into_values().rev().collect()
+}
+
+/// A copy counts as deleted if its origin has answered. Otherwise the origin's own row outranks it.
+fn owner(
+    row: &Row,
+    holder: &FindReply,
+    replies: &[FindReply],
+    is_member: impl Fn(u64) -> bool,
+) -> Owner {
+    if row.origin == holder.origin {
+        return Owner::Present;
+    }
+    match replies.iter().find(|reply| reply.node_id == row.node_id) {
+        Some(reply) if !reply.problems.is_empty() => Owner::Silent,
+        Some(reply) if reply.origin == row.origin => Owner::Deleted,
+        None if is_member(row.node_id) => Owner::Silent,
+        Some(_) | None => Owner::Lost,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// An entry of an earlier release, which has no regions.
+    const JSON: &str = r#"{"id": "EG_000000000000000000000001", "room": "a", "labels": {}, "status": "Complete",
+        "started_at": 1, "ended_at": 2, "format": "wav", "stem": "a", "is_encrypted": false, "store": "NodeBucket",
+        "location": "", "size": 1, "error": null}"#;
+
+    fn reply(node_id: u64, origin: u64, has_row: bool) -> FindReply {
+        let row = Row {
+            node_id: 1,
+            origin: 10,
+            json: JSON.to_owned(),
+        };
+        FindReply {
+            node_id,
+            origin,
+            rows: Vec::from_iter(has_row.then_some(row)),
+            problems: Vec::new(),
+        }
+    }
+
+    #[test]
+    fn copy_counts_only_without_its_origin() {
+        for (first, is_member, expected) in [
+            (Some(reply(1, 10, true)), true, Owner::Present),
+            (Some(reply(1, 10, false)), true, Owner::Deleted),
+            (Some(reply(1, 11, false)), true, Owner::Lost),
+            (None, true, Owner::Silent),
+            (None, false, Owner::Lost),
+        ] {
+            let mut replies = vec![reply(2, 20, true)];
+            replies.extend(first);
+            let entries = merge(&replies, |_| is_member);
+            let owners: Vec<_> = entries.iter().map(|entry| entry.owner).collect();
+            assert_eq!(owners, [expected]);
+        }
+    }
+}

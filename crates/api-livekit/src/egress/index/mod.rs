@@ -1,0 +1,166 @@
+//! The index of the recordings of all nodes, in the store of call records.
+//!
+//! A node serves its own recordings from the recorder's index. An *orphan* is a recording in a bucket whose node is away or
+//! has lost its disk. The node that a client asks serves it, from a copy of its entry at any node or in PostgreSQL.
+
+mod backup;
+mod calls;
+mod found;
+mod messages;
+mod orphans;
+mod stored;
+
+use std::time::Duration;
+
+use tandem_api_base::call::{ADMIN_SERVICE, Call, Reply};
+use tandem_api_base::context::Context;
+use tandem_api_base::forward::Forwarder;
+use tandem_api_base::{ApiError, Code, Handles, Outcome};
+use tandem_call_store::{CallStore, RecordingIndex};
+use tandem_control_plane::ControlPlane;
+use tandem_recorder::{Recorder, RecordingId};
+use tokio::time::timeout;
+
+pub use self::calls::{CallRecordings, ErasedRecordings};
+use self::found::{Entry, merge};
+pub use self::messages::RecordedCall;
+use self::messages::{FindReply, FindRequest, Ids, Row};
+pub(super) use self::orphans::Orphans;
+pub(super) use self::stored::StoredIndex;
+use super::PAGE_LENGTH;
+
+/// The longest wait for this node's databases, and for other nodes, unless a request needs a shorter one.
+const SEARCH_TIMEOUT: Duration = Duration::from_secs(8);
+
+/// Searches the index at all nodes.
+#[derive(Clone)]
+pub struct ClusterIndex {
+    plane: ControlPlane,
+    forwarder: Forwarder,
+    recorder: Recorder,
+    index: RecordingIndex,
+    origin: u64,
+}
+
+/// The result of a search.
+struct Found {
+    /// The latest first.
+    entries: Vec<Entry>,
+    /// The faults of the nodes that have answered.
+    problems: Vec<String>,
+    /// The number of the others.
+    missing_nodes: u32,
+}
+
+impl Found {
+    /// Where the next page begins; `None` after the last.
+    fn next_page(&self) -> Option<RecordingId> {
+        let last = self.entries.get(PAGE_LENGTH - 1)?;
+        Some(last.recording.id)
+    }
+}
+
+impl ClusterIndex {
+    pub(super) fn new(handles: &Handles, recorder: Recorder, store: CallStore) -> Self {
+        Self {
+            plane: handles.plane.clone(),
+            forwarder: handles.forwarder.clone(),
+            recorder,
+            origin: store.origin(),
+            index: RecordingIndex::new(store),
+        }
+    }
+
+    /// The entries in this node's databases. Only other nodes ask for them.
+    pub(crate) async fn find_recordings(
+        &self,
+        _: &Context,
+        request: FindRequest,
+    ) -> Outcome<FindReply> {
+        Ok(self.find_here(&request).await.into())
+    }
+
+    /// Removes entries from this node's databases. Only other nodes ask for it.
+    pub(crate) async fn forget_recordings(&self, _: &Context, request: Ids) -> Outcome<Ids> {
+        self.forget_here(&request).await?;
+        Ok(request.into())
+    }
+
+    async fn page(&self, room: Option<String>, before: Option<RecordingId>) -> Found {
+        let request = FindRequest {
+            room,
+            before: before.map(String::from),
+            ..FindRequest::default()
+        };
+        let mut found = self.find(&request, SEARCH_TIMEOUT).await;
+        // Beyond that, the page of some node has ended, and its entries would seem to be deleted.
+        found.entries.truncate(PAGE_LENGTH);
+        found
+    }
+
+    async fn find(&self, request: &FindRequest, limit: Duration) -> Found {
+        // Not the client's context: a forwarded request must reach all nodes too, and one of an earlier release, which
+        // lacks the method, must not make the client's answer partial.
+        let call = Call::protobuf(&Context::default(), request);
+        let method = (ADMIN_SERVICE, "FindRecordings");
+        let (here, others) = tokio::join!(
+            timeout(limit, self.find_here(request)),
+            timeout(limit, self.forwarder.ask_other_nodes(method, &call))
+        );
+        let too_slow = |_| self.reply(Vec::new(), vec![self.problem("the database is too slow")]);
+        let mut replies = vec![here.unwrap_or_else(too_slow)];
+        let others = others.unwrap_or_default().into_iter();
+        replies.extend(others.flat_map(Reply::read::<FindReply>));
+        let members = self.plane.status().members;
+        Found {
+            entries: merge(&replies, |node| members.contains_key(&node)),
+            problems: replies.into_iter().flat_map(|one| one.problems).collect(),
+            missing_nodes: call.context.missing_nodes.count(),
+        }
+    }
+
+    async fn find_here(&self, request: &FindRequest) -> FindReply {
+        let published = self.recorder.publish().await;
+        let (found, mut problems) = self.index.search(request.to_search()).await;
+        problems.extend(published.err().map(|error| self.problem(error)));
+        let selected = found.into_iter().filter(|one| request.selects(&one.json));
+        let rows = selected.map(|one| Row {
+            node_id: one.node_id,
+            origin: one.origin,
+            json: one.json,
+        });
+        self.reply(rows.collect(), problems)
+    }
+
+    fn reply(&self, rows: Vec<Row>, problems: Vec<String>) -> FindReply {
+        FindReply {
+            node_id: self.plane.node_id(),
+            origin: self.origin,
+            rows,
+            problems,
+        }
+    }
+
+    fn problem(&self, cause: impl std::fmt::Display) -> String {
+        let node = self.plane.node_id();
+        format!("node {node} cannot search all recordings: {cause}")
+    }
+
+    /// Removes entries at all nodes that answer. The outbox alone would reach only the present holders of this node's copies.
+    async fn forget(&self, ids: Vec<RecordingId>) -> Result<(), ApiError> {
+        if ids.is_empty() {
+            return Ok(());
+        }
+        let ids = ids.into_iter().map(String::from).collect();
+        let request = Ids { ids };
+        let call = Call::protobuf(&Context::default(), &request);
+        let method = (ADMIN_SERVICE, "ForgetRecordings");
+        let others = self.forwarder.ask_other_nodes(method, &call);
+        tokio::join!(self.forget_here(&request), others).0
+    }
+
+    async fn forget_here(&self, request: &Ids) -> Result<(), ApiError> {
+        let updated = self.index.update(Vec::new(), request.ids.clone()).await;
+        updated.map_err(|error| ApiError::new(Code::Unavailable, error.to_string()))
+    }
+}

@@ -1,0 +1,131 @@
+//! Lists, reads, deletes and expires the recordings whose node cannot.
+
+use std::time::Duration;
+
+use tandem_api_base::ApiError;
+use tandem_api_base::context::Context;
+use tandem_api_base::forward::other_nodes::is_unknown_call;
+use tandem_recorder::{FilePart, Filter, ForeignFiles, Recording, RecordingError, RecordingId};
+
+use super::found::{Entry, Owner};
+use super::messages::FindRequest;
+use super::{ClusterIndex, SEARCH_TIMEOUT};
+use crate::egress::to_wire::recording_failed;
+
+/// The pause between two searches for expired orphans, each of which asks all nodes.
+const EXPIRY_INTERVAL: Duration = Duration::from_secs(300);
+
+#[derive(Clone)]
+pub(in crate::egress) struct Orphans {
+    index: ClusterIndex,
+    files: ForeignFiles,
+}
+
+impl Orphans {
+    pub(in crate::egress) fn new(index: ClusterIndex) -> Self {
+        Self {
+            files: index.recorder.foreign_files(),
+            index,
+        }
+    }
+
+    /// The orphans that belong on a page of the list. Only the node that a client has asked adds them.
+    pub(in crate::egress) async fn list(
+        &self,
+        context: &Context,
+        filter: Filter,
+    ) -> Vec<Recording> {
+        if context.is_forwarded || filter.only_open {
+            return Vec::new();
+        }
+        let found = self.index.page(filter.room, filter.before).await;
+        let orphans = found.entries.into_iter().filter(Entry::is_orphan);
+        orphans.map(|entry| entry.recording).collect()
+    }
+
+    /// Finds an orphan after the request for its recording has failed with `error`.
+    ///
+    /// # Errors
+    /// `error`, unless it says that no node has the recording, and that is an orphan.
+    pub(in crate::egress) async fn find(
+        &self,
+        context: &Context,
+        id: RecordingId,
+        error: ApiError,
+    ) -> Result<Recording, ApiError> {
+        if context.is_forwarded || !is_unknown_call(&error) {
+            return Err(error);
+        }
+        let request = FindRequest {
+            id: Some(id.into()),
+            ..FindRequest::default()
+        };
+        let found = self.index.find(&request, SEARCH_TIMEOUT).await;
+        let orphan = found.entries.into_iter().find(Entry::is_orphan);
+        orphan.map(|entry| entry.recording).ok_or(error)
+    }
+
+    pub(in crate::egress) async fn read(
+        &self,
+        orphan: &Recording,
+        position: u64,
+    ) -> Result<FilePart, ApiError> {
+        let part = self.files.read(orphan, position).await;
+        part.map_err(recording_failed)
+    }
+
+    /// Deletes the file, then the entries, so that no file is forgotten.
+    pub(in crate::egress) async fn delete(&self, orphan: &Recording) -> Result<(), ApiError> {
+        self.files.delete(orphan).await.map_err(recording_failed)?;
+        tracing::debug!(recording = %orphan.id, "the recording of an absent node was deleted");
+        self.index.forget(vec![orphan.id]).await
+    }
+
+    /// Deletes orphans this long after their end. Never returns.
+    pub(in crate::egress) async fn expire(&self, retention: Option<Duration>) {
+        let Some(retention) = retention else {
+            return std::future::pending().await;
+        };
+        loop {
+            tokio::time::sleep(EXPIRY_INTERVAL.min(retention)).await;
+            let limit = tandem_telemetry::now().saturating_sub(retention).unix_nanos;
+            let mut before = Some(RecordingId::first_at(limit));
+            while before.is_some() {
+                let found = self.index.page(None, before).await;
+                before = found.next_page();
+                self.delete_expired(found.entries, limit).await;
+            }
+        }
+    }
+
+    /// The recorder reports faults, and the next round tries again. `limit` is in Unix nanoseconds.
+    async fn delete_expired(&self, entries: Vec<Entry>, limit: u64) {
+        let mut gone = Vec::new();
+        for entry in entries {
+            let recording = &entry.recording;
+            if recording.ended_at.is_some_and(|end| end >= limit) {
+                continue;
+            }
+            let is_gone = if entry.is_orphan() {
+                self.delete_file(recording).await.is_ok()
+            } else {
+                matches!(entry.owner, Owner::Deleted | Owner::Lost)
+            };
+            if is_gone {
+                tracing::debug!(recording = %recording.id, owner = ?entry.owner, "the entry of another node has expired");
+                gone.push(recording.id);
+            }
+        }
+        if let Err(error) = self.index.forget(gone).await {
+            tracing::debug!(code = ?error.code, "expired recordings stay in the index");
+        }
+    }
+
+    /// Leaves the file in another region's bucket to the nodes there, without reporting a fault.
+    async fn delete_file(&self, orphan: &Recording) -> Result<(), RecordingError> {
+        if !self.files.has_access(orphan) {
+            return Err(RecordingError::Unknown);
+        }
+        self.files.delete(orphan).await
+    }
+}

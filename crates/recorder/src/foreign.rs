@@ -1,0 +1,46 @@
+use std::io;
+use std::sync::Arc;
+
+use crate::archive::Archive;
+use crate::{FilePart, Recording, RecordingError};
+
+/// Reads and deletes the files that other nodes have uploaded. Their entries are not in this node's index.
+#[derive(Clone)]
+pub struct ForeignFiles(pub(crate) Arc<Archive>);
+
+impl ForeignFiles {
+    /// Whether the file is in a bucket whose credentials this node has.
+    #[must_use]
+    pub fn has_access(&self, recording: &Recording) -> bool {
+        uploaded(recording).is_ok_and(|recording| self.0.bucket(&recording).is_ok())
+    }
+
+    /// As [`Recorder::read`](crate::Recorder::read).
+    ///
+    /// # Errors
+    /// [`RecordingError::Storage`], also without [access](Self::has_access).
+    pub async fn read(
+        &self,
+        recording: &Recording,
+        position: u64,
+    ) -> Result<FilePart, RecordingError> {
+        Ok(self.0.read(&uploaded(recording)?, position).await?)
+    }
+
+    /// Deleting a missing file succeeds.
+    ///
+    /// # Errors
+    /// As [`Self::read`].
+    pub async fn delete(&self, recording: &Recording) -> Result<(), RecordingError> {
+        let deleted = self.0.delete_file(&uploaded(recording)?).await;
+        Ok(deleted.inspect_err(|error| recording.report_fault("delete", error))?)
+    }
+}
+
+/// The path of a file on another node must never be used on this one.
+fn uploaded(recording: &Recording) -> io::Result<Recording> {
+    if !recording.is_in_bucket() {
+        return Err(io::Error::other("the file is on the disk of another node"));
+    }
+    Ok(recording.to_foreign())
+}
