@@ -39,6 +39,8 @@ pub fn protect(config: &Config) -> io::Result<()> {
         config.log_dir(),
         config.webhook_journal(),
         config.call_journal(),
+        config.storage.recording_index(),
+        config.storage.dir.join("records"),
         // A crash while the journal is being replaced leaves this temporary file behind.
         config.call_journal().with_extension("new"),
     ] {
