@@ -4,6 +4,10 @@ use std::fs;
 use std::io;
 use std::path::PathBuf;
 
+/// The most connections that a node has to its two files of SQLite at once. SQLite keeps the descriptor of a closed connection for
+/// the next one, because closing it would drop the locks of the whole process. So their number rises to this, and no further.
+const DATABASE_DESCRIPTORS: usize = 9;
+
 /// Reads the processor time of a process, thread by thread.
 ///
 /// Uses `schedstat`, which counts nanoseconds, because `utime` and `stime` are sampled and miss short bursts.
@@ -65,12 +69,20 @@ impl Meter {
         number.ok_or_else(|| io::Error::other("no VmRSS in the status of the process"))
     }
 
-    /// The number of open descriptors.
+    /// The number of open descriptors, without the first `DATABASE_DESCRIPTORS` of SQLite's files.
     ///
     /// # Errors
     /// If the process has ended or belongs to another user.
     pub fn descriptors(&self) -> io::Result<usize> {
-        Ok(fs::read_dir(self.path("fd"))?.count())
+        let is_database = |entry: &fs::DirEntry| {
+            let target = fs::read_link(entry.path()).unwrap_or_default();
+            target
+                .extension()
+                .is_some_and(|extension| extension == "db")
+        };
+        let all: Vec<_> = fs::read_dir(self.path("fd"))?.flatten().collect();
+        let databases = all.iter().filter(|entry| is_database(entry)).count();
+        Ok(all.len() - databases.min(DATABASE_DESCRIPTORS))
     }
 
     fn path(&self, name: &str) -> PathBuf {

@@ -173,6 +173,8 @@ impl Applier {
         if !entries.is_empty() {
             database::apply(sql, &entries)?;
         }
+        // First, so that a request which has waited for these entries sees no earlier failure.
+        self.report(Ok(()));
         self.progress.advance(|positions| match place {
             Place::Postgres => positions.postgres = last,
             Place::Local | Place::Outbox => positions.local = last,

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
-use tandem_call_log::CallRecord;
-use tandem_model::{CallId, ReasonCode, Timestamp};
+use tandem_model::{CallId, Timestamp};
 use tandem_wire::internal as wire;
 
 use super::columns::COLUMNS;
 use super::figures::FigureChanges;
+use super::knowledge::Knowledge;
 use super::{StoredCall, Table, blocks, key_values};
 use crate::sql::{Dialect, Sql, Value, placeholders};
 use crate::{StoreError, codec};
@@ -115,33 +115,6 @@ impl NewCalls {
             }
         }
         Ok(known)
-    }
-}
-
-/// How much the writer of a record knew.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Knowledge {
-    /// A node outside the call's regions has reported the loss of its gateway, and has no parties.
-    Outline,
-    /// The gateway was lost, and nobody saw the end.
-    Lost,
-    Whole,
-}
-
-impl Knowledge {
-    /// Selects the rows of outlines.
-    pub(super) const IS_OUTLINE: &str =
-        "(reason = 'node-lost' AND from_number = '' AND to_number = '')";
-
-    pub(super) fn of(record: &CallRecord) -> Self {
-        let has_parties = [&record.parties.from, &record.parties.to]
-            .iter()
-            .any(|party| !party.as_str().is_empty());
-        match record.reason {
-            Some(ReasonCode::NodeLost) if has_parties => Self::Lost,
-            Some(ReasonCode::NodeLost) => Self::Outline,
-            Some(_) | None => Self::Whole,
-        }
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use tandem_wire::internal as wire;
 
-use super::calls::Knowledge;
+use super::knowledge::Knowledge;
 use super::{StoredCall, Table};
 use crate::figures::{Group, SUM_COLUMNS};
 use crate::period::{HOUR, MINUTE, round_down};

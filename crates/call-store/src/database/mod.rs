@@ -8,6 +8,7 @@ mod calls;
 mod columns;
 mod erasure;
 mod figures;
+mod knowledge;
 mod open_calls;
 mod retention;
 mod salvage;

@@ -7,7 +7,7 @@ use tandem_call_log::CallRecord;
 use tandem_model::{ReasonCode, Timestamp};
 use tandem_wire::internal as wire;
 
-use super::calls::Knowledge;
+use super::knowledge::Knowledge;
 use super::{Table, key_values};
 use crate::sql::{Sql, Value};
 use crate::{StoreError, codec};
