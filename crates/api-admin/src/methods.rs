@@ -44,7 +44,7 @@ impl AdminMethods {
         recordings: CallRecordings,
         webhooks: Webhooks,
     ) -> Self {
-        let records = Records::new(handles.plane.clone(), store.clone(), capture, recordings);
+        let records = Records::new(handles, store.clone(), capture, recordings);
         let explain = ExplainService::new(handles, records.clone());
         Self {
             calls: CallLogService::new(handles, records.clone(), explain.clone()),

@@ -16,7 +16,7 @@ use tandem_sip_trace::{Bounds, Capture};
 use tandem_wire::internal::FiguresRequest;
 
 #[path = "../tests/store/records.rs"]
-#[expect(dead_code, reason = "the tests use the rest")]
+#[expect(dead_code, clippy::unwrap_used, reason = "these are parts of tests")]
 mod records;
 
 const MONTH: Duration = Duration::from_secs(30 * 86_400);

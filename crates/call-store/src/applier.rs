@@ -34,7 +34,7 @@ pub(crate) enum Target {
         /// Whether it also takes the entries that other nodes have meant for PostgreSQL.
         is_only_database: bool,
     },
-    Postgres(Server),
+    Postgres(Box<Server>),
 }
 
 impl Target {

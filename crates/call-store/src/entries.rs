@@ -91,6 +91,7 @@ impl Entries {
         let mut entries = Vec::new();
         let mut opened = HashSet::new();
         for (change, record) in changes {
+            entries.extend(self.withdrawal(&record, now));
             if change == RecordChange::Opened {
                 opened.insert(record.id.clone());
                 self.peaks.open(*record);
@@ -140,6 +141,13 @@ impl Entries {
                 was_open.then(|| Change::HandedOver(codec::record::key(record)))
             }
         }
+    }
+
+    /// Takes an open call back from the places that it had before its regions narrowed.
+    fn withdrawal(&self, record: &CallRecord, now: Timestamp) -> Option<wire::RecordEntry> {
+        let former = &self.peaks.call(&record.id)?.details.residency;
+        let change = || Some(Change::HandedOver(codec::record::key(record)));
+        (*former != record.details.residency).then(|| self.author.entry(change(), former, now))
     }
 
     /// A call that has ended since its answer needs no entry as an open one.

@@ -26,7 +26,7 @@ mod writer;
 
 pub use codec::details as stored_details;
 pub use config::{PostgresConfig, Retention, StoreConfig};
-pub use copies::{Copies, Uncopied};
+pub use copies::{Copies, UNCOUNTED_ORIGIN, Uncopied};
 pub use database::{AbandonedCall, CallName, Search, StoredCall, Table};
 pub use error::StoreError;
 pub use figures::{Dimension, Figures, Sums};

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
-use crate::sql::{Sql as _, Sqlite, set_aside};
+use crate::sql::{DamagedFile, Sql as _, Sqlite};
 use crate::{StoreError, database};
 
 /// The memory for pages of the connection that writes. It holds the last block of all indexes.
@@ -28,7 +28,8 @@ impl LocalFile {
 
     /// The origin that the file has; `None` if it is missing or cannot be read.
     pub(crate) fn origin(&self) -> Option<u64> {
-        let mut sqlite = Sqlite::for_reading(&self.path, None).ok()?;
+        let sqlite = Sqlite::for_reading(&self.path, None).ok();
+        let mut sqlite = sqlite.or_else(|| DamagedFile::beside(&self.path)?.open())?;
         sqlite.number("SELECT origin FROM identity", &[]).ok()?
     }
 
@@ -42,16 +43,15 @@ impl LocalFile {
         database::migrate(&mut sqlite)?;
         let introduce = "INSERT INTO identity SELECT $1 WHERE NOT EXISTS (SELECT 1 FROM identity)";
         sqlite.execute(introduce, vec![origin.into()])?;
+        if let Some(file) = DamagedFile::beside(&self.path) {
+            file.finish(|damaged| database::salvage(damaged, &mut sqlite))?;
+        }
         Ok(sqlite)
     }
 
     /// Replaces a damaged file by a new one with all records that can be read. The damaged one stays beside it.
     pub(crate) fn repair(&self, origin: u64) -> Result<Sqlite, StoreError> {
-        let aside = set_aside(&self.path)?;
-        let mut new = self.for_writing(origin)?;
-        if let Ok(mut damaged) = Sqlite::for_reading(&aside, None) {
-            database::salvage(&mut damaged, &mut new)?;
-        }
-        Ok(new)
+        DamagedFile::set_aside(&self.path)?;
+        self.for_writing(origin)
     }
 }

@@ -7,7 +7,7 @@ use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 
 use crate::StoreError;
-use crate::sql::{Sql as _, Sqlite, Value, check_space, set_aside};
+use crate::sql::{DamagedFile, Sql as _, Sqlite, Value, check_space, copy_table};
 
 /// The octets after which a read ends. It bounds the memory, and a request to the second node.
 const READ_BYTES: usize = 1 << 20;
@@ -70,11 +70,15 @@ impl OutboxFile {
         }
     }
 
-    /// Opens the file for its one writer. A damaged one is set aside.
+    /// Opens the file for its one writer. A damaged one is replaced by one with its readable rows, which are
+    /// all applied again.
     pub(crate) fn open(&self) -> Result<Outbox, StoreError> {
         let open = || {
             let mut sqlite = Sqlite::for_writing(&self.path)?;
             sqlite.script(SCHEMA)?;
+            if let Some(file) = DamagedFile::beside(&self.path) {
+                file.finish(|damaged| copy_table(damaged, &mut sqlite, "outbox"))?;
+            }
             Ok(Outbox {
                 dir: self.dir.clone(),
                 sqlite,
@@ -87,7 +91,7 @@ impl OutboxFile {
     }
 
     pub(crate) fn set_aside(&self) -> Result<(), StoreError> {
-        set_aside(&self.path).map(drop)
+        DamagedFile::set_aside(&self.path)
     }
 
     /// The next rows after `position`, up to `head`. The last one tells the new position.
@@ -104,7 +108,7 @@ impl OutboxFile {
                 found => found?,
             };
             let octets = found.first().map(|row| row.blob(1));
-            bytes += octets.as_ref().map_or(0, |octets| octets.len());
+            bytes += octets.as_ref().map_or(0, bytes::Bytes::len);
             let message = octets.and_then(|octets| wire::CopyRecordsRequest::decode(octets).ok());
             if message.is_none() {
                 tracing::error!(
@@ -136,7 +140,11 @@ impl Outbox {
         let rows = self
             .sqlite
             .query("SELECT local, postgres, copied FROM positions", &[])?;
-        let position = |column| rows.first().map_or(0, |row| row.number(column));
+        let before_first = self
+            .sqlite
+            .number("SELECT min(sequence) - 1 FROM outbox", &[])?
+            .unwrap_or(0);
+        let position = |column| rows.first().map_or(before_first, |row| row.number(column));
         let last_row = self
             .sqlite
             .number("SELECT max(sequence) FROM outbox", &[])?;
@@ -157,7 +165,7 @@ impl Outbox {
         positions: Positions,
     ) -> Result<u64, StoreError> {
         if !entries.is_empty() {
-            check_space(&self.dir)?;
+            self.check_space()?;
         }
         let rows: Vec<_> = (positions.head + 1..)
             .zip(encode_rows(entries))
@@ -179,6 +187,10 @@ impl Outbox {
         )?;
         self.sqlite.script("COMMIT")?;
         Ok(positions.head + rows.len() as u64)
+    }
+
+    pub(crate) fn check_space(&self) -> Result<(), StoreError> {
+        check_space(&self.dir)
     }
 
     /// The octets of the entries that wait.

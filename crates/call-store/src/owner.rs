@@ -10,7 +10,7 @@ use tandem_call_log::CallLog;
 use tandem_sip_trace::Capture;
 use tandem_wire::internal as wire;
 use tokio::runtime::Handle;
-use tokio::sync::watch;
+use tokio::sync::{oneshot, watch};
 use tokio::task::spawn_blocking;
 
 use crate::applier::{Applier, Target};
@@ -118,7 +118,12 @@ impl StoreOwner {
         let mut appliers = vec![spawn("records-sqlite", move || {
             local.run(&local_woken, &is_running)
         })?];
-        if let Some(postgres) = server.clone().map(Target::Postgres).map(applier) {
+        if let Some(postgres) = server
+            .clone()
+            .map(Box::new)
+            .map(Target::Postgres)
+            .map(applier)
+        {
             let is_running = running.subscribe();
             appliers.push(spawn("records-pg", move || {
                 postgres.run(&postgres_woken, &is_running)
@@ -164,19 +169,22 @@ impl StoreOwner {
     /// Writes all records and traces to the outbox. The databases and the sender of copies then get `limit` to take them,
     /// and the rest waits for the next start.
     pub async fn shutdown(self, limit: Duration) {
-        let commands = self.store.commands.clone();
-        let stop_writer = spawn_blocking(move || {
-            // Both fail only if the thread has panicked, which it has reported itself.
-            let _ = commands.send(Command::Stop);
-            let _ = self.writer.join();
-        });
-        let _ = stop_writer.await;
+        let (done, drained) = oneshot::channel();
+        self.tell_writer(Command::Drain(done)).await;
+        // These waits fail only if a thread has panicked, which it has reported itself.
+        let _ = drained.await;
         self.store.wake_appliers();
         self.store.progress.wait(limit, State::is_drained).await;
+        self.tell_writer(Command::Stop).await;
         drop(self.running);
         self.store.wake_appliers();
-        let _ =
-            spawn_blocking(move || self.appliers.into_iter().map(JoinHandle::join).count()).await;
+        let threads = self.appliers.into_iter().chain([self.writer]);
+        let _ = spawn_blocking(move || threads.map(JoinHandle::join).count()).await;
+    }
+
+    async fn tell_writer(&self, command: Command) {
+        let commands = self.store.commands.clone();
+        let _ = spawn_blocking(move || commands.send(command).is_ok()).await;
     }
 }
 

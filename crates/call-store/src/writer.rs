@@ -25,7 +25,9 @@ const BACKLOG_BYTES: u64 = 256 << 20;
 pub(crate) enum Command {
     /// Writes the queued changes, and then these entries.
     Append(Append),
-    /// Writes all that waits, and ends the thread.
+    /// Writes all that waits, also the traces that are not due yet, and then answers.
+    Drain(oneshot::Sender<()>),
+    /// Saves the positions, and ends the thread.
     Stop,
 }
 
@@ -57,7 +59,9 @@ impl Writer {
         postgres: Sender<()>,
     ) -> Self {
         let mut file = OpenFile::new(file, Arc::clone(&progress));
-        progress.report(Place::Outbox, file.outbox().map(drop));
+        // The second attempt opens the replacement of a damaged file.
+        let opened = file.write(&[], false).or_else(|_| file.write(&[], false));
+        progress.report(Place::Outbox, opened);
         Self {
             intake,
             entries,
@@ -74,21 +78,42 @@ impl Writer {
             match commands.recv_deadline(due) {
                 Ok(Command::Append(append)) => self.append(append),
                 Err(RecvTimeoutError::Timeout) => {}
-                Ok(Command::Stop) | Err(RecvTimeoutError::Disconnected) => return self.flush(true),
+                Ok(Command::Drain(done)) => {
+                    self.flush(true);
+                    let _ = done.send(());
+                }
+                Ok(Command::Stop) | Err(RecvTimeoutError::Disconnected) => return self.stop(),
             }
             if Instant::now() >= due {
-                due = Instant::now() + FLUSH_INTERVAL;
                 self.flush(false);
+                // Counted from the end, so that commands get their turn between two flushes that wait for a lock.
+                due = Instant::now() + FLUSH_INTERVAL;
             }
         }
     }
 
+    fn stop(mut self) {
+        self.flush(true);
+        let lost = count_records(&self.unsaved);
+        if lost > 0 {
+            tracing::error!(
+                lost,
+                "call records are lost, because the node stops while they cannot be written"
+            );
+        }
+    }
+
+    fn failure(&self) -> Option<StoreError> {
+        self.progress.state().failures.remove(&Place::Outbox)
+    }
+
     fn append(&mut self, append: Append) {
-        // Copies need no order with this node's calls, and each flush is a write to the disk.
-        if !append.is_copy {
+        // Copies need no order with this node's calls, and each flush is a write to the disk. After a failure only the
+        // regular flush tries again, because each attempt may wait for a lock.
+        if !append.is_copy && self.failure().is_none() {
             self.flush(false);
         }
-        let written = match self.progress.state().failures.remove(&Place::Outbox) {
+        let written = match self.failure() {
             Some(error) => Err(error),
             None => self.write(&append.entries, append.is_copy),
         };
@@ -108,14 +133,17 @@ impl Writer {
         if self.write(&entries, false).is_ok() {
             return;
         }
-        let dropped = entries.drain(MAX_UNSAVED.min(entries.len())..);
-        let records = dropped.filter(|entry| matches!(entry.change, Some(Change::Ended(_))));
-        instruments::records("dropped", records.count() as u64);
+        let dropped = entries.split_off(MAX_UNSAVED.min(entries.len()));
+        instruments::records("dropped", count_records(&dropped));
         self.unsaved = entries;
     }
 
     fn write(&mut self, entries: &[wire::RecordEntry], is_copy: bool) -> Result<(), StoreError> {
-        let written = self.file.write(entries, is_copy);
+        let mut written = self.file.write(entries, is_copy);
+        // A write without entries needs no space, and so does not show that there is some again.
+        if written.is_ok() && entries.is_empty() && self.failure() == Some(StoreError::DiskFull) {
+            written = self.file.outbox().and_then(|outbox| outbox.check_space());
+        }
         self.progress.report(Place::Outbox, written.clone());
         if !entries.is_empty() {
             // A full queue means that it is woken already.
@@ -123,6 +151,11 @@ impl Writer {
         }
         written
     }
+}
+
+fn count_records(entries: &[wire::RecordEntry]) -> u64 {
+    let is_record = |entry: &&wire::RecordEntry| matches!(entry.change, Some(Change::Ended(_)));
+    entries.iter().filter(is_record).count() as u64
 }
 
 /// The outbox, which is opened again after each error.

@@ -37,9 +37,8 @@ impl MediaEvents for MediaEventForwarder {
         let thread = ((cookie & THREAD_MASK) >> THREAD_SHIFT) as usize;
         // Legs without a call may have any cookie.
         let sender = self.0.get().map(|senders| &senders[thread % senders.len()]);
-        let posted =
-            sender.map(|sender| sender.post(GatewayCommand::Media(cookie & !THREAD_MASK, event)));
-        if !matches!(posted, Some(Ok(()))) {
+        let command = GatewayCommand::Media(cookie & !THREAD_MASK, event);
+        if sender.is_none_or(|sender| sender.post(command).is_err()) {
             tracing::error!("an event of a media leg was lost");
         }
     }

@@ -41,7 +41,8 @@ func run() error {
 	}
 	connection, err := grpc.NewClient(cmp.Or(os.Getenv("TANDEM_GRPC"), "127.0.0.1:7882"),
 		grpc.WithTransportCredentials(insecure.NewCredentials()),
-		grpc.WithDefaultCallOptions(grpc.UseCompressor(gzip.Name)))
+		// A revision is never split, and may exceed the default of 4 MiB.
+		grpc.WithDefaultCallOptions(grpc.UseCompressor(gzip.Name), grpc.MaxCallRecvMsgSize(64<<20)))
 	if err != nil {
 		return err
 	}

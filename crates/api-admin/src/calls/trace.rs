@@ -34,7 +34,7 @@ impl CallLogService {
         let found = self.find(context, &request).await;
         let here = match &found {
             Ok(Some(found)) => Some(self.trace_of(context, found).await),
-            Ok(None) | Err(_) => self.trace_without_record(&request.call),
+            Ok(None) | Err(_) => self.trace_without_record(context, &request.call),
         };
         let is_complete = matches!(&found, Ok(Some(found)) if found.is_complete);
         let here = match here {
@@ -88,13 +88,21 @@ impl CallLogService {
     }
 
     /// For example, the peer may have given up after a 407.
-    fn trace_without_record(&self, sip_call_id: &str) -> Option<wire::CallTrace> {
+    fn trace_without_record(
+        &self,
+        context: &Context,
+        sip_call_id: &str,
+    ) -> Option<wire::CallTrace> {
         let captured = self.records.capture().read(sip_call_id.as_bytes())?;
-        Some(wire::CallTrace {
+        let mut trace = wire::CallTrace {
             sip_call_id: sip_call_id.to_owned(),
             node_id: self.plane.node_id(),
             ..entries(captured)
-        })
+        };
+        if let Some(hidden) = HiddenNumber::of_unrecorded("", &context.caller) {
+            hidden.hide_in_trace(&mut trace);
+        }
+        Some(trace)
     }
 }
 

@@ -1,6 +1,7 @@
 //! Explains a call that a node has seen.
 
 use tandem_api_base::ApiError;
+use tandem_api_base::auth::Caller;
 use tandem_api_base::blocking::on_blocking_thread;
 use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
@@ -38,7 +39,8 @@ impl ExplainService {
             Ok(Some(found)) => Some(self.explain_found(context, found).await?),
             Ok(None) | Err(_) => {
                 let name = name.clone();
-                on_blocking_thread(self, move |this| this.explain_challenge(&name)).await?
+                let caller = context.caller.clone();
+                on_blocking_thread(self, move |this| this.explain_challenge(&name, &caller)).await?
             }
         };
         let asked = Call::protobuf(context, request);
@@ -101,14 +103,21 @@ impl ExplainService {
     }
 
     /// Explains a call whose peer gave up after the 407. Such a call has a trace, but no record.
-    fn explain_challenge(&self, sip_call_id: &str) -> Option<wire::ExplainResponse> {
+    fn explain_challenge(
+        &self,
+        sip_call_id: &str,
+        caller: &Caller,
+    ) -> Option<wire::ExplainResponse> {
         let request = Evidence::read(self.records.capture(), sip_call_id).challenged_call()?;
         let mut answer = self.dry_run(&self.plane.routing(), &request).ok()?;
         answer.cause.insert_str(
             0,
             "The peer did not answer the digest challenge. At the latest revision: ",
         );
-        Some(answer)
+        Some(match HiddenNumber::of_unrecorded(&request.from, caller) {
+            Some(hidden) => hidden.hide_in_texts(&answer),
+            None => answer,
+        })
     }
 
     async fn explain_record(

@@ -120,7 +120,11 @@ fn entries(
     let found = revisions.into_iter().map(|one| Ok((one, one)));
     let (entries, next_page_token) = page(found, request.limit, |revision| {
         let entry = history.entry(revision, &filter, max_changes)?;
-        Ok(Some(to_wire::entry(vault, revision, &entry)))
+        let mut entry = to_wire::entry(vault, revision, &entry);
+        if !request.all_changes {
+            leave_out_long_changes(&mut entry);
+        }
+        Ok(Some(entry))
     })?;
     Ok(wire::ListHistoryResponse {
         entries,
@@ -184,4 +188,19 @@ fn page<T, M: Message>(
         }
     }
     Ok((messages, String::new()))
+}
+
+/// A few changes of large objects could exceed the message that a gRPC client accepts.
+fn leave_out_long_changes(entry: &mut wire::HistoryEntry) {
+    let mut bytes = 0;
+    let fitting = entry.changes.iter().take_while(|change| {
+        let fits = bytes < PAGE_BYTES;
+        bytes += change.encoded_len();
+        fits
+    });
+    let fitting = fitting.count();
+    let left_out = entry.changes.split_off(fitting).len();
+    entry.changes_left_out = entry
+        .changes_left_out
+        .saturating_add(left_out.try_into().unwrap_or(u32::MAX));
 }

@@ -42,6 +42,11 @@ impl HiddenNumber {
         is_hidden.then(|| Self::new(record.peer_number().as_str(), record.direction))
     }
 
+    /// For a call without a record, of which nobody knows whether its rule would have hidden the caller's number.
+    pub(crate) fn of_unrecorded(from: &str, caller: &Caller) -> Option<Self> {
+        hides_numbers(caller).then(|| Self::new(from, Direction::Inbound))
+    }
+
     fn new(number: &str, direction: Direction) -> Self {
         Self {
             number: number.trim_start_matches('+').to_owned(),

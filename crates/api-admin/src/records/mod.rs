@@ -9,15 +9,18 @@ mod stats;
 use std::collections::HashSet;
 
 use tandem_api_base::context::Context;
-use tandem_api_base::{ApiError, Code};
+use tandem_api_base::{ApiError, Code, Handles};
 use tandem_api_livekit::CallRecordings;
 use tandem_call_log::{CallFilter, CallPosition, CallQuery, CallRecord, CallState};
-use tandem_call_store::{CallName, CallStore, Reader, Scope, Search, StoredCall, Table};
+use tandem_call_store::{
+    CallName, CallStore, Reader, Scope, Search, StoredCall, Table, UNCOUNTED_ORIGIN,
+};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{CallId, Timestamp};
 use tandem_sip_trace::{Capture, Captured};
 
 pub(crate) use self::erasure::ErasureService;
+use self::exchange::OtherNodes;
 pub(crate) use self::hidden::{HiddenNumber, as_seen_by, hides_numbers};
 pub(crate) use self::stats::StatsService;
 
@@ -39,17 +42,19 @@ pub(crate) struct Records {
     store: CallStore,
     capture: Capture,
     recordings: CallRecordings,
+    others: OtherNodes,
 }
 
 impl Records {
     pub(crate) fn new(
-        plane: ControlPlane,
+        handles: &Handles,
         store: CallStore,
         capture: Capture,
         recordings: CallRecordings,
     ) -> Self {
         Self {
-            plane,
+            plane: handles.plane.clone(),
+            others: OtherNodes::new(&handles.coordination),
             store,
             capture,
             recordings,
@@ -165,7 +170,7 @@ impl Records {
 
     /// The calls that began since a time and that this node replays for what-if, and why some may be missing.
     ///
-    /// These are its live calls, its own records without the copies, and at the asking node those in PostgreSQL.
+    /// These are its live calls, its own records, its copies of nodes that do not answer, and at the asking node those in PostgreSQL.
     pub(crate) async fn to_replay(
         &self,
         context: &Context,
@@ -174,6 +179,8 @@ impl Records {
         let live = self.plane.calls().list(CallFilter::Live, usize::MAX);
         let mut calls: Vec<_> = live.into_iter().map(|record| self.own(record)).collect();
         let mut problems = Vec::new();
+        let mut replayed_elsewhere = self.others.origins().await;
+        replayed_elsewhere.push(UNCOUNTED_ORIGIN);
         let query = CallQuery {
             since,
             ..CallQuery::default()
@@ -190,11 +197,9 @@ impl Records {
                     .search(Search::new(table, &query, None, MAX_REPLAYED))
                     .await
                     .into_iter();
-                calls.extend(
-                    found.filter(|call| {
-                        *scope == Scope::Shared || call.origin == self.store.origin()
-                    }),
-                );
+                calls.extend(found.filter(|call| {
+                    *scope == Scope::Shared || !replayed_elsewhere.contains(&call.origin)
+                }));
             }
             problems.extend_from_slice(reader.problems());
         }

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
 use tandem_api_base::{ApiError, Handles, Outcome};
-use tandem_call_store::{CallStore, Dimension, Figures, Period, Scope};
+use tandem_call_store::{CallStore, Dimension, Figures, Period, Scope, UNCOUNTED_ORIGIN};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{DispatchRuleId, TrunkId};
 use tandem_provisioning::Catalog;
@@ -98,11 +98,12 @@ impl StatsService {
 /// Copies count only for an origin whose own database has not answered: its node is away, or has lost its disk.
 fn without_repeated_copies(replies: Vec<FiguresReply>) -> FiguresReply {
     let has_answered = |reply: &&FiguresReply| reply.problems.is_empty() || !reply.rows.is_empty();
-    let answered: BTreeSet<u64> = replies
+    let mut answered: BTreeSet<u64> = replies
         .iter()
         .filter(has_answered)
         .map(|reply| reply.origin)
         .collect();
+    answered.insert(UNCOUNTED_ORIGIN);
     let mut all = FiguresReply::default();
     for reply in replies {
         let counts =

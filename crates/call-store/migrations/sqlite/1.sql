@@ -105,6 +105,13 @@ CREATE TABLE open_calls (
     record BLOB NOT NULL
 );
 
+-- The keys of erased calls, so that a late or repeated entry does not bring them back.
+CREATE TABLE erased_calls (
+    started_ns BIGINT NOT NULL,
+    call_id TEXT NOT NULL,
+    PRIMARY KEY (started_ns, call_id)
+);
+
 -- Each start of a node whose entries are here.
 CREATE TABLE writers (
     process BIGINT PRIMARY KEY,

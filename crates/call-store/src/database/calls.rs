@@ -9,9 +9,9 @@ use tandem_wire::internal as wire;
 use super::columns::COLUMNS;
 use super::figures::FigureChanges;
 use super::knowledge::Knowledge;
-use super::{StoredCall, Table, blocks, key_values};
+use super::{StoredCall, Table, blocks, erasure, key_values};
 use crate::sql::{Dialect, Sql, Value, placeholders};
-use crate::{StoreError, codec};
+use crate::{StoreError, UNCOUNTED_ORIGIN, codec};
 
 /// Records for one table.
 pub(super) struct NewCalls {
@@ -57,8 +57,21 @@ impl NewCalls {
         sql: &mut dyn Sql,
         figures: &mut FigureChanges,
     ) -> Result<(), StoreError> {
-        let mut known = self.insert(sql, self.calls.values().collect(), figures)?;
-        known.retain(|call| Knowledge::of(&call.record) > Knowledge::Outline);
+        let key = |call: &StoredCall| codec::record::key(&call.record);
+        let keys: Vec<_> = self
+            .calls
+            .values()
+            .map(|call| key_values(&key(call)))
+            .collect();
+        let erased = erasure::erased(sql, &keys)?;
+        let new = self
+            .calls
+            .values()
+            .filter(|call| erased.is_empty() || !erased.contains(&key(call)));
+        let mut known = self.insert(sql, new.collect(), figures)?;
+        known.retain(|call| {
+            call.origin != UNCOUNTED_ORIGIN && Knowledge::of(&call.record) > Knowledge::Outline
+        });
         // As in `replaces`.
         let delete = format!(
             "DELETE FROM {} WHERE started_ns = $1 AND call_id = $2 AND ($3 = CAST(1 AS BIGINT) OR {}) RETURNING {}",
@@ -67,7 +80,7 @@ impl NewCalls {
             StoredCall::COLUMNS,
         );
         let parameters = |call: &&StoredCall| {
-            let mut values = key_values(&codec::record::key(&call.record));
+            let mut values = key_values(&key(call));
             values.push((Knowledge::of(&call.record) == Knowledge::Whole).into());
             values
         };
@@ -121,5 +134,6 @@ impl NewCalls {
 /// A whole record also replaces another whole one, because it may have a late notice.
 fn replaces(later: &StoredCall, earlier: &StoredCall) -> bool {
     let knowledge = Knowledge::of(&later.record);
-    knowledge == Knowledge::Whole || knowledge > Knowledge::of(&earlier.record)
+    let knows_more = knowledge == Knowledge::Whole || knowledge > Knowledge::of(&earlier.record);
+    knows_more && later.origin != UNCOUNTED_ORIGIN
 }

@@ -61,9 +61,25 @@ pub(super) fn erase(sql: &mut dyn Sql, number: &str) -> Result<(), StoreError> {
         .map(key_values)
         .collect();
     tracing::debug!(calls = keys.len(), dialect = ?sql.dialect(), "the calls of a number are erased");
-    for table in ["calls", "refused_calls", "traces"] {
+    sql.execute_each(
+        "INSERT INTO erased_calls VALUES ($1, $2) ON CONFLICT DO NOTHING",
+        &keys,
+    )?;
+    for table in Table::ALL.map(Table::name) {
         let delete = format!("DELETE FROM {table} WHERE started_ns = $1 AND call_id = $2");
         sql.execute_each(&delete, &keys)?;
     }
-    Ok(())
+    // Of all erased calls, because the entries before this one may have been applied for a second time.
+    let traces = "DELETE FROM traces WHERE (started_ns, call_id) IN (SELECT started_ns, call_id FROM erased_calls)";
+    sql.execute(traces, Vec::new()).map(drop)
+}
+
+/// Those of these calls that were erased.
+pub(super) fn erased(
+    sql: &mut dyn Sql,
+    keys: &[Vec<Value>],
+) -> Result<Vec<wire::RecordKey>, StoreError> {
+    let select =
+        "SELECT started_ns, call_id FROM erased_calls WHERE started_ns = $1 AND call_id = $2";
+    Ok(sql.query_each(select, keys)?.iter().map(read_key).collect())
 }

@@ -100,8 +100,11 @@ pub(crate) fn apply(sql: &mut dyn Sql, entries: &[wire::RecordEntry]) -> Result<
     }
     sql.script("COMMIT")?;
     if has_erased && sql.dialect() == Dialect::Sqlite {
-        // The write-ahead log still has the former pages.
-        sql.script("PRAGMA wal_checkpoint(TRUNCATE)")?;
+        // The write-ahead log still has the former pages. While a reader needs them, the entries count as not applied.
+        let is_busy = sql.number("PRAGMA wal_checkpoint(TRUNCATE)", &[])? == Some(1);
+        if is_busy {
+            return Err(StoreError::Locked);
+        }
     }
     Ok(())
 }

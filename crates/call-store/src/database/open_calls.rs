@@ -8,7 +8,7 @@ use tandem_model::{ReasonCode, Timestamp};
 use tandem_wire::internal as wire;
 
 use super::knowledge::Knowledge;
-use super::{Table, key_values};
+use super::{Table, erasure, key_values};
 use crate::sql::{Sql, Value};
 use crate::{StoreError, codec};
 
@@ -174,13 +174,13 @@ pub(crate) fn abandoned(
     Ok(calls.collect())
 }
 
-/// Those of these calls that have a record with their parties.
+/// Those of these calls that have a record with their parties, or were erased.
 pub(crate) fn stored_keys(
     sql: &mut dyn Sql,
     keys: &[wire::RecordKey],
 ) -> Result<Vec<wire::RecordKey>, StoreError> {
     let keys: Vec<_> = keys.iter().map(key_values).collect();
-    let mut stored = Vec::new();
+    let mut stored = erasure::erased(sql, &keys)?;
     for table in Table::ALL {
         let select = format!(
             "SELECT started_ns, call_id FROM {} WHERE started_ns = $1 AND call_id = $2 AND {} IS NOT TRUE",

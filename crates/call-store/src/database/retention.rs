@@ -15,11 +15,13 @@ use crate::{Dimension, Retention, StoreError};
 
 /// The most rows that one step deletes, so that new records never wait long.
 const STEP_ROWS: u64 = 5_000;
+/// The most pages of 4 kB that one step gives back.
+const STEP_PAGES: u64 = 1_000;
 /// The most records of refused calls that belong to no trunk and no account.
 const MAX_STRANGERS: u64 = 20_000;
 const STRANGERS: &str = "trunk_id IS NULL AND account_id IS NULL";
 /// The least time for which the figures of hours are kept: a year and the month to compare with.
-const HOURS_KEPT: Duration = DAY.saturating_mul(400);
+pub(super) const HOURS_KEPT: Duration = DAY.saturating_mul(400);
 /// The percentage of `max_bytes` for each table, and an estimate of the octets of one row with its indexes.
 const SHARES: [(&str, u64, &str); 3] = [
     ("calls", 70, "2 * length(record) + 400"),
@@ -49,6 +51,10 @@ impl Sweep {
                 format!("started_ns < {limit} AND ended_ns < {limit}"),
             ));
         }
+        deletions.push((
+            "erased_calls",
+            format!("started_ns < {}", before(retention.calls)),
+        ));
         for has_failed in [false, true] {
             let limit = before(retention.of_trace(has_failed));
             deletions.push((
@@ -87,13 +93,28 @@ impl Sweep {
             }
             self.deletions.pop();
         }
-        if sql.dialect() == Dialect::Sqlite {
-            Table::ALL
-                .into_iter()
-                .try_for_each(|table| blocks::remove_empty(sql, table))?;
+        if sql.dialect() == Dialect::Postgres {
+            return Ok(true);
         }
-        Ok(true)
+        for table in Table::ALL {
+            blocks::remove_empty(sql, table)?;
+        }
+        shrink(sql)
     }
+}
+
+/// Gives some free pages of SQLite's file back to the disk, and returns whether few remain. Those soon take new records.
+fn shrink(sql: &mut dyn Sql) -> Result<bool, StoreError> {
+    let free = sql.number("PRAGMA freelist_count", &[])?.unwrap_or(0);
+    let all = sql.number("PRAGMA page_count", &[])?.unwrap_or(0);
+    if free <= all / 20 {
+        return Ok(true);
+    }
+    sql.query(&format!("PRAGMA incremental_vacuum({STEP_PAGES})"), &[])?;
+    // The file shrinks only when its write-ahead log is applied.
+    sql.query("PRAGMA wal_checkpoint(TRUNCATE)", &[])?;
+    let has_shrunk = sql.number("PRAGMA page_count", &[])? < Some(all);
+    Ok(!has_shrunk)
 }
 
 /// The octets in use. PostgreSQL's figure includes the space of deleted rows, so it only says when to look closer.

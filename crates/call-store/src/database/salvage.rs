@@ -4,129 +4,75 @@ use prost::Message as _;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 
+use super::retention::HOURS_KEPT;
 use super::{StoredCall, Table};
-use crate::StoreError;
-use crate::sql::{Row, Sql};
+use crate::period::{HOUR, MINUTE};
+use crate::sql::{Row, Rows, Sql, copy_table, replace_rows};
+use crate::{Dimension, StoreError};
 
-/// The rows that are read at once. A damaged page then costs only its own rows, because a failed step is halved.
-const STEP_ROWS: u64 = 4_096;
+const DAY_SECONDS: u64 = 24 * HOUR;
 
-/// Copies the records and the index of recordings. The figures follow from the records; traces and peaks are lost.
+/// Can be repeated after a crash.
 ///
 /// # Errors
 /// Only those of `new`.
 pub(crate) fn salvage(damaged: &mut dyn Sql, new: &mut dyn Sql) -> Result<(), StoreError> {
+    // Records are applied as entries, which gives them new blocks, and makes their figures again.
     for table in Table::ALL {
-        let rows = Rows::of(damaged, table.name(), StoredCall::COLUMNS);
-        copy(rows, new, |row| call_entry(table, row))?;
+        for rows in Rows::of(damaged, table.name(), StoredCall::COLUMNS) {
+            let entries: Vec<_> = rows.iter().filter_map(|row| entry(table, row)).collect();
+            super::apply(new, &entries)?;
+        }
     }
-    let columns = "id, node_id, room, origin, call_id, started_ns, entry";
-    copy(Rows::of(damaged, "recordings", columns), new, |row| {
-        Some(recording_entry(row))
-    })
+    for table in ["erased_calls", "open_calls", "recordings", "traces"] {
+        copy_table(damaged, new, table)?;
+    }
+    // The ids of these rows are random, so they cannot be read in steps. There is one for each start of a node.
+    let writers = damaged.query("SELECT * FROM writers", &[]);
+    replace_rows(new, "writers", writers.unwrap_or_default())?;
+    copy_figures(damaged, new)
 }
 
-fn copy(
-    rows: Rows<'_>,
-    new: &mut dyn Sql,
-    entry: impl Fn(&Row) -> Option<wire::RecordEntry>,
-) -> Result<(), StoreError> {
-    for step in rows {
-        super::apply(new, &step.iter().filter_map(&entry).collect::<Vec<_>>())?;
-    }
-    Ok(())
-}
-
-fn call_entry(table: Table, row: &Row) -> Option<wire::RecordEntry> {
+fn entry(table: Table, row: &Row) -> Option<wire::RecordEntry> {
     let record = wire::StoredRecord::decode(row.blob(0)).ok()?;
-    let change = match table {
-        Table::Calls => Change::Ended(record),
-        Table::Refused => Change::Refused(record),
-    };
-    Some(entry(row, row.text(2), change))
-}
-
-fn recording_entry(row: &Row) -> wire::RecordEntry {
-    let recording = wire::StoredRecording {
-        id: row.text(0).to_owned(),
-        room: row.text(2).to_owned(),
-        call_id: row.text(4).to_owned(),
-        started_unix_nanos: row.number(5),
-        json: row.text(6).to_owned(),
-    };
-    entry(row, "", Change::Recording(recording))
-}
-
-/// Both kinds of rows have the node in their second column, and the origin in their fourth.
-fn entry(row: &Row, region: &str, change: Change) -> wire::RecordEntry {
-    wire::RecordEntry {
+    Some(wire::RecordEntry {
         writer: Some(wire::RecordWriter {
             node_id: row.number(1),
-            region: region.to_owned(),
+            region: row.text(2).to_owned(),
             origin: row.number(3),
             process: 0,
         }),
-        change: Some(change),
+        change: Some(match table {
+            Table::Calls => Change::Ended(record),
+            Table::Refused => Change::Refused(record),
+        }),
         ..Default::default()
-    }
+    })
 }
 
-/// The readable rows of a table, some at a time.
-struct Rows<'a> {
-    sql: &'a mut dyn Sql,
-    select: String,
-    /// The row ids that remain.
-    ids: std::ops::Range<u64>,
-}
-
-impl<'a> Rows<'a> {
-    fn of(sql: &'a mut dyn Sql, table: &str, columns: &str) -> Self {
-        let mut limit = |function| {
-            sql.number(&format!("SELECT {function}(rowid) FROM {table}"), &[])
-                .ok()
-                .flatten()
-        };
-        let first = limit("min").unwrap_or(0);
-        // If the last page is the damaged one, the blocks still tell how many rows came after the first.
-        let last = limit("max").or_else(|| {
-            let inserted = sql.number(
-                "SELECT sum(calls) FROM blocks WHERE name = $1",
-                &[table.into()],
-            );
-            Some(first + inserted.ok()??)
-        });
-        Self {
-            sql,
-            select: format!("SELECT {columns} FROM {table} WHERE rowid >= $1 AND rowid < $2"),
-            ids: first..last.map_or(0, |last| last + 1),
-        }
-    }
-
-    fn read(&mut self, first: u64, count: u64) -> Vec<Row> {
-        match self
-            .sql
-            .query(&self.select, &[first.into(), (first + count).into()])
+/// The former figures also have the peaks, and the calls whose records are gone. A day that cannot be read keeps the
+/// figures that were made from the records.
+fn copy_figures(damaged: &mut dyn Sql, new: &mut dyn Sql) -> Result<(), StoreError> {
+    let select = "SELECT * FROM figures WHERE step_seconds = $1 AND dimension = $2 AND start_seconds >= $3 AND start_seconds < $4";
+    let tomorrow = tandem_telemetry::now().unix_nanos / 1_000_000_000 + DAY_SECONDS;
+    let first = tomorrow.saturating_sub(HOURS_KEPT.as_secs() + DAY_SECONDS);
+    for day in (first..tomorrow).step_by(DAY_SECONDS as usize) {
+        for (step, dimension) in Dimension::ALL
+            .into_iter()
+            .flat_map(|one| [(MINUTE, one), (HOUR, one)])
         {
-            Ok(rows) => rows,
-            Err(_) if count == 1 => Vec::new(),
-            Err(_) => {
-                let mut rows = self.read(first, count / 2);
-                rows.extend(self.read(first + count / 2, count / 2));
-                rows
-            }
+            let parameters = [
+                step.into(),
+                dimension.name().into(),
+                day.into(),
+                (day + DAY_SECONDS).into(),
+            ];
+            replace_rows(
+                new,
+                "figures",
+                damaged.query(select, &parameters).unwrap_or_default(),
+            )?;
         }
     }
-}
-
-impl Iterator for Rows<'_> {
-    type Item = Vec<Row>;
-
-    fn next(&mut self) -> Option<Vec<Row>> {
-        if self.ids.is_empty() {
-            return None;
-        }
-        let first = self.ids.start;
-        self.ids.start += STEP_ROWS;
-        Some(self.read(first, STEP_ROWS))
-    }
+    Ok(())
 }

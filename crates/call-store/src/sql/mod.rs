@@ -1,13 +1,15 @@
 //! The little that both databases must offer, so that all statements are written once. Every method blocks.
 
+mod damaged;
 mod postgres;
 mod sqlite;
 
 use bytes::Bytes;
 use tandem_model::Timestamp;
 
+pub(crate) use self::damaged::{DamagedFile, Rows, copy_table, replace_rows};
 pub(crate) use self::postgres::{Postgres, Server};
-pub(crate) use self::sqlite::{Sqlite, check_space, set_aside};
+pub(crate) use self::sqlite::{Sqlite, check_space};
 use crate::StoreError;
 
 /// The most characters of a text that is indexed. PostgreSQL refuses keys of about 2,700 octets.

@@ -1,8 +1,7 @@
 //! A connection to a file of SQLite.
 
 use std::fs;
-use std::io::ErrorKind;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
@@ -28,6 +27,10 @@ impl Sqlite {
     pub(crate) fn for_writing(path: &Path) -> Result<Self, StoreError> {
         path.parent().map(fs::create_dir_all).transpose()?;
         let mut sqlite = Self::new(Connection::open(path)?)?;
+        // Only a new file can get `auto_vacuum`. Setting it again would need the lock for writing.
+        if sqlite.number("PRAGMA page_count", &[])? == Some(0) {
+            sqlite.script("PRAGMA auto_vacuum = INCREMENTAL")?;
+        }
         sqlite.script(
             "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA journal_size_limit = 16000000;",
         )?;
@@ -125,23 +128,4 @@ pub(crate) fn check_space(dir: &Path) -> Result<(), StoreError> {
         return Err(StoreError::DiskFull);
     }
     Ok(())
-}
-
-/// Renames a damaged database together with its write-ahead log, and returns the new path.
-pub(crate) fn set_aside(path: &Path) -> Result<PathBuf, StoreError> {
-    let seconds = tandem_telemetry::now().unix_nanos / 1_000_000_000;
-    let aside = path.with_extension(format!("damaged-{seconds}.db"));
-    for suffix in ["", "-wal", "-shm"] {
-        let with_suffix = |path: &Path| {
-            let mut name = path.as_os_str().to_owned();
-            name.push(suffix);
-            name
-        };
-        match fs::rename(with_suffix(path), with_suffix(&aside)) {
-            Err(error) if error.kind() != ErrorKind::NotFound => return Err(error.into()),
-            Ok(()) | Err(_) => {}
-        }
-    }
-    tracing::error!(file = %aside.display(), "a damaged file of call records was set aside: check the disk");
-    Ok(aside)
 }

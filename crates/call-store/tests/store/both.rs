@@ -479,6 +479,11 @@ async fn erasure(node: Node) {
     assert_eq!(node.all().await, [10]);
     assert!(node.reader().await.trace(&call(1)).await.is_none());
     assert_eq!(node.figures("all", "").await.sums().attempts(), 3);
+    // The entries of an erased call may come again, from the outbox or from a second node.
+    node.end(&call(1));
+    assert_eq!(node.all().await, [10]);
+    assert_eq!(node.figures("all", "").await.sums().attempts(), 3);
+    node.store().erase("49300000001".to_owned()).await.unwrap();
     let is_in_a_file = || {
         let files = std::fs::read_dir(node.file("")).unwrap().flatten();
         let mut contents = files.filter_map(|file| std::fs::read(file.path()).ok());

@@ -59,6 +59,7 @@ async fn records_wait_while_the_file_is_locked() {
 async fn damaged_page_costs_only_its_own_records() {
     let node = Node::start(None).await;
     (0..1_000).for_each(|number| node.end(&call(number)));
+    node.store().erase("49300000001".to_owned()).await.unwrap();
     let origin = node.store().origin();
     let path = node.file("calls.db");
     let node = node.restart_after(|_| {
@@ -89,7 +90,63 @@ async fn damaged_page_costs_only_its_own_records() {
         .filter(|count| *count > 0)
     };
     assert!((970..1_000).contains(&until_async("the file is repaired", salvaged).await));
-    assert_eq!(node.restart().await.store().origin(), origin);
+    let node = node.restart().await;
+    assert_eq!(node.store().origin(), origin);
+    assert_eq!(node.figures("all", "").await.sums().attempts(), 1_000);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn damaged_outbox_keeps_its_readable_entries() {
+    let node = Node::start(None).await;
+    let other = rusqlite::Connection::open(node.file("calls.db")).unwrap();
+    other.execute_batch("BEGIN IMMEDIATE").unwrap();
+    node.end(&call(1));
+    let path = node.file("outbox.db");
+    let node = node.restart_after(|_| {
+        drop(other);
+        let select = "SELECT rootpage FROM sqlite_schema WHERE name = 'positions'";
+        let page: u32 = rusqlite::Connection::open(&path)
+            .unwrap()
+            .query_row(select, [], |row| row.get(0))
+            .unwrap();
+        let file = fs::File::options().write(true).open(&path).unwrap();
+        file.write_all_at(&[0xff; 4_096], u64::from(page - 1) * 4_096)
+            .unwrap();
+    });
+    assert_eq!(node.await.all().await, [1]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn lower_limit_shrinks_the_file() {
+    let node = Node::start(None).await;
+    (0..6_000).for_each(|number| node.end(&call(number)));
+    let node = node.restart().await;
+    let size = |node: &Node| fs::metadata(node.file("calls.db")).unwrap().len();
+    assert!(size(&node) > 3_000_000, "{}", size(&node));
+    let node = node
+        .restart_after(|config| config.retention.max_bytes = 1_000_000)
+        .await;
+    until_async("the file is within its limit", async || {
+        (size(&node) < 1_000_000).then_some(())
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn open_call_is_withdrawn_when_its_regions_narrow() {
+    let node = Node::start_with(None, true).await;
+    let holder = Node::start(None).await;
+    node.calls.resume(call(1));
+    node.reader().await;
+    copy(&node, &holder).await;
+    assert_eq!(holder.store().abandoned(Duration::ZERO).await.len(), 1);
+
+    let elsewhere = Residency::within([Region::try_new("ap").unwrap()]);
+    node.calls
+        .update(&call(1).id, |record| record.details.residency = elsewhere);
+    node.reader().await;
+    copy(&node, &holder).await;
+    assert_eq!(holder.store().abandoned(Duration::ZERO).await, []);
 }
 
 #[tokio::test(flavor = "multi_thread")]

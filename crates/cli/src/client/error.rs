@@ -126,6 +126,7 @@ fn remedy_for_code(code: &str, command: &str) -> Option<String> {
                 ["participant", ..] => "participant list ROOM".to_owned(),
                 ["webhook", ..] => "webhook receivers".to_owned(),
                 ["cluster", ..] => "cluster status".to_owned(),
+                ["region", "explain"] => "get".to_owned(),
                 ["region", ..] => "region route list".to_owned(),
                 [noun @ ("rule" | "call" | "room" | "recording"), ..] => format!("{noun} list"),
                 _ => return None,

@@ -21,6 +21,9 @@ const BATCH_VARIABLES: [(&str, &str); 3] = [
     ("OTEL_BSP_MAX_EXPORT_BATCH_SIZE", "spans"),
 ];
 
+/// The queue of spans is allocated at the start, with about 400 octets for each.
+const MAX_BATCH_VALUE: u32 = 1_000_000;
+
 /// Where spans are sent, and how. It has no `Debug`, because the headers contain keys.
 pub struct TraceExport {
     pub(super) protocol: Protocol,
@@ -86,8 +89,10 @@ fn is_wanted(variables: Variables<'_>) -> Result<bool, VariableError> {
 
 fn check_batches(variables: Variables<'_>) -> Result<(), VariableError> {
     for (name, unit) in BATCH_VARIABLES {
-        if let Some(variable) = variables.get(name) {
-            variable.number(unit)?;
+        if let Some(variable) = variables.get(name)
+            && variable.number(unit)? > MAX_BATCH_VALUE
+        {
+            return Err(variable.refuse(&format!("write at most {MAX_BATCH_VALUE} {unit}")));
         }
     }
     Ok(())
@@ -115,7 +120,8 @@ fn url(variables: Variables<'_>, protocol: Protocol) -> Result<Uri, VariableErro
     let complete = match protocol {
         Protocol::Grpc if !text.contains("://") => format!("{}://{text}", grpc_scheme(variables)?),
         Protocol::Http if !endpoint.is_only_for_traces() => {
-            format!("{}/v1/traces", text.trim_end_matches('/'))
+            let (base, query) = text.split_at(text.find('?').unwrap_or(text.len()));
+            format!("{}/v1/traces{query}", base.trim_end_matches('/'))
         }
         Protocol::Grpc | Protocol::Http => text.to_owned(),
     };

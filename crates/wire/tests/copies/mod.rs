@@ -73,7 +73,7 @@ fn needed_types(originals: &FileDescriptorSet) -> BTreeSet<String> {
     while let Some(name) = pending.pop() {
         let message = pool.get_message_by_name(&name);
         if seen.insert(name) {
-            let fields = message.iter().flat_map(|message| message.fields());
+            let fields = message.iter().flat_map(MessageDescriptor::fields);
             pending.extend(fields.filter_map(|field| full_name(&field.kind())));
         }
     }
@@ -86,8 +86,8 @@ fn needed_types(originals: &FileDescriptorSet) -> BTreeSet<String> {
 
 /// `None` for a scalar type.
 fn full_name(kind: &Kind) -> Option<String> {
-    let message = kind.as_message().map(|message| message.full_name());
-    let values = kind.as_enum().map(|values| values.full_name());
+    let message = kind.as_message().map(MessageDescriptor::full_name);
+    let values = kind.as_enum().map(EnumDescriptor::full_name);
     message.or(values).map(str::to_owned)
 }
 

@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::time::Duration;
 
 use tandem_call_log::{CallLog, CallQuery};
-use tandem_call_store::{CallStore, Scope, Search, Table};
+use tandem_call_store::{AbandonedCall, CallStore, Scope, Search, Table};
 use tandem_control_plane::ControlPlane;
 use tokio::time::{Instant, MissedTickBehavior, interval_at};
 
@@ -35,7 +35,7 @@ pub(super) async fn close_abandoned_calls(
         if abandoned.is_empty() {
             continue;
         }
-        let keys: Vec<_> = abandoned.iter().map(|call| call.key()).collect();
+        let keys: Vec<_> = abandoned.iter().map(AbandonedCall::key).collect();
         let (here, elsewhere) =
             tokio::join!(known_here(&store, &calls, keys.clone()), others.known(keys));
         let known: HashSet<String> = here

@@ -1,6 +1,7 @@
 //! What nodes do for each other's records: keep copies, and close the calls of a node that is lost.
 
 mod abandoned;
+mod debts;
 mod other_nodes;
 mod sender;
 mod service;

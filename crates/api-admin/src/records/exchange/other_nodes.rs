@@ -105,6 +105,13 @@ impl OtherNodes {
         self.ask_all(ask, missing).await
     }
 
+    /// The origins of the nodes that answer. Only copies have the records of all other origins.
+    pub(crate) async fn origins(&self) -> Vec<u64> {
+        let nothing = wire::FiguresRequest::default();
+        let replies = self.figures(&nothing, &MissingNodes::default()).await;
+        replies.into_iter().map(|reply| reply.origin).collect()
+    }
+
     async fn ask_all<T, F>(&self, ask: impl Fn(u64) -> F, missing: &MissingNodes) -> Vec<T>
     where
         F: Future<Output = Result<T, Status>>,

@@ -9,8 +9,10 @@ use tandem_model::Residency;
 use tandem_telemetry::instruments;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
+use tonic::{Code, Status};
 
+use super::debts::Debts;
 use super::other_nodes::{OtherNode, OtherNodes};
 
 /// The pause while no node can take the entries, or while the outbox cannot be read.
@@ -22,6 +24,7 @@ pub(super) struct Sender {
     copies: Copies,
     others: OtherNodes,
     holders: Holders,
+    debts: Debts,
     /// The nodes that are passed over, and until when.
     penalties: BTreeMap<u64, Instant>,
 }
@@ -32,6 +35,7 @@ impl Sender {
             copies,
             others,
             holders: Holders::default(),
+            debts: Debts::default(),
             penalties: BTreeMap::new(),
         }
     }
@@ -39,7 +43,17 @@ impl Sender {
     /// Runs until it is aborted.
     pub(super) async fn run(mut self) {
         loop {
-            match self.copies.next().await {
+            let limit = if self.debts.is_empty() {
+                Duration::MAX
+            } else {
+                PENALTY
+            };
+            let Ok(next) = timeout(limit, self.copies.next()).await else {
+                let usable = self.usable(self.others.all());
+                self.send(Vec::new(), &usable).await;
+                continue;
+            };
+            match next {
                 Ok(mut uncopied) => {
                     self.send_all(std::mem::take(&mut uncopied.entries)).await;
                     self.copies.confirm(&uncopied);
@@ -55,12 +69,11 @@ impl Sender {
 
     async fn send_all(&mut self, mut entries: Vec<wire::RecordEntry>) {
         while !entries.is_empty() {
-            let mut others = self.others.all();
-            if others.is_empty() {
+            let members = self.others.all();
+            if members.is_empty() {
                 return;
             }
-            self.penalties.retain(|_, until| *until > Instant::now());
-            others.retain(|other| other.is_alive && !self.penalties.contains_key(&other.id));
+            let others = self.usable(members);
             // Waiting costs nothing while no entry could be sent anyway.
             let must_wait = others.is_empty() && !self.copies.is_backlogged();
             self.copies.set_stalled(must_wait);
@@ -70,6 +83,15 @@ impl Sender {
                 entries = self.send(entries, &others).await;
             }
         }
+    }
+
+    /// The members that can be asked now.
+    fn usable(&mut self, mut members: Vec<OtherNode>) -> Vec<OtherNode> {
+        self.debts
+            .retain(|node| members.iter().any(|member| member.id == node));
+        self.penalties.retain(|_, until| *until > Instant::now());
+        members.retain(|member| member.is_alive && !self.penalties.contains_key(&member.id));
+        members
     }
 
     /// Returns the entries whose holder has failed.
@@ -82,21 +104,37 @@ impl Sender {
             tracing::debug!("the copies of call records have another holder");
             self.copies.reopen_calls();
         }
-        let by_holder = self.holders.distribute(entries, others);
-        let requests = by_holder
-            .iter()
-            .map(|(node, entries)| self.others.copy(*node, entries.clone()));
-        let outcomes = join_all(requests).await;
-        let mut failed = Vec::new();
-        for ((node, entries), outcome) in by_holder.into_iter().zip(outcomes) {
-            if let Err(status) = outcome {
-                tracing::debug!(node, code = ?status.code(), "copies of call records were not taken");
-                self.penalties.insert(node, Instant::now() + PENALTY);
-                failed.extend(entries);
+        let mut by_holder = self.holders.distribute(entries, others, &mut self.debts);
+        let mut requests = Vec::new();
+        for other in others {
+            let owed = self.debts.take(other.id);
+            let new = by_holder.remove(&other.id).unwrap_or_default();
+            if !owed.is_empty() || !new.is_empty() {
+                requests.push((other.id, owed, new));
             }
+        }
+        let copies = requests
+            .iter()
+            .map(|(node, owed, new)| self.others.copy(*node, [&owed[..], new].concat()));
+        let outcomes = join_all(copies).await;
+        let mut failed = Vec::new();
+        for ((node, owed, mut new), outcome) in requests.into_iter().zip(outcomes) {
+            let Err(status) = outcome else { continue };
+            tracing::debug!(node, code = ?status.code(), "copies of call records were not taken");
+            self.penalties.insert(node, Instant::now() + PENALTY);
+            self.debts.owe(node, owed);
+            if may_be_stored(&status) {
+                self.debts.doubt(node, &mut new);
+            }
+            failed.extend(new);
         }
         failed
     }
+}
+
+/// Only a node that cannot write, and one of an older release, say that they have stored nothing.
+fn may_be_stored(status: &Status) -> bool {
+    ![Code::ResourceExhausted, Code::Unimplemented].contains(&status.code())
 }
 
 /// The holder for each residency that entries have had; `None` while no node within it can be one.
@@ -118,6 +156,7 @@ impl Holders {
         &mut self,
         entries: Vec<wire::RecordEntry>,
         others: &[OtherNode],
+        debts: &mut Debts,
     ) -> BTreeMap<u64, Vec<wire::RecordEntry>> {
         let mut by_holder = BTreeMap::<u64, Vec<_>>::new();
         for entry in entries {
@@ -125,6 +164,7 @@ impl Holders {
                 .0
                 .entry(entry.residency.clone())
                 .or_insert_with(|| choose(&entry.residency, others));
+            debts.note(holder, &entry);
             if is_for_all_databases(&entry) {
                 for holder in self.0.values().flatten().collect::<BTreeSet<_>>() {
                     by_holder.entry(*holder).or_default().push(entry.clone());
@@ -177,7 +217,10 @@ mod tests {
             (2, vec![ended(&[]), sign_of_life.clone()]),
             (3, vec![ended(&["eu", "uk"]), sign_of_life]),
         ];
-        assert_eq!(holders.distribute(entries, &others), expected.into());
+        assert_eq!(
+            holders.distribute(entries, &others, &mut Debts::default()),
+            expected.into()
+        );
         assert!(!holders.update(&others));
         assert!(holders.update(&others[1..]));
     }

@@ -32,7 +32,7 @@ impl Records for RecordsService {
         request: Request<wire::CopyRecordsRequest>,
     ) -> Result<Response<wire::CopyRecordsReply>, Status> {
         let kept = self.copies.keep(request.into_inner().entries).await;
-        kept.map_err(|error| Status::unavailable(error.to_string()))?;
+        kept.map_err(|error| Status::resource_exhausted(error.to_string()))?;
         Ok(Response::new(wire::CopyRecordsReply {}))
     }
 

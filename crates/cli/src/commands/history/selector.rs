@@ -21,7 +21,7 @@ const KINDS: [(&str, &str); 7] = [
 /// Selects all objects, those of one kind, or one object.
 #[derive(Debug, Args)]
 pub(super) struct Selector {
-    /// Only this kind: trunk, inbound-trunk, outbound-trunk, rule, account, route or webhook. May be omitted before an id
+    /// Only this kind: trunk, inbound-trunk, outbound-trunk, rule, account, route or webhook. May be omitted
     kind: Option<String>,
     /// Only the object with this id, the trunk or rule with this name, the account of this user, or the route of this country
     #[arg(value_name = "NAME|ID")]
@@ -75,11 +75,40 @@ fn identify(connection: &Connection, kind: &str, text: &str) -> Result<String, F
         "outbound_trunk" => Named::OUTBOUND_TRUNK,
         "dispatch_rule" => Named::RULE,
         "account" => Named::ACCOUNT,
+        "" => return identify_any(connection, text),
         _ => return Ok(text.to_owned()),
     };
-    if named.is_id(text) {
+    if named.is_id(text) || has_been_id(connection, kind, text)? {
         return Ok(text.to_owned());
     }
+    named.id(connection, text)
+}
+
+/// Like [`identify`], among trunks, rules and accounts.
+fn identify_any(connection: &Connection, text: &str) -> Result<String, Fault> {
+    let kinds = [Named::TRUNK, Named::RULE, Named::ACCOUNT];
+    if text.is_empty()
+        || kinds.iter().any(|named| named.is_id(text))
+        || has_been_id(connection, "", text)?
+    {
+        return Ok(text.to_owned());
+    }
+    let mut ids = Vec::new();
+    for named in kinds {
+        ids.push(named.id(connection, text)?);
+    }
+    ids.retain(|id| id != text);
+    if ids.len() > 1 {
+        let cause = format!("objects of several kinds have the name {text:?}");
+        return Err(Fault::new(
+            cause,
+            "write trunk, rule or account before the name",
+        ));
+    }
+    Ok(ids.pop().unwrap_or_else(|| text.to_owned()))
+}
+
+fn has_been_id(connection: &Connection, kind: &str, text: &str) -> Result<bool, Fault> {
     // The id of a deleted object comes first, or its rollback would change a live object with that name.
     let request = ListHistoryRequest {
         kind: kind.to_owned(),
@@ -88,8 +117,8 @@ fn identify(connection: &Connection, kind: &str, text: &str) -> Result<String, F
         ..ListHistoryRequest::default()
     };
     match Client::new(connection)?.call(&methods::LIST_HISTORY, &request) {
-        Ok(_) => Ok(text.to_owned()),
-        Err(ClientError::Refused { code, .. }) if code == "not_found" => named.id(connection, text),
+        Ok(_) => Ok(true),
+        Err(ClientError::Refused { code, .. }) if code == "not_found" => Ok(false),
         Err(error) => Err(error.into()),
     }
 }
