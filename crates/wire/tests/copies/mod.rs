@@ -73,7 +73,9 @@ fn needed_types(originals: &FileDescriptorSet) -> BTreeSet<String> {
     while let Some(name) = pending.pop() {
         let message = pool.get_message_by_name(&name);
         if seen.insert(name) {
-            let fields = message.iter().flat_map(MessageDescriptor::fields);
+            let fields = message
+                .iter()
+                .flat_map(prost_reflect::MessageDescriptor::fields);
             pending.extend(fields.filter_map(|field| full_name(&field.kind())));
         }
     }
@@ -86,8 +88,10 @@ fn needed_types(originals: &FileDescriptorSet) -> BTreeSet<String> {
 
 /// `None` for a scalar type.
 fn full_name(kind: &Kind) -> Option<String> {
-    let message = kind.as_message().map(MessageDescriptor::full_name);
-    let values = kind.as_enum().map(EnumDescriptor::full_name);
+    let message = kind
+        .as_message()
+        .map(prost_reflect::MessageDescriptor::full_name);
+    let values = kind.as_enum().map(prost_reflect::EnumDescriptor::full_name);
     message.or(values).map(str::to_owned)
 }
 
