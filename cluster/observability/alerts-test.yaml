@@ -31,6 +31,8 @@ tests:
       - {series: 'tandem_webhook_delay_seconds{job="tandem",instance="a"}', values: 1x30 60+60x30}
       - {series: 'tandem_webhook_deliveries_total{job="tandem",instance="a",outcome="failed"}', values: _x55 1x5}
       - {series: 'tandem_webhook_storage_failed{job="tandem",instance="a"}', values: 0x30 1x30}
+      - {series: 'tandem_records_failing{job="tandem",instance="a",place="postgres"}', values: 0x30 1x30}
+      - {series: 'tandem_records_total{job="tandem",instance="a",outcome="dropped"}', values: 0x30 0+9x30}
       - {series: 'tandem_recording_faults_total{job="tandem",instance="a",step="upload"}', values: _x55 1x5}
       - {series: 'tandem_hep_dropped_total{job="tandem",instance="a"}', values: 0x30 0+9x30}
     promql_expr_test:
@@ -60,6 +62,8 @@ tests:
           - {labels: '{alertname="TandemWebhooksDelayed"}', value: 1}
           - {labels: '{alertname="TandemWebhooksUndelivered"}', value: 1}
           - {labels: '{alertname="TandemWebhookStorageFailed"}', value: 1}
+          - {labels: '{alertname="TandemRecordsWait"}', value: 1}
+          - {labels: '{alertname="TandemRecordsDropped"}', value: 1}
           - {labels: '{alertname="TandemRecordingsFail"}', value: 1}
           - {labels: '{alertname="TandemHomerDropsMessages"}', value: 1}
   # A voter returns with a new disk after 30 minutes. Node b still counts three voters.

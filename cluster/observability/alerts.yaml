@@ -239,6 +239,19 @@ groups:
         annotations:
           summary: Node {{ $labels.instance }} cannot store webhook events.
           description: A restart would lose the undelivered ones. Free space on the disk.
+      - alert: TandemRecordsWait
+        expr: tandem_records_failing == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.instance }} cannot write call records to {{ $labels.place }}.
+          description: They wait, and calls go on. `tandem call list` names the cause.
+      - alert: TandemRecordsDropped
+        expr: increase(tandem_records_total{outcome="dropped"}[10m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: Node {{ $labels.instance }} loses call records.
+          description: Its disk has been full or stalled for too long. Free space, or lower records.max_bytes.
       - alert: TandemRecordingsFail
         expr: |
           sum by (job, instance, step) (

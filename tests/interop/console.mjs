@@ -167,7 +167,8 @@ async function figures() {
   await button("7 d").click();
   await see("Packet loss 9 % in 3 calls of the last 7 days");
   await see("The database does not answer");
-  assert.match(await field("Trunks that need attention").innerText(), /Berlin hotline/);
+  // The names of trunks are loaded apart from the figures.
+  await field("Trunks that need attention").getByRole("link", {name: "Berlin hotline"}).waitFor();
   await field("Calls over time").press("Home");
   await see(/^From \d+ \w+/);
   await inspect("overview-trouble");

@@ -12,9 +12,6 @@ use crate::{CallStore, StoreError};
 /// node, the entry is safe within a second.
 const POSTGRES_GRACE: Duration = Duration::from_millis(400);
 
-/// The origin of a copy that another holder may have too. Such a copy is found by searches, but not counted.
-pub const UNCOUNTED_ORIGIN: u64 = 0;
-
 /// Entries of this node that no other place has yet.
 #[derive(Debug)]
 pub struct Uncopied {

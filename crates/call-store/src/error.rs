@@ -10,6 +10,9 @@ pub enum StoreError {
     /// A file of SQLite is not what SQLite has written.
     #[error("the file is damaged: Tandem sets it aside and keeps what can be read")]
     Damaged,
+    /// The rows of a damaged file are being copied.
+    #[error("the file is being repaired: try again later")]
+    UnderRepair,
     /// The disk is full, or nearly so.
     #[error("the disk is full: free some space, or lower records.max_bytes")]
     DiskFull,

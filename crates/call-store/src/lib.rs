@@ -26,10 +26,10 @@ mod writer;
 
 pub use codec::details as stored_details;
 pub use config::{PostgresConfig, Retention, StoreConfig};
-pub use copies::{Copies, UNCOUNTED_ORIGIN, Uncopied};
+pub use copies::{Copies, Uncopied};
 pub use database::{AbandonedCall, CallName, Search, StoredCall, Table};
 pub use error::StoreError;
-pub use figures::{Dimension, Figures, Sums};
+pub use figures::{Dimension, Figures, Sums, UNCOUNTED_ORIGIN};
 pub use outbox::is_for_all_databases;
 pub use owner::{StoreNode, StoreOwner};
 pub use period::{InvalidPeriod, Period};

@@ -23,6 +23,10 @@ impl LocalFile {
     }
 
     pub(crate) fn for_reading(&self, deadline: Instant) -> Result<Sqlite, StoreError> {
+        // The new file would give a part of the records as if it were all.
+        if DamagedFile::beside(&self.path).is_some() {
+            return Err(StoreError::UnderRepair);
+        }
         Sqlite::for_reading(&self.path, Some(deadline))
     }
 

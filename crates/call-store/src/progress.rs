@@ -80,6 +80,8 @@ pub(crate) struct Progress {
 
 impl Progress {
     pub(crate) fn new(has_postgres: bool, is_copied: bool) -> Self {
+        // An alert on an increase needs the series before its first count.
+        instruments::records("dropped", 0);
         instruments::records_failing(Place::Outbox.name(), false);
         instruments::records_failing(Place::Local.name(), false);
         Self {

@@ -16,8 +16,8 @@ async def main():
     options = {"metadata": [("authorization", f"Bearer {token}")], "timeout": 10}
     address = os.environ.get("TANDEM_GRPC", "127.0.0.1:7882")
     # A revision is never split, and may exceed the default of 4 MiB.
-    options = [("grpc.max_receive_message_length", 64 << 20)]
-    channel = grpc.aio.insecure_channel(address, options, compression=grpc.Compression.Gzip)
+    limits = [("grpc.max_receive_message_length", 64 << 20)]
+    channel = grpc.aio.insecure_channel(address, limits, compression=grpc.Compression.Gzip)
     async with api.LiveKitAPI() as livekit, channel:
         admin = admin_pb2_grpc.AdminStub(channel)
         rule = await create_route(livekit.sip)
