@@ -282,6 +282,11 @@ const GROUPS: &[Group] = &[
                 "100 calls with and without recordings",
             ),
             Task::script(
+                "bench records",
+                "loadtest/records-run",
+                "The cost of call records at 2,000 calls/s, and searches among ten million",
+            ),
+            Task::script(
                 "bench webrtc",
                 "loadtest/webrtc-run",
                 "Rooms beside LiveKit and str0m",
