@@ -74,7 +74,8 @@ class Cluster:
             http.listen = "{ip}:7880"
             grpc.listen = "{ip}:7882"
             webrtc.listen = "{ip}:7885"
-            sip = {{answer = "at-once", listeners = [{{transport = "udp", address = "{ip}:5060"}}]}}
+            sip.answer = "at-once"
+            sip.listeners = [{{transport = "udp", address = "{ip}:5060"}}]
             storage.dir = "{self.folder.name}/data-{node}"
             secrets.key_env = "VAULT_KEY"
             api.keys.devkey = "secret"

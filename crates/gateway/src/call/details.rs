@@ -16,6 +16,8 @@ use crate::services::Services;
 #[derive(Default)]
 pub(super) struct DetailsWriter {
     has_rung: bool,
+    /// The time of the peer's BYE, or else of the release.
+    ended: Option<Timestamp>,
     first_word: FirstWord,
     quality: QualityMeter,
     /// The last attributes of the participant, from the release of the call until its record is complete.
@@ -39,6 +41,12 @@ impl DetailsWriter {
             first_word: FirstWord::Settled,
             ..Self::default()
         }
+    }
+
+    /// Returns the time of the call's end, which is that of the first use. The record may be completed seconds later,
+    /// because a hand-over or a lease holds the call back, and nobody must be billed for these.
+    pub(super) fn note_end(&mut self) -> Timestamp {
+        *self.ended.get_or_insert_with(tandem_telemetry::now)
     }
 
     /// Records the first 180 or 183, together with the changes of `also`. Ignores later ones.

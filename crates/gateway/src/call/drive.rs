@@ -318,6 +318,7 @@ impl LiveCall {
     /// Releases the resources of an ended call. [`Self::finish`] follows when its media leg has reported its
     /// statistics.
     pub(super) fn release(&mut self, reason: ReasonCode, cx: &mut CallContext<'_>) {
+        self.details.note_end();
         self.failover
             .end(&self.id, self.slot, cx.failover, cx.services);
         cx.siprec.end(&self.id, cx.endpoint, cx.now);
@@ -373,7 +374,7 @@ impl LiveCall {
         }
         self.spans.ended(self.final_status, reason, report.as_ref());
         trace::ended(self.side.sip_call_id(), report.as_ref(), cx.services);
-        let now = tandem_telemetry::now();
+        let now = self.details.note_end();
         let calls = cx.services.plane.calls();
         let complete = |entry: &mut CallRecord| {
             record::ended(entry, self.final_status, reason, report.as_ref());

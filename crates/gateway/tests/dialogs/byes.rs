@@ -39,6 +39,19 @@ fn challenged_bye_during_shutdown() {
 }
 
 #[test]
+fn bye_during_a_hand_over_ends_the_billed_time() {
+    let bench = Bench::new();
+    let mut phone = ScriptedDialog::new(&bench);
+    phone.call("");
+    let mut confirmed = None;
+    bench.during_hand_over(|| {
+        assert_eq!(phone.ask("BYE", 2, "", "").status(), 200);
+        confirmed = Some(tandem_telemetry::now());
+    });
+    assert!(bench.ended().times.ended <= confirmed);
+}
+
+#[test]
 fn challenged_bye_without_credentials() {
     let bench = Bench::new();
     let mut phone = ScriptedDialog::new(&bench);

@@ -16,7 +16,7 @@ use super::debts::Debts;
 use super::other_nodes::{OtherNode, OtherNodes};
 
 /// The pause while no node can take the entries, or while the outbox cannot be read.
-const RETRY_INTERVAL: Duration = Duration::from_millis(500);
+const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 /// How long a node that has failed to take entries is passed over. A node of an older release always fails.
 const PENALTY: Duration = Duration::from_secs(5);
 
@@ -79,6 +79,8 @@ impl Sender {
             self.copies.set_stalled(must_wait);
             if must_wait {
                 sleep(RETRY_INTERVAL).await;
+                // A node that has restarted may be back long before its penalty ends.
+                self.penalties.clear();
             } else {
                 entries = self.send(entries, &others).await;
             }
