@@ -1,7 +1,7 @@
 //! Fills a store with a month of calls, and measures writes, searches and figures.
 //!
 //! `cargo bench -p tandem-call-store --bench records`. `CALLS` is the number of calls, ten million by default, which need
-//! about 10 GB in `TMPDIR`. With `POSTGRES_URL`, that empty database is used.
+//! about 11 GB in `TMPDIR`. With `POSTGRES_URL`, that empty database is used.
 
 #![expect(clippy::print_stdout, reason = "a benchmark prints its results")]
 
