@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use tandem_model::{CountryCode, Residency, Timestamp};
 
-/// What a call's record has beyond its routing and its state. Values that do not apply are `None` or empty.
+/// The fields of a call's record beyond its routing and its state. Values that do not apply are `None` or empty.
 #[derive(Clone, PartialEq, Default, Debug)]
 pub struct CallDetails {
     /// The URI in the From header field of the INVITE, as it was received or sent.

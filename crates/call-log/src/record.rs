@@ -52,7 +52,7 @@ pub struct CallRecord {
     pub notices: Vec<ReasonCode>,
     /// The last `Call-ID`s that the call had before another dialog replaced its own (RFC 3891), oldest first.
     pub former_sip_call_ids: Vec<Box<str>>,
-    /// What billing and support need beyond that.
+    /// Further facts for billing and support.
     pub details: CallDetails,
 }
 

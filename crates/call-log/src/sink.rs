@@ -28,7 +28,7 @@ pub trait RecordSink: Send + Sync {
     fn record_changed(&self, change: RecordChange, record: &CallRecord);
 }
 
-/// What the stored record of a live call must not be behind in. Taking it allocates nothing.
+/// The fields whose change makes a live call be stored again. Copying them allocates nothing.
 #[derive(PartialEq)]
 pub(crate) struct OpenState {
     is_answered: bool,

@@ -192,7 +192,7 @@ async fn figures(store: &CallStore) {
     );
 }
 
-/// What this process has used so far.
+/// The resources that this process has used so far.
 struct Usage {
     processor: Duration,
     /// The octets of all writes, whether or not the kernel could merge them.

@@ -52,12 +52,12 @@ pub(crate) struct Entries {
     capture: Capture,
     retention: Retention,
     peaks: Peaks,
-    /// Those of calls that ended normally, and those of failed ones, each with the time at which it is due.
+    /// The waiting traces of normal calls and of failed ones, each with the time at which it is due.
     traces: [VecDeque<(Instant, Box<CallRecord>)>; 2],
     last_sign_of_life: Instant,
 }
 
-/// What the writer knows when it asks for entries.
+/// The state of the writer when it asks for entries.
 #[derive(Clone, Copy)]
 pub(crate) struct Circumstances {
     /// Every answered call is written again.

@@ -1,4 +1,4 @@
-//! What a call adds to the figures, and the ratios that follow from the sums.
+//! The sums that a call adds to the figures, and the ratios that follow from the sums.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! What the threads of the store know of each other: how far each has come, and which ones fail.
+//! The shared state of the store's threads: how far each has come, and which ones fail.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};

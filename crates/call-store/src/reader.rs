@@ -21,7 +21,7 @@ const READ_TIMEOUT: Duration = Duration::from_secs(5);
 /// memory has the calls of that time.
 const MAX_ROWS_BEHIND: u64 = 50;
 
-/// What all readers of a node share.
+/// The databases and connections that all readers of a node share.
 pub(crate) struct Databases {
     node_id: u64,
     retention: Retention,
@@ -197,7 +197,7 @@ impl Reader {
             .await
     }
 
-    /// Those of these calls that have a record.
+    /// The calls among these that have a record.
     pub async fn stored(&mut self, keys: Vec<wire::RecordKey>) -> Vec<wire::RecordKey> {
         self.gather(move |sql: &mut dyn Sql| database::stored_keys(sql, &keys))
             .await

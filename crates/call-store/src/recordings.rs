@@ -31,7 +31,7 @@ pub struct IndexedRecording {
 pub enum RecordingSearch {
     /// The one with this id.
     Id(String),
-    /// Those with the highest ids, which are the latest.
+    /// The recordings with the highest ids, which are the latest.
     Page {
         /// Only those of this room.
         room: Option<String>,
@@ -40,7 +40,7 @@ pub enum RecordingSearch {
         /// The most entries from each database.
         limit: usize,
     },
-    /// Those of some calls, and those of some rooms that belong to no call.
+    /// The recordings of some calls, and those of some rooms that belong to no call.
     Of {
         /// Tandem's ids.
         calls: Vec<String>,

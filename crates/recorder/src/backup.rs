@@ -61,7 +61,7 @@ impl BackupWriter {
 /// Reads the recordings at the start of a backup, and leaves `file` at the backup of the log. Returns their number.
 ///
 /// # Errors
-/// Those of `file` and of `take`, and for a damaged file. `take` may have got damaged entries by then.
+/// The errors of `file` and of `take`, and one for a damaged file. `take` may have got damaged entries by then.
 pub fn read_backup(
     file: &mut impl BufRead,
     mut take: impl FnMut(Recording) -> io::Result<()>,

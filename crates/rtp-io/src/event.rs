@@ -93,7 +93,7 @@ pub struct LegReport {
 pub struct PeerReport {
     /// RTP packets that had been sent when the report arrived.
     pub packets_out: u32,
-    /// Those of them that the peer has missed.
+    /// The packets that the peer has missed.
     pub lost: u32,
     /// The peer's interarrival jitter, in microseconds.
     pub jitter_us: u32,

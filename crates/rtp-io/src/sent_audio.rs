@@ -15,7 +15,7 @@ const MAX_ROUND_TRIP_US: u32 = 10_000_000;
 /// The sign bit of the cumulative loss, which duplicates make negative (RFC 3550 §6.4.1).
 const NEGATIVE_LOSS: u32 = 1 << 23;
 
-/// What a leg knows about the audio that it sends.
+/// The state of a leg for the audio that it sends.
 #[derive(Default)]
 pub(crate) struct SentAudio {
     report: Option<PeerReport>,

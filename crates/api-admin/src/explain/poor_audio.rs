@@ -25,7 +25,7 @@ const ONE_WAY_PACKETS: u64 = 250;
 /// How the remedy of a call that has ended normally begins.
 const NO_REMEDY: &str = "Nothing";
 
-/// What was wrong with the audio of a call. Empty for a good call.
+/// The faults of a call's audio. Empty for a good call.
 #[derive(Default)]
 pub(super) struct PoorAudio {
     causes: Vec<String>,

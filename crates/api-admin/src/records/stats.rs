@@ -114,7 +114,7 @@ fn without_repeated_copies(replies: Vec<FiguresReply>) -> FiguresReply {
     all
 }
 
-/// Those with the most attempts first.
+/// The groups with the most attempts come first.
 fn groups(rows: &[FiguresRow], period: Period) -> Vec<wire::CallStatsGroup> {
     let mut by_key = BTreeMap::<&str, Vec<&FiguresRow>>::new();
     for row in rows {

@@ -1,4 +1,4 @@
-//! What gRPC clients of Admin expect: the usual codes, gzip, and reflection in its older version.
+//! Admin over gRPC has the usual codes, gzip, and reflection in its older version.
 
 use http_body_util::{BodyExt as _, Full};
 use prost::Message as _;

@@ -74,7 +74,7 @@ pub(super) fn erase(sql: &mut dyn Sql, number: &str) -> Result<(), StoreError> {
     sql.execute(traces, Vec::new()).map(drop)
 }
 
-/// Those of these calls that were erased.
+/// The calls among these that were erased.
 pub(super) fn erased(
     sql: &mut dyn Sql,
     keys: &[Vec<Value>],

@@ -35,7 +35,7 @@ struct Change {
     peak: u32,
 }
 
-/// What a batch adds to the rows of single minutes. The hours follow from these.
+/// The additions of a batch to the rows of single minutes. The hours follow from these.
 #[derive(Default)]
 pub(super) struct FigureChanges(BTreeMap<Key, Change>);
 

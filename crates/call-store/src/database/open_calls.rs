@@ -22,7 +22,7 @@ const PUT_WRITER: &str = "INSERT INTO writers VALUES ($1, $2, $3, $4, $5, $6) ON
     longest_call_ns = CASE WHEN excluded.longest_call_ns > writers.longest_call_ns \
     THEN excluded.longest_call_ns ELSE writers.longest_call_ns END";
 
-/// What a batch has learned of one process.
+/// The last sign of life and the longest call of one process in a batch.
 struct Seen<'a> {
     writer: &'a wire::RecordWriter,
     unix_nanos: u64,
@@ -174,7 +174,7 @@ pub(crate) fn abandoned(
     Ok(calls.collect())
 }
 
-/// Those of these calls that have a record with their parties, or were erased.
+/// The calls among these that have a record with their parties, or were erased.
 pub(crate) fn stored_keys(
     sql: &mut dyn Sql,
     keys: &[wire::RecordKey],

@@ -9,7 +9,7 @@ use super::{StoredCall, Table, blocks};
 use crate::StoreError;
 use crate::sql::{Dialect, Row, Sql, Value};
 
-/// What names one call.
+/// A name of one call.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum CallName<'a> {
     /// Tandem's id.

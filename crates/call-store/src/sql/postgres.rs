@@ -20,7 +20,7 @@ use crate::StoreError;
 /// How long a new connection may take. With TLS and a password it needs six round trips.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// What is needed to connect.
+/// The settings and the runtime for new connections.
 #[derive(Clone)]
 pub(crate) struct Server {
     pub(crate) config: tokio_postgres::Config,

@@ -1,4 +1,4 @@
-//! What both databases must do alike.
+//! Tests that run against both databases.
 
 use std::time::{Duration, Instant};
 

@@ -1,4 +1,4 @@
-//! What a former holder of copies must still be told.
+//! The entries that a former holder of copies must still get.
 
 use std::collections::{BTreeMap, HashMap};
 

@@ -1,4 +1,4 @@
-//! What nodes do for each other's records: keep copies, and close the calls of a node that is lost.
+//! Nodes keep copies of each other's records, and close the calls of a node that is lost.
 
 mod abandoned;
 mod debts;

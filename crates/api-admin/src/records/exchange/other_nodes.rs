@@ -76,7 +76,7 @@ impl OtherNodes {
         in_time(self.client(node)?.copy(request)).await.map(drop)
     }
 
-    /// Those of these calls that a node which answers knows.
+    /// The calls among these that a node which answers knows.
     pub(super) async fn known(&self, calls: Vec<wire::RecordKey>) -> Vec<wire::RecordKey> {
         let request = &wire::KnownCalls { calls };
         let ask = |node| async move {

@@ -54,7 +54,7 @@ impl Records for RecordsService {
     }
 }
 
-/// Those of these calls that are live at this node, or have a record in its databases.
+/// The calls among these that are live at this node, or have a record in its databases.
 pub(super) async fn known_here(
     store: &CallStore,
     calls: &CallLog,

@@ -6,7 +6,7 @@ use tandem_recorder::{Recording, RecordingId};
 
 use super::messages::{FindReply, Row};
 
-/// What has become of the node that has written an entry.
+/// The state of the node that has written an entry.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Owner {
     /// It has the entry, and serves the recording itself.
