@@ -19,8 +19,8 @@ pub(super) struct Repair {
     /// The latest datagrams that were sent; the last one has the number before `next`.
     kept: VecDeque<(Instant, Vec<u8>)>,
     next: u64,
-    /// One more than the highest received number; `None` before the first packet.
-    expected: Option<u64>,
+    /// The highest received number; `None` before the first packet.
+    highest: Option<u64>,
     /// Requested packets that have not arrived; at most [`MAX_KEPT`].
     missing: BTreeSet<u64>,
 }
@@ -62,12 +62,12 @@ impl Repair {
     }
 
     fn admit(&mut self, number: u64, send: impl FnOnce(&[u8])) -> bool {
-        let expected = self.expected.unwrap_or(number);
         // An older packet is new only if it was requested and is still missing.
-        if number < expected {
+        if self.highest.is_some_and(|highest| number <= highest) {
             return self.missing.remove(&number);
         }
-        self.expected = Some(number.saturating_add(1));
+        let expected = self.highest.map_or(number, |highest| highest + 1);
+        self.highest = Some(number);
         if (1..=MAX_GAP).contains(&(number - expected)) {
             self.missing.extend(expected..number);
             while self.missing.len() > MAX_KEPT {
@@ -143,6 +143,14 @@ mod tests {
     #[test]
     fn overtaken_packet_is_forwarded_once() {
         assert_eq!(Ends::after(3).deliver(&[0, 2, 1]), [0, 2, 1]);
+    }
+
+    #[test]
+    fn highest_possible_number_is_forwarded_once() {
+        let mut receiver = Repair::default();
+        let mut receive = || receiver.receive(Datagram::Packet(u64::MAX, packet(0)), |_| {});
+        assert!(receive().is_some());
+        assert!(receive().is_none());
     }
 
     #[test]
