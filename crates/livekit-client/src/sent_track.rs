@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use tandem_rtp_io::TrackPacket;
+use tandem_rtp_io::{Codec, TrackPacket};
 
 /// 20 ms of silence in Opus.
 const SILENCE: [u8; 3] = [0xf8, 0xff, 0xfe];
@@ -78,6 +78,8 @@ impl SentTrack {
         self.timestamp = timestamp;
         self.sent_at = Some(now);
         TrackPacket {
+            codec: Codec::Opus,
+            original: Codec::Opus,
             sequence: self.sequence,
             timestamp,
             level_below,
@@ -95,6 +97,8 @@ mod tests {
         let (mut track, start) = (SentTrack::default(), Instant::now());
         let at = |ms| start + Duration::from_millis(ms);
         let voice = |frame: u32| TrackPacket {
+            codec: Codec::Opus,
+            original: Codec::Opus,
             sequence: 0,
             timestamp: frame * FRAME_TICKS,
             level_below: 20,

@@ -132,7 +132,10 @@ impl Recorders {
 }
 
 impl VoiceSink for Connection {
-    fn voice(&self, at: Instant, samples: &[i16; ROOM_FRAME]) {
+    fn voice(&self, at: Instant, samples: &[i16]) {
+        let Ok(samples) = samples.try_into() else {
+            return;
+        };
         for recorder in self.list.load().iter() {
             let is_private = self.is_waiting.load(Ordering::Relaxed)
                 && matches!(&recorder.subject, Subject::Call(caller) if *caller != self.source.publisher);

@@ -8,7 +8,8 @@ use bytes::Bytes;
 use tandem_model::{ParticipantSid, TrackId};
 use tandem_rtp_io::queue::{Sender, bounded};
 use tandem_rtp_io::{
-    DatagramSink, NoSession, Relay, RelaySession, RelaySide, TrackInput, TrackPacket, TrackSink,
+    Codec, DatagramSink, NoSession, Relay, RelaySession, RelaySide, TrackInput, TrackPacket,
+    TrackSink,
 };
 
 use crate::command::{COMMAND_BOUND, Command, Offerer};
@@ -277,11 +278,20 @@ struct CallerTrack {
 
 impl TrackSink for CallerTrack {
     fn track_packet(&self, packet: TrackPacket) {
+        if packet.codec != Codec::Opus {
+            return;
+        }
+        let command = Command::Packet(self.track.clone(), packet);
         // A packet that the thread cannot take is lost: a media thread must not wait.
-        let _ = self
-            .shared
-            .commands
-            .try_send(Command::Packet(self.track.clone(), packet));
+        let _ = self.shared.commands.try_send_lazily(command);
+    }
+
+    fn needs_opus(&self, _original: Codec) -> bool {
+        true
+    }
+
+    fn flush(&self) {
+        self.shared.commands.wake();
     }
 }
 

@@ -2,7 +2,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use tandem_model::ParticipantSid;
-use tandem_rtp_io::{TrackInput, TrackPacket};
+use tandem_rtp_io::{Codec, TrackInput, TrackPacket};
 
 use crate::media::MediaKind;
 use crate::quality::LossMeter;
@@ -82,6 +82,8 @@ impl Track {
             && self.kind == MediaKind::Audio
         {
             mix.push(&TrackPacket {
+                codec: Codec::Opus,
+                original: Codec::Opus,
                 sequence: packet.sequence,
                 timestamp: packet.timestamp,
                 level_below: packet.level_below,

@@ -60,6 +60,7 @@ pub use relay::{
     RelaySession, RelaySide, SESSION_BOUND,
 };
 pub use relay_port::{Relay, RelayOwner};
+pub use tandem_rtp_proto::Codec;
 pub use track::{MAX_PLAYOUT_DELAY, TrackPacket, TrackSink};
 pub use voice_sink::VoiceSink;
 pub use webrtc::{Dtls, IceCheck, MediaRoute, dtls_fingerprint};

@@ -351,6 +351,10 @@ impl Media {
         self.shared.router.deliver_lazily(leg, command);
     }
 
+    pub(crate) fn wake(&self, leg: LegId) {
+        self.shared.router.wake(leg);
+    }
+
     fn send(&self, leg: LegId, command: Command) {
         self.shared.router.send_to_leg(leg, command);
     }

@@ -93,6 +93,11 @@ impl<T> Sender<T> {
         Ok(())
     }
 
+    /// Wakes the receiver for the commands that were sent lazily. Takes a system call only if it waits.
+    pub fn wake(&self) {
+        self.wake_receiver(self.0.locked());
+    }
+
     /// Whether the queue is at least half full.
     pub fn is_congested(&self) -> bool {
         self.0.locked().commands.len() >= self.0.bound / 2
@@ -102,6 +107,10 @@ impl<T> Sender<T> {
         if !state.is_closed {
             state.commands.push_back(command);
         }
+        self.wake_receiver(state);
+    }
+
+    fn wake_receiver(&self, mut state: MutexGuard<'_, State<T>>) {
         let needs_waking = std::mem::take(&mut state.needs_waking);
         drop(state);
         if needs_waking {

@@ -76,10 +76,17 @@ impl Router {
         }
     }
 
-    /// Like [`Self::deliver`], for audio that is not needed before the next slot of its leg.
+    /// Like [`Self::deliver`], for audio that can wait for [`Self::wake`] or the next slot.
     pub(crate) fn deliver_lazily(&self, leg: LegId, command: Command) {
         if let Some(shard) = self.locked().shard_by_leg.get(&leg) {
             let _ = self.shards[*shard].try_send_lazily(command);
+        }
+    }
+
+    /// Wakes the shard of a leg for the commands that were delivered lazily.
+    pub(crate) fn wake(&self, leg: LegId) {
+        if let Some(shard) = self.locked().shard_by_leg.get(&leg) {
+            self.shards[*shard].wake();
         }
     }
 

@@ -20,21 +20,31 @@ const HANGOVER_FRAMES: u8 = 10;
 /// until the next mix, and a packet of 60 ms.
 pub const MAX_PLAYOUT_DELAY: Duration = Duration::from_millis(200);
 
-/// An Opus packet of a track.
+/// A packet of a track. The packets of each codec are numbered as one RTP stream, and may have gaps or be out of order.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct TrackPacket {
+    pub codec: Codec,
+    /// The codec in which the track has these samples first. It differs from `codec` in an Opus copy.
+    pub original: Codec,
     pub sequence: u16,
-    /// In units of 1/48,000 s. A gap without a missing sequence number is silence.
+    /// In units of the codec's RTP clock. A gap without a missing sequence number is silence.
     pub timestamp: u32,
     /// The level in dB below full scale, 0 to 127 (RFC 6464).
     pub level_below: u8,
+    /// 10 to 120 ms of audio.
     pub payload: Vec<u8>,
 }
 
 /// Receives the audio of a leg as a track. Called on a media thread; it must not block.
 pub trait TrackSink: Send + Sync + 'static {
-    /// Called for every 20 ms in which the peer is heard.
+    /// Takes a packet in the peer's codec, or its Opus copy.
     fn track_packet(&self, packet: TrackPacket);
+
+    /// Whether a subscriber needs an Opus copy of audio in this codec. Called for every frame.
+    fn needs_opus(&self, original: Codec) -> bool;
+
+    /// Follows a batch of packets, so that their reader is woken once for all.
+    fn flush(&self) {}
 }
 
 /// Encodes the audio of a leg as a track, once for all its subscribers.
@@ -93,11 +103,14 @@ impl TrackEncoder {
         let length = self.encoder.encode(audio, &mut payload);
         self.sequence = self.sequence.wrapping_add(1);
         self.sink.track_packet(TrackPacket {
+            codec: Codec::Opus,
+            original: Codec::Opus,
             sequence: self.sequence,
             timestamp,
             level_below,
             payload: payload[..length].to_vec(),
         });
+        self.sink.flush();
     }
 
     /// Whether the encoder suits a peer's codec.
@@ -125,6 +138,10 @@ mod tests {
     struct Recorder(Mutex<Vec<TrackPacket>>);
 
     impl TrackSink for Recorder {
+        fn needs_opus(&self, _: Codec) -> bool {
+            true
+        }
+
         fn track_packet(&self, packet: TrackPacket) {
             self.0.lock().expect("no panic").push(packet);
         }

@@ -18,7 +18,7 @@ use tandem_model::{
     AgentDispatch, Attributes, BRIDGE_ATTRIBUTE, Hold, ParticipantSid, is_listening,
 };
 use tandem_rooms::{Change, Departure, Join, ParticipantLink, RoomEvent};
-use tandem_rtp_io::{MixId, TrackPacket, TrackSink};
+use tandem_rtp_io::{Codec, MixId, TrackPacket, TrackSink};
 use tandem_telemetry::instruments;
 use tandem_wire::livekit as wire;
 use tokio::sync::mpsc;
@@ -70,8 +70,14 @@ struct AudioSender(mpsc::Sender<TrackPacket>);
 
 impl TrackSink for AudioSender {
     fn track_packet(&self, packet: TrackPacket) {
-        // A media thread must not wait.
-        let _ = self.0.try_send(packet);
+        if packet.codec == Codec::Opus {
+            // A media thread must not wait.
+            let _ = self.0.try_send(packet);
+        }
+    }
+
+    fn needs_opus(&self, _original: Codec) -> bool {
+        true
     }
 }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use futures::StreamExt as _;
 use futures::stream::{self, BoxStream, SelectAll};
-use tandem_rtp_io::TrackPacket;
+use tandem_rtp_io::{Codec, TrackPacket};
 use tokio::sync::mpsc;
 use webrtc::data_channel::{DataChannel, DataChannelEvent};
 use webrtc::media_stream::track_remote::{TrackRemote, TrackRemoteEvent};
@@ -118,6 +118,8 @@ impl Events {
             track: Arc::clone(&id),
             ssrc: received.header.ssrc,
             packet: TrackPacket {
+                codec: Codec::Opus,
+                original: Codec::Opus,
                 sequence: received.header.sequence_number,
                 timestamp: received.header.timestamp,
                 // A mix measures levels itself.

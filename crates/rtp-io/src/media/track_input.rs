@@ -27,7 +27,7 @@ impl TrackInput {
     pub fn push(&self, packet: &TrackPacket) {
         let frame = Frame {
             format: MediaFormat {
-                codec: Codec::Opus,
+                codec: packet.codec,
                 packet_ms: 20,
             },
             kind: Kind::Audio,
@@ -39,6 +39,11 @@ impl TrackInput {
         let at = Instant::now();
         let command = Command::Relayed(self.leg, Box::new(RelayedFrame { frame, at }));
         self.media.deliver_lazily(self.leg, command);
+    }
+
+    /// Wakes the media thread for the queued packets. Without that, they wait for up to 20 ms.
+    pub fn flush(&self) {
+        self.media.wake(self.leg);
     }
 }
 
