@@ -1,7 +1,7 @@
 # Builds the image from the sources: `docker build -f cluster/Dockerfile -t tandem .`
 # It has the same files and settings as the image of cluster/packages/build.
 FROM rust:1.95-bookworm AS build
-RUN apt-get update && apt-get install -y --no-install-recommends busybox-static
+RUN apt-get update && apt-get install -y --no-install-recommends busybox-static cmake
 WORKDIR /src
 COPY . .
 RUN cluster/packages/static-binary /tandem --release

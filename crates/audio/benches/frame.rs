@@ -7,8 +7,8 @@ use std::time::Instant;
 
 use tandem_audio::tone::Sine;
 use tandem_audio::{
-    Decoder, Downsampler, EDGE_FRAME, Encoder, Mix, NoiseSuppressor, ROOM_FRAME, ROOM_RATE,
-    Upsampler,
+    Decoder, Downsampler, EDGE_FRAME, Encoder, Mix, NoiseSuppressor, PcmFrame, ROOM_FRAME,
+    ROOM_RATE, Upsampler,
 };
 use tandem_rtp_proto::Codec;
 
@@ -31,7 +31,7 @@ fn main() {
 
 fn suppress() {
     let mut suppressor = NoiseSuppressor::new();
-    let mut room = [0; ROOM_FRAME];
+    let mut room = PcmFrame::silence(ROOM_RATE);
     Sine::new(440.0, ROOM_RATE, 8_000).fill(&mut room);
     show("noise suppression", || {
         suppressor.process(black_box(&mut room));
@@ -79,14 +79,12 @@ fn code(codec: Codec) {
 fn mix() {
     let mut voice = [0; ROOM_FRAME];
     Sine::new(440.0, ROOM_RATE, 8_000).fill(&mut voice);
-    let mut heard = [0; ROOM_FRAME];
     let mut mix = Mix::default();
     show("mix of two", || {
-        mix.clear();
+        mix.begin(ROOM_RATE);
         mix.add(black_box(&voice));
         mix.add(black_box(&voice));
-        mix.minus(Some(&voice), &mut heard);
-        black_box(&heard);
+        black_box(mix.minus(Some(&voice)));
     });
 }
 

@@ -7,11 +7,13 @@ use tandem_rtp_proto::{Codec, Part};
 
 use crate::EDGE_FRAME;
 use crate::conceal::Concealer;
+use crate::frame::frame_len;
 use crate::opus::{self, PacketDecoder};
 
 /// Decodes the payloads of one stream and conceals lost ones.
 pub struct Decoder {
     codec: Codec,
+    sample_rate: u32,
     state: DecoderState,
     /// None for Opus, which has its own concealment, and for [`Decoder::without_concealment`].
     concealer: Option<Concealer>,
@@ -43,16 +45,34 @@ impl Decoder {
     #[must_use]
     pub fn without_concealment(codec: Codec) -> Self {
         let state = match codec {
-            Codec::Opus => DecoderState::Opus(Box::new(PacketDecoder::new())),
+            Codec::Opus => DecoderState::Opus(Box::new(PacketDecoder::new(codec.sample_rate()))),
             Codec::Pcmu => DecoderState::Pcmu(PcmuDecoder::new()),
             Codec::Pcma => DecoderState::Pcma(PcmaDecoder::new()),
             Codec::G722 => DecoderState::G722(Box::new(G722Decoder::new())),
         };
         Self {
             codec,
+            sample_rate: codec.sample_rate(),
             state,
             concealer: None,
         }
+    }
+
+    /// An Opus decoder at 8,000, 16,000 or 48,000 Hz. A lower rate takes less time, and saves the resampler.
+    #[must_use]
+    pub fn opus(sample_rate: u32) -> Self {
+        Self {
+            codec: Codec::Opus,
+            sample_rate,
+            state: DecoderState::Opus(Box::new(PacketDecoder::new(sample_rate))),
+            concealer: None,
+        }
+    }
+
+    /// The rate of the decoded audio, in hertz.
+    #[must_use]
+    pub fn sample_rate(&self) -> u32 {
+        self.sample_rate
     }
 
     #[must_use]
@@ -60,9 +80,9 @@ impl Decoder {
         self.codec
     }
 
-    /// Decodes 20 ms and returns [`Codec::frame_samples`] samples. For Opus, `payload` is a whole packet.
+    /// Decodes 20 ms at [`Self::sample_rate`]. For Opus, `payload` is a whole packet.
     pub fn decode<'a>(&mut self, payload: &[u8], samples: &'a mut [i16; EDGE_FRAME]) -> &'a [i16] {
-        let count = self.codec.frame_samples();
+        let count = frame_len(self.sample_rate);
         let decoded = match &mut self.state {
             DecoderState::Opus(decoder) => {
                 decoder.decode(payload, &mut samples[..count]);
@@ -87,7 +107,7 @@ impl Decoder {
         parts: &[Part; 2],
         samples: &'a mut [i16; EDGE_FRAME],
     ) -> &'a [i16] {
-        let frame = &mut samples[..self.codec.frame_samples()];
+        let frame = &mut samples[..frame_len(self.sample_rate)];
         if let DecoderState::Opus(decoder) = &mut self.state {
             decoder.assemble(parts, frame);
         }
@@ -114,7 +134,7 @@ impl Decoder {
         follower: Option<&[u8]>,
         samples: &'a mut [i16; EDGE_FRAME],
     ) -> &'a [i16] {
-        let frame = &mut samples[..self.codec.frame_samples()];
+        let frame = &mut samples[..frame_len(self.sample_rate)];
         match (&mut self.state, &mut self.concealer) {
             (DecoderState::Opus(decoder), _) => decoder.conceal(follower, frame),
             (_, Some(concealer)) => concealer.conceal(frame),

@@ -1,12 +1,14 @@
 //! Audio processing: codecs, resampling, mixing, tones and spoken prompts. No I/O.
 //!
-//! Samples are 16-bit mono. Rooms mix at 48 kHz; each leg converts to and from the rate of its codec. RTP itself is in
+//! Samples are 16-bit mono. A room mixes at the rate of its phones, or at 48 kHz if they differ. RTP itself is in
 //! `tandem-rtp-proto`. Read [`Decoder`] and [`Mix`] first.
 
 mod codec;
 mod comfort;
 mod conceal;
+mod convert;
 mod detect;
+mod frame;
 mod level;
 mod low_pass;
 mod mix;
@@ -20,7 +22,9 @@ pub mod tone;
 
 pub use codec::{Decoder, Encoder};
 pub use comfort::ComfortNoise;
+pub use convert::{RateConverter, Resampler};
 pub use detect::DtmfDetector;
+pub use frame::PcmFrame;
 pub use level::{LevelMeter, level_below};
 pub use mix::Mix;
 pub use noise::NoiseSuppressor;
@@ -30,9 +34,9 @@ pub use resample::{Downsampler, Upsampler};
 pub use signal::{Ringback, Signal, SignalTone};
 pub use sound::{Sound, WavError};
 
-/// Sample rate of a room's mix, in hertz.
+/// The highest sample rate of a room's mix, in hertz.
 pub const ROOM_RATE: u32 = 48_000;
-/// Samples in 20 ms of a room's mix.
+/// Samples in 20 ms at [`ROOM_RATE`].
 pub const ROOM_FRAME: usize = 960;
 /// The most samples that 20 ms of any codec have (Opus).
 pub const EDGE_FRAME: usize = 960;

@@ -1,10 +1,15 @@
 use nnnoiseless::DenoiseState;
 
-use crate::ROOM_FRAME;
 use crate::resample::rounded;
+use crate::{PcmFrame, ROOM_RATE, RateConverter};
 
-/// Removes background noise from one speaker's audio with RNNoise, a recurrent neural network. Adds a delay of 10 ms.
-pub struct NoiseSuppressor(Box<DenoiseState<'static>>);
+/// Removes background noise from one speaker's audio with RNNoise, a recurrent neural network. Adds a delay of 10 ms, and
+/// below 48 kHz that of two resamplers.
+pub struct NoiseSuppressor {
+    network: Box<DenoiseState<'static>>,
+    up: RateConverter,
+    down: RateConverter,
+}
 
 impl Default for NoiseSuppressor {
     fn default() -> Self {
@@ -16,11 +21,23 @@ impl NoiseSuppressor {
     /// A suppressor at the start of a stream.
     #[must_use]
     pub fn new() -> Self {
-        Self(DenoiseState::new())
+        Self {
+            network: DenoiseState::new(),
+            up: RateConverter::default(),
+            down: RateConverter::default(),
+        }
     }
 
-    /// Filters 20 ms in place, at [`ROOM_RATE`](crate::ROOM_RATE).
-    pub fn process(&mut self, room: &mut [i16; ROOM_FRAME]) {
+    /// Filters 20 ms in place, at any rate.
+    pub fn process(&mut self, frame: &mut PcmFrame) {
+        let rate = frame.rate();
+        // The network is trained for 48 kHz only.
+        self.up.convert(frame, ROOM_RATE);
+        self.filter(frame);
+        self.down.convert(frame, rate);
+    }
+
+    fn filter(&mut self, room: &mut [i16]) {
         let mut noisy = [0.0; DenoiseState::FRAME_SIZE];
         let mut clean = [0.0; DenoiseState::FRAME_SIZE];
         // RNNoise works on frames of 10 ms.
@@ -28,7 +45,7 @@ impl NoiseSuppressor {
             for (sample, from) in noisy.iter_mut().zip(half.iter()) {
                 *sample = f32::from(*from);
             }
-            self.0.process_frame(&mut clean, &noisy);
+            self.network.process_frame(&mut clean, &noisy);
             for (sample, from) in half.iter_mut().zip(clean) {
                 *sample = rounded(from);
             }
@@ -39,7 +56,7 @@ impl NoiseSuppressor {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Prompt, Upsampler};
+    use crate::Prompt;
 
     fn power(samples: &[i16]) -> f64 {
         let sum: f64 = samples.iter().map(|one| f64::from(*one).powi(2)).sum();
@@ -58,7 +75,6 @@ mod tests {
 
     #[test]
     fn noise_is_removed_and_speech_kept() {
-        let mut up = Upsampler::new(Prompt::RATE);
         let mut suppressor = NoiseSuppressor::new();
         let mut state = 1;
         let mut spoken = Vec::new();
@@ -66,16 +82,14 @@ mod tests {
         let mut hissed = 0.0;
         let mut left = 0.0;
         for _ in 0..150 {
-            let mut room = [0; ROOM_FRAME];
             let samples: Vec<i16> = (0..320).map(|_| hiss(&mut state)).collect();
-            up.process(&samples, &mut room);
+            let mut room = PcmFrame::from(&samples[..]);
             hissed = power(&room);
             suppressor.process(&mut room);
             left = power(&room);
         }
         for samples in Prompt::EnterPin.samples().chunks_exact(320) {
-            let mut room = [0; ROOM_FRAME];
-            up.process(samples, &mut room);
+            let mut room = PcmFrame::from(samples);
             spoken.extend_from_slice(&room);
             suppressor.process(&mut room);
             kept.extend_from_slice(&room);

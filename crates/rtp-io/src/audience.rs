@@ -1,4 +1,4 @@
-use tandem_audio::{Mix, ROOM_FRAME, level_below};
+use tandem_audio::{Mix, level_below};
 
 use crate::input::Payload;
 use crate::transcoder::Transcoder;
@@ -30,7 +30,7 @@ struct Group {
 
 impl Audience {
     /// Counts a phone for the next frame. `voice` is its part of the mix.
-    pub(crate) fn add(&mut self, phone: &mut Transcoder, voice: Option<&[i16; ROOM_FRAME]>) {
+    pub(crate) fn add(&mut self, phone: &mut Transcoder, voice: Option<&[i16]>) {
         phone.quiet_frames = if voice.is_none_or(|voice| level_below(voice) >= QUIET_BELOW) {
             phone.quiet_frames.saturating_add(1)
         } else {
@@ -59,9 +59,7 @@ impl Audience {
             if group.phones < MIN_PHONES || !group.has_listener {
                 group.frames = 0;
             } else if mix.voices() > 0 {
-                let mut all = [0; ROOM_FRAME];
-                mix.minus(None, &mut all);
-                let payload = group.encoder.encode_for_peer(&all);
+                let payload = group.encoder.encode_for_peer(mix.minus(None));
                 group.frames = group.frames.saturating_add(1);
                 group.payload = (group.frames > WARM_UP_FRAMES).then_some(payload);
             }
@@ -92,7 +90,7 @@ fn is_listener(phone: &Transcoder) -> bool {
 #[cfg(test)]
 mod tests {
     use tandem_audio::tone::Sine;
-    use tandem_audio::{Decoder, EDGE_FRAME, ROOM_RATE};
+    use tandem_audio::{Decoder, EDGE_FRAME, PcmFrame, ROOM_RATE};
     use tandem_rtp_proto::Codec;
     use tandem_rtp_proto::sdp::OpusPreferences;
 
@@ -106,18 +104,18 @@ mod tests {
             let mut audience = Audience::default();
             let mut decoder = Decoder::new(codec);
             let mut sine = Sine::new(440.0, ROOM_RATE, 8000);
-            let mut voice = [0; ROOM_FRAME];
+            let mut voice = PcmFrame::silence(ROOM_RATE);
             for frame in 1..140 {
                 let mut mix = Mix::default();
                 sine.fill(&mut voice);
                 mix.add(&voice);
                 for (phone, speaks) in phones.iter_mut().zip([frame == 130, true, false]) {
-                    audience.add(phone, speaks.then_some(&voice));
+                    audience.add(phone, speaks.then_some(&*voice));
                 }
                 audience.encode(&mix);
                 let common = audience.payload_for(&mut phones[0]);
                 assert_eq!(common.is_some(), (110..130).contains(&frame), "{frame}");
-                let payload = common.unwrap_or_else(|| phones[0].encode_for_peer(&voice));
+                let payload = common.unwrap_or_else(|| phones[0].encode_for_peer(voice.clone()));
                 let level = level_below(decoder.decode(&payload, &mut [0; EDGE_FRAME]));
                 assert!(
                     frame < 10 || level.abs_diff(level_below(&voice)) <= 6,

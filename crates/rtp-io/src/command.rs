@@ -43,7 +43,7 @@ pub(crate) enum Command {
     Deafen(LegId, bool),
     /// Leave these legs out of the mix for the peer, and no others.
     SetUnheard(LegId, Box<[LegId]>),
-    /// Also encode the peer's audio as a track, or stop that.
+    /// Also send the peer's audio as a track, or stop that.
     SetTrack(LegId, Option<Arc<dyn TrackSink>>),
     Record(LegId, Weak<dyn VoiceSink>),
     Close(LegId),

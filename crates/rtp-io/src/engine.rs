@@ -1,6 +1,7 @@
 //! The loop of a media thread. A *leg* is the audio of one call, a *mix* is the legs of one room, and a *shard* is the
 //! legs of one thread. Each frame of 20 ms has four *slots* of 5 ms, and each leg is processed in one of them.
 
+mod arrival;
 mod idle;
 mod pause;
 mod receive;
@@ -27,7 +28,6 @@ use crate::dropped::DropReason;
 use crate::event::{MediaEvent, MediaEvents};
 use crate::handover::Handover;
 use crate::id::{LegId, MixId};
-use crate::input::InputFrame;
 use crate::leg::{Leg, Place, Work};
 use crate::mixer::Mixer;
 use crate::ntp::ntp_now;
@@ -67,6 +67,8 @@ pub(crate) struct Engine {
     shared_ports: Vec<Arc<SharedPort>>,
     received: ReceiveBatch,
     unsent: SendBatch,
+    /// Legs whose tracks may have got packets since the last flush, as indexes into `legs`.
+    fed_tracks: Vec<usize>,
     /// Boxed, so that an empty slot is small and moving a leg copies only a pointer.
     legs: Vec<Option<Box<Leg>>>,
     /// Indexes of the empty entries of `legs`.
@@ -124,6 +126,7 @@ impl Engine {
             shared_ports: Vec::new(),
             received: ReceiveBatch::default(),
             unsent: SendBatch::default(),
+            fed_tracks: Vec::new(),
             legs: Vec::new(),
             free: Vec::new(),
             index_by_leg: HashMap::default(),
@@ -144,7 +147,7 @@ impl Engine {
         let mut slot = 0;
         loop {
             slot = self.skip_empty_slots(slot, &mut clock, &mut ready);
-            std::thread::sleep(clock.wait(Instant::now()));
+            self.rest_until_slot(&clock);
             // The delay is read before the tick, which moves the schedule on.
             let began = Instant::now();
             let behind = clock.behind(began);
@@ -155,9 +158,10 @@ impl Engine {
                 return self.close_all();
             }
             self.read(&mut ready, tick.is_punctual);
+            self.flush();
             // With the scheduled time, not the real one: a late thread then takes the same frames as a punctual one.
             self.run_slot(slot, tick.due);
-            self.unsent.flush();
+            self.flush();
             self.sweep(began);
             self.count(tick, began);
             slot = (slot + 1) % SLOTS;
@@ -215,8 +219,12 @@ impl Engine {
         counters
             .stalls
             .fetch_add(tick.is_stall.into(), Ordering::Relaxed);
+        self.count_busy(began);
+    }
+
+    fn count_busy(&self, began: Instant) {
         let busy = u64::try_from(began.elapsed().as_micros()).unwrap_or(u64::MAX);
-        counters.busy_us.fetch_add(busy, Ordering::Relaxed);
+        self.counters.busy_us.fetch_add(busy, Ordering::Relaxed);
     }
 
     fn take_commands(&mut self, now: Instant) {
@@ -242,9 +250,7 @@ impl Engine {
             }
             Command::OpenRelayed(leg, begin) => self.begin(Leg::relayed(leg, *begin, now)),
             Command::Attach(leg, end) => self.attach(leg, *end, now),
-            Command::Relayed(leg, arrived) => {
-                self.with(leg, |leg| leg.receive_relayed(&arrived, now));
-            }
+            Command::Relayed(leg, arrived) => self.receive_relayed(leg, &arrived, now),
             Command::Datagram(leg, datagram) => self.receive_datagram(leg, *datagram, now),
             Command::Read(port) => self.poll_shared(port),
             Command::Early(leg) => self.with(leg, Leg::start_early),
@@ -487,17 +493,15 @@ impl Engine {
     }
 
     fn run_mix(&mut self, members: &[usize], now: Instant) {
-        // A track is encoded from decoded audio, so a leg with one needs the mixer even when it is alone.
         if let [only] = *members
             && let Some(leg) = self.legs[only].as_mut()
-            && !leg.has_track()
         {
-            return self.mixer.solo(leg, now);
+            return self.mixer.run(&mut [leg], now);
         }
         if let [one, other] = *members
             && let Ok([Some(one), Some(other)]) = self.legs.get_disjoint_mut([one, other])
         {
-            return self.mixer.pair([one, other], now);
+            return self.mixer.run(&mut [one, other], now);
         }
         // `get_disjoint_mut` needs a constant number of indexes. Sorted ones can be split off the slice one by one.
         let mut members = members.to_vec();
@@ -514,8 +518,7 @@ impl Engine {
             rest = tail;
             offset = index + 1;
         }
-        let inputs: Vec<InputFrame> = legs.iter_mut().map(|leg| leg.next_frame(now)).collect();
-        self.mixer.room(&mut legs, &inputs, now);
+        self.mixer.run(&mut legs, now);
         // Mixing takes long, and finished packets must not wait for further rooms.
         self.unsent.flush();
     }
@@ -544,6 +547,10 @@ impl Engine {
         let has_sent_report = leg.report(ntp, now);
         if has_sent_report {
             self.reporting.push(leg.id());
+        }
+        if let Some(track) = leg.track_mut() {
+            track.tick();
+            self.fed_tracks.push(index);
         }
         leg.forks_mut().tick(now);
         self.unreported += leg.take_stats_delta();

@@ -1,7 +1,6 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use tandem_audio::ROOM_FRAME;
 use tandem_rtp_proto::sdp::{AudioStream, OpusPreferences};
 use tandem_rtp_proto::{Codec, RtpPacket};
 
@@ -89,9 +88,8 @@ impl Fork {
         if self.decoder.codec() == self.encoder.codec() {
             return self.decoder.forward(&input);
         }
-        let mut samples = [0; ROOM_FRAME];
-        let has_audio = self.decoder.decode_for_room(&input, &mut samples);
-        has_audio.then(|| self.encoder.encode_for_peer(&samples))
+        let voice = self.decoder.decode(&input, self.encoder.rate())?;
+        Some(self.encoder.encode_for_peer(voice))
     }
 }
 

@@ -75,6 +75,11 @@ impl Handover {
         let _ = self.shards[to].try_send(command);
     }
 
+    /// Wakes the shards that have been delivered packets.
+    pub(crate) fn wake(&self) {
+        self.shards.iter().for_each(Sender::wake);
+    }
+
     /// Sends commands until a queue is full.
     pub(crate) fn flush(&mut self) {
         while let Some((to, command)) = self.unsent.pop_front() {

@@ -1,7 +1,8 @@
 use std::ops::Deref;
 use std::sync::Arc;
+use std::time::Instant;
 
-use tandem_audio::EDGE_FRAME;
+use tandem_audio::{EDGE_FRAME, PcmFrame};
 use tandem_rtp_proto::{Codec, Frame, Part};
 
 /// 20 ms of audio from a peer, as received.
@@ -17,6 +18,13 @@ pub(crate) enum InputFrame {
     Nothing,
 }
 
+impl InputFrame {
+    /// Whether an Opus sender announces a pause with it: such a packet has two octets at most (RFC 6716 §2.1.9, §3.2.1).
+    pub(crate) fn is_dtx(&self) -> bool {
+        matches!(self, Self::Parts(parts) if parts[1].octets.len() <= 2)
+    }
+}
+
 impl From<Frame<'_>> for InputFrame {
     fn from(frame: Frame<'_>) -> Self {
         match frame {
@@ -27,6 +35,15 @@ impl From<Frame<'_>> for InputFrame {
             Frame::Empty => Self::Nothing,
         }
     }
+}
+
+/// 20 ms of audio from a peer, decoded.
+pub(crate) struct Voice {
+    pub(crate) frame: PcmFrame,
+    /// In dB below full scale.
+    pub(crate) level_below: u8,
+    /// Advances by exactly 20 ms while the peer is heard.
+    pub(crate) at: Instant,
 }
 
 /// 20 ms of encoded audio for a peer. Only Opus payloads vary in length.

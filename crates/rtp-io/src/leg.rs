@@ -1,4 +1,5 @@
 mod clock;
+mod direct;
 mod forwarding;
 mod mixing;
 mod prefetch;
@@ -14,6 +15,7 @@ use tandem_rtp_proto::sdp::{AudioStream, Direction, OpusPreferences, PayloadType
 use tandem_rtp_proto::{Codec, DialString, DtmfSender, Signalling, SourceLatch, rtcp};
 
 use self::clock::Clock;
+use self::direct::{DirectSpeaker, Lead};
 use self::mixing::Unheard;
 use crate::batch::SendBatch;
 use crate::config::{LegConfig, MediaConfig};
@@ -31,7 +33,7 @@ use crate::sent_audio::SentAudio;
 use crate::shared_port::Claim;
 use crate::sockets::LegSockets;
 use crate::stats::{LegStats, StatsDelta};
-use crate::track::TrackEncoder;
+use crate::track::TrackOutput;
 use crate::transcoder::Transcoder;
 
 pub(crate) use self::prefetch::Work;
@@ -78,8 +80,11 @@ pub(crate) struct Leg {
     sockets: Option<LegSockets>,
     /// The connection to another node, if the leg is relayed.
     relay: Option<Box<RelayLink>>,
-    /// Encodes the peer's audio for WebRTC participants, if there are any.
-    track: Option<Box<TrackEncoder>>,
+    /// Sends the peer's audio to WebRTC participants, if there are any.
+    track: Option<Box<TrackOutput>>,
+    /// `None` while the peer's frames are taken every 20 ms, and not as they arrive.
+    direct: Option<Box<DirectSpeaker>>,
+    lead: Lead,
     forks: Forks,
     stream: AudioStream,
     /// SRTP state, if the call is encrypted.
@@ -165,6 +170,8 @@ impl Leg {
             sockets: Some(LegSockets::new(reservation)),
             relay: None,
             track: None,
+            direct: None,
+            lead: Lead::default(),
             forks: Forks::default(),
             stream,
             secure: stream.srtp.map(Security::sdes),
@@ -209,6 +216,8 @@ impl Leg {
             sockets: None,
             relay: Some(Box::new(RelayLink::new(begin.end, Some(begin.events), now))),
             track: None,
+            direct: None,
+            lead: Lead::default(),
             forks: Forks::default(),
             stream,
             secure: None,
@@ -247,6 +256,9 @@ impl Leg {
 
     /// Returns the former place.
     pub(crate) fn replace_place(&mut self, place: Place) -> Place {
+        if place != self.place {
+            self.end_direct();
+        }
         std::mem::replace(&mut self.place, place)
     }
 
@@ -376,13 +388,6 @@ impl Leg {
         if !self.transcoder.is_for(stream.codec, stream.opus) {
             self.transcoder.change(stream.codec, stream.opus);
         }
-        if let Some(track) = self
-            .track
-            .as_mut()
-            .filter(|track| !track.is_for(stream.codec))
-        {
-            **track = TrackEncoder::new(track.sink(), stream.codec);
-        }
         if stream.codec != self.stream.codec {
             self.inband_dtmf = self
                 .inband_dtmf
@@ -422,8 +427,9 @@ impl Leg {
         if std::mem::take(&mut self.has_prompted) {
             return;
         }
-        if let Some(payload) = payload {
-            self.note_room_audio(payload);
+        match payload {
+            Some(payload) => self.note_room_audio(payload),
+            None => self.transcoder.record_silence(),
         }
         self.transmit(payload);
     }

@@ -5,11 +5,13 @@
 //! `tandem-rtp-proto` and `tandem-audio` contain the parts without I/O. Read [`Media`] first.
 
 mod activity;
+mod allowance;
 mod audience;
 mod batch;
 mod command;
 mod config;
 mod counters;
+mod direct;
 mod dropped;
 mod engine;
 mod event;
@@ -43,6 +45,7 @@ mod stats;
 mod tick_clock;
 mod track;
 mod transcoder;
+mod voice_clock;
 mod voice_sink;
 mod webrtc;
 

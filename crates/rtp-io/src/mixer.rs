@@ -1,10 +1,11 @@
 use std::collections::HashMap;
 use std::time::Instant;
 
-use tandem_audio::{Mix, ROOM_FRAME};
+use tandem_audio::{Mix, PcmFrame, ROOM_RATE};
 
 use crate::MixId;
 use crate::audience::{Audience, MIN_PHONES};
+use crate::direct::{self, Ends};
 use crate::input::InputFrame;
 use crate::leg::{Leg, Place};
 
@@ -13,7 +14,38 @@ use crate::leg::{Leg, Place};
 pub(crate) struct Mixer {
     mix: Mix,
     audiences: HashMap<MixId, Audience>,
-    voices: Vec<Option<[i16; ROOM_FRAME]>>,
+    voices: Vec<Option<PcmFrame>>,
+}
+
+/// How the legs of a mix hear each other.
+#[derive(Clone, Copy)]
+enum Way {
+    /// The only leg has no listener and no track.
+    Solo,
+    /// Two phones with the same codec get each other's payloads, which keeps their quality.
+    Forward,
+    /// No phone has more than one speaker, so frames are sent as they arrive.
+    Direct(Ends),
+    Mix,
+}
+
+impl Way {
+    fn of(legs: &[&mut Leg], now: Instant) -> Self {
+        match legs {
+            [only] if !only.has_track() => Self::Solo,
+            [one, other] if one.can_forward_with(other) => Self::Forward,
+            _ => Ends::among(legs, now).map_or(Self::Mix, Self::Direct),
+        }
+    }
+}
+
+/// The rate of a mix, in hertz: that of its phones if they agree, so that none of them needs a resampler.
+fn mix_rate(legs: &[&mut Leg]) -> u32 {
+    let phones = legs.iter().filter(|leg| leg.hears_mix());
+    let mut rates = phones.map(|leg| leg.transcoder().rate());
+    let first = rates.next();
+    let common = first.filter(|first| rates.all(|rate| rate == *first));
+    common.unwrap_or(ROOM_RATE)
 }
 
 impl Mixer {
@@ -38,30 +70,40 @@ impl Mixer {
         }
     }
 
-    /// Connects two legs.
-    ///
-    /// Payloads of the same codec are forwarded without decoding, which keeps their quality.
-    pub(crate) fn pair(&mut self, legs: [&mut Leg; 2], now: Instant) {
-        let [one, other] = legs;
-        if !one.can_forward_with(other) {
-            let inputs = [one.next_frame(now), other.next_frame(now)];
-            return self.room(&mut [one, other], &inputs, now);
+    /// Processes 20 ms of the legs of a mix, in the cheapest way that suits them.
+    pub(crate) fn run(&mut self, legs: &mut [&mut Leg], now: Instant) {
+        let way = Way::of(legs, now);
+        if let Way::Direct(ends) = way {
+            return direct::run(legs, ends, mix_rate(legs), now);
         }
-        one.forward_to(other, now);
-        other.forward_to(one, now);
+        let is_refilling = direct::wind_down(legs, now);
+        if is_refilling {
+            return;
+        }
+        match (way, legs) {
+            (Way::Solo, [only]) => self.solo(only, now),
+            (Way::Forward, [one, other]) => {
+                one.forward_to(other, now);
+                other.forward_to(one, now);
+            }
+            (_, legs) => {
+                let inputs: Vec<_> = legs.iter_mut().map(|leg| leg.next_frame(now)).collect();
+                self.room(legs, &inputs, now);
+            }
+        }
     }
 
     /// Sends each leg the audio of all others, and its own if it hears its echo.
     pub(crate) fn room(&mut self, legs: &mut [&mut Leg], inputs: &[InputFrame], now: Instant) {
-        self.mix.clear();
+        let rate = mix_rate(legs);
+        self.mix.begin(rate);
         self.voices.clear();
         for (leg, input) in legs.iter_mut().zip(inputs) {
-            let mut voice = [0; ROOM_FRAME];
-            let speaks = leg.decode_voice(input, &mut voice, now);
-            if speaks {
-                self.mix.add(&voice);
+            let voice = leg.decode_voice(input, rate, now);
+            if let Some(voice) = &voice {
+                self.mix.add(voice);
             }
-            self.voices.push(speaks.then_some(voice));
+            self.voices.push(voice);
         }
         self.send_mix(legs);
         // These come last, because each of them overwrites the common mix.
@@ -79,7 +121,7 @@ impl Mixer {
         if listener.transcoder().is_prompting() {
             return;
         }
-        self.mix.clear();
+        self.mix.begin(self.mix.rate());
         for (other, voice) in legs.iter().zip(&self.voices) {
             if let Some(voice) = voice
                 && other.id() != listener.id()
@@ -92,9 +134,8 @@ impl Mixer {
         if self.mix.voices() == 0 || listener.is_deaf() {
             return listener.send_frame(None);
         }
-        let mut hears = [0; ROOM_FRAME];
-        self.mix.minus(None, &mut hears);
-        let payload = listener.transcoder_mut().encode_for_peer(&hears);
+        let heard = self.mix.minus(None);
+        let payload = listener.transcoder_mut().encode_for_peer(heard);
         listener.send_frame(Some(&payload));
     }
 
@@ -111,7 +152,7 @@ impl Mixer {
             audience = self.audiences.entry(mix).or_default();
             for (leg, own) in legs.iter_mut().zip(&self.voices) {
                 if leg.hears_mix() && leg.unheard().is_none() {
-                    audience.add(leg.transcoder_mut(), own.as_ref());
+                    audience.add(leg.transcoder_mut(), own.as_deref());
                 }
             }
             audience.encode(&self.mix);
@@ -122,7 +163,7 @@ impl Mixer {
                 continue;
             }
             // In the echo room, the peer's own voice stays in its mix.
-            let own = own.as_ref().filter(|_| leg.place() != Place::Echo);
+            let own = own.as_deref().filter(|_| leg.place() != Place::Echo);
             let others = self.mix.voices() - usize::from(own.is_some());
             if others == 0 || leg.is_deaf() {
                 leg.send_frame(None);
@@ -130,11 +171,7 @@ impl Mixer {
             }
             let payload = audience
                 .payload_for(leg.transcoder_mut())
-                .unwrap_or_else(|| {
-                    let mut hears = [0; ROOM_FRAME];
-                    self.mix.minus(own, &mut hears);
-                    leg.transcoder_mut().encode_for_peer(&hears)
-                });
+                .unwrap_or_else(|| leg.transcoder_mut().encode_for_peer(self.mix.minus(own)));
             leg.send_frame(Some(&payload));
         }
     }

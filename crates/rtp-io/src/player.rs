@@ -1,6 +1,6 @@
 use std::collections::VecDeque;
 
-use tandem_audio::{Prompt, ROOM_FRAME, Sound, Upsampler};
+use tandem_audio::{PcmFrame, Prompt, Sound};
 
 /// Clips that may be queued; a call needs four at most.
 pub(crate) const PROMPT_BOUND: usize = 8;
@@ -22,25 +22,13 @@ pub(crate) enum Clip {
 }
 
 /// Plays the clips and the music of one leg. Clips interrupt the music.
+#[derive(Default)]
 pub(crate) struct Player {
     clips: VecDeque<Clip>,
     /// Played samples of the first clip.
     clip_position: usize,
     music: Option<Music>,
     music_position: usize,
-    upsampler: Upsampler,
-}
-
-impl Default for Player {
-    fn default() -> Self {
-        Self {
-            clips: VecDeque::new(),
-            clip_position: 0,
-            music: None,
-            music_position: 0,
-            upsampler: Upsampler::new(Sound::RATE),
-        }
-    }
 }
 
 impl Player {
@@ -59,8 +47,8 @@ impl Player {
         self.clips.is_empty() && self.music.is_none()
     }
 
-    /// Writes the next 20 ms. Returns the prompt that ends with them.
-    pub(crate) fn fill(&mut self, room: &mut [i16; ROOM_FRAME]) -> Option<Prompt> {
+    /// The next 20 ms at [`Sound::RATE`], and the prompt that ends with them.
+    pub(crate) fn next_frame(&mut self) -> (PcmFrame, Option<Prompt>) {
         let mut frame = [0; SOUND_FRAME];
         let mut ended = None;
         if let Some(clip) = self.clips.front() {
@@ -78,8 +66,7 @@ impl Player {
                 music.intro = None;
             }
         }
-        self.upsampler.process(&frame, room);
-        ended
+        (PcmFrame::from(&frame[..]), ended)
     }
 }
 
@@ -115,11 +102,7 @@ mod tests {
             repeated: sound(3),
         }));
         player.queue(Clip::Sound(sound(1)));
-        let levels = std::array::from_fn(|_| {
-            let mut room = [0; ROOM_FRAME];
-            player.fill(&mut room);
-            (room[ROOM_FRAME / 2] + 500) / 1_000
-        });
+        let levels = std::array::from_fn(|_| player.next_frame().0[0] / 1_000);
         assert_eq!(levels, [1, 2, 3, 3]);
     }
 }

@@ -25,12 +25,16 @@ struct Queue<T> {
     bound: usize,
     state: Mutex<State<T>>,
     has_room: Condvar,
+    woken: Condvar,
     waker: EventFd,
 }
 
 struct State<T> {
     commands: VecDeque<T>,
     needs_waking: bool,
+    is_resting: bool,
+    /// [`Sender::wake`] was called for commands that are still in the queue.
+    is_urgent: bool,
     is_closed: bool,
 }
 
@@ -44,9 +48,12 @@ pub fn bounded<T>(bound: usize) -> io::Result<(Sender<T>, Receiver<T>)> {
         state: Mutex::new(State {
             commands: VecDeque::new(),
             needs_waking: false,
+            is_resting: false,
+            is_urgent: false,
             is_closed: false,
         }),
         has_room: Condvar::new(),
+        woken: Condvar::new(),
         waker: EventFd::from_flags(EfdFlags::EFD_CLOEXEC | EfdFlags::EFD_NONBLOCK)?,
     });
     let taken = VecDeque::new();
@@ -93,9 +100,18 @@ impl<T> Sender<T> {
         Ok(())
     }
 
-    /// Wakes the receiver for the commands that were sent lazily. Takes a system call only if it waits.
+    /// Wakes the receiver for the queued commands, also from [`Receiver::rest`]. Takes a system call only if it waits.
     pub fn wake(&self) {
-        self.wake_receiver(self.0.locked());
+        let mut state = self.0.locked();
+        if state.commands.is_empty() {
+            return;
+        }
+        state.is_urgent = true;
+        let is_resting = std::mem::take(&mut state.is_resting);
+        self.wake_receiver(state);
+        if is_resting {
+            self.0.woken.notify_one();
+        }
     }
 
     /// Whether the queue is at least half full.
@@ -124,13 +140,28 @@ impl<T> Receiver<T> {
     /// Takes the oldest command without waiting.
     pub fn try_recv(&mut self) -> Option<T> {
         if self.taken.is_empty() {
-            std::mem::swap(&mut self.taken, &mut self.queue.locked().commands);
+            let mut state = self.queue.locked();
+            std::mem::swap(&mut self.taken, &mut state.commands);
+            state.is_urgent = false;
+            drop(state);
             // Senders wait only at a full queue, so the notification is saved otherwise.
             if self.taken.len() >= self.queue.bound {
                 self.queue.has_room.notify_all();
             }
         }
         self.taken.pop_front()
+    }
+
+    /// Sleeps for `time`, and returns `true` if [`Sender::wake`] has ended that early. Other commands wait, which saves
+    /// their senders a system call.
+    pub fn rest(&self, time: Duration) -> bool {
+        let mut state = self.queue.locked();
+        state.is_resting = true;
+        let woken = &self.queue.woken;
+        let waited = woken.wait_timeout_while(state, time, |state| !state.is_urgent);
+        let (mut state, _) = waited.unwrap_or_else(PoisonError::into_inner);
+        state.is_resting = false;
+        std::mem::take(&mut state.is_urgent)
     }
 
     /// Waits until there is a command, the socket is readable or the timeout has passed. May return earlier.
@@ -243,5 +274,15 @@ mod tests {
         }
         assert!(numbers().eq(received));
         thread.join().expect("no panic");
+    }
+
+    #[test]
+    fn only_wake_ends_a_rest() {
+        let (sender, receiver) = bounded(8).unwrap();
+        sender.send(1);
+        assert!(!receiver.rest(Duration::from_millis(1)));
+        let waker = std::thread::spawn(move || sender.wake());
+        assert!(receiver.rest(Duration::from_secs(60)));
+        waker.join().unwrap();
     }
 }

@@ -5,6 +5,7 @@ use tandem_audio::{ComfortNoise, Decoder, DtmfDetector, EDGE_FRAME, LevelMeter};
 use tandem_rtp_proto::{Codec, DtmfReceiver, JitterBuffer, ReceiveStats, RtpHeader, RtpPacket};
 
 use crate::input::InputFrame;
+use crate::voice_clock::VoiceClock;
 
 /// Detects DTMF tones in a peer's audio.
 pub(crate) struct InbandDtmf {
@@ -26,6 +27,7 @@ pub(crate) struct Reception {
     silence: Option<Box<Silence>>,
     /// The peer's level as stated in its packets.
     pub(crate) level: LevelMeter,
+    pub(crate) voice_clock: VoiceClock,
     /// Sequence number and timestamp of the last audio or comfort noise packet.
     last: Option<(u16, u32)>,
     /// The last source reported with `MediaEvent::Latched`.
@@ -89,6 +91,7 @@ impl Reception {
             dtmf: DtmfReceiver::default(),
             silence: None,
             level: LevelMeter::default(),
+            voice_clock: VoiceClock::default(),
             last: None,
             reported_source: None,
         }

@@ -1,20 +1,34 @@
-//! The audio of a leg as a single track, for the WebRTC participants of this node.
+//! The audio of a leg as a single track, for WebRTC participants.
+
+mod encoder;
+mod numbering;
+#[cfg(test)]
+mod tests;
 
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
-use tandem_audio::{
-    Downsampler, EDGE_FRAME, Encoder, ROOM_FRAME, ROOM_RATE, encoder_rate, level_below,
-};
-use tandem_rtp_proto::Codec;
-use tandem_rtp_proto::sdp::OpusPreferences;
+use tandem_rtp_proto::{Codec, RtpPacket, opus_ms};
 
-/// Timestamp units in 20 ms of Opus.
-const FRAME_TICKS: u32 = 960;
+use self::encoder::TrackEncoder;
+use self::numbering::{Numbering, Numbers};
+use crate::allowance::Allowance;
+use crate::input::Voice;
+
 /// Frames at least this many dB below full scale are digital silence. A-law has no zero: its smallest value is at 72.
 const SILENCE_BELOW: u8 = 70;
-/// Silent frames that are still sent after sound. They carry the end of a fading word, and the FEC for its last packet.
+/// Silent frames that are still encoded after sound. They carry the end of a fading word, and the FEC for its last packet.
 const HANGOVER_FRAMES: u8 = 10;
+/// The longest payload that is forwarded, in octets. With all headers it fits the smallest MTU of IPv6.
+const MAX_PAYLOAD_LEN: usize = 1_160;
+/// The duration of a packet of G.711 or G.722 for each octet.
+const OCTET_TIME: Duration = Duration::from_micros(125);
+const FRAME: Duration = Duration::from_millis(20);
+/// Decoded audio belongs to forwarded packets for this long after the last one. The jitter buffer conceals no longer.
+const FORWARDED_TIME: Duration = Duration::from_millis(200);
+
+/// 200 packets a second, as for the tracks of clients. Each is copied for every subscriber.
+type PacketAllowance = Allowance<4, 50>;
 
 /// The longest time from the arrival of audio at this node until it has left for a phone: 120 ms in the jitter buffer, 20 ms
 /// until the next mix, and a packet of 60 ms.
@@ -47,179 +61,143 @@ pub trait TrackSink: Send + Sync + 'static {
     fn flush(&self) {}
 }
 
-/// Encodes the audio of a leg as a track, once for all its subscribers.
-pub(crate) struct TrackEncoder {
+/// Sends the audio of a leg as a track, once for all its subscribers.
+///
+/// The peer's packets pass unchanged. Only audio that this node makes or alters is encoded, and the Opus copy.
+pub(crate) struct TrackOutput {
     sink: Arc<dyn TrackSink>,
-    encoder: Encoder,
-    rate: u32,
-    down: Option<Downsampler>,
-    sequence: u16,
-    timestamp: u32,
+    opus: Stream,
+    /// G.711 and G.722, which have the same RTP clock.
+    narrow: Stream,
+    allowance: PacketAllowance,
+    forwarded_at: Option<Instant>,
+    /// The level of the last decoded frame.
+    level_below: u8,
     /// The remainder of [`HANGOVER_FRAMES`].
     hangover: u8,
+    needs_flush: bool,
 }
 
-impl TrackEncoder {
-    /// `codec` is the peer's. Frequencies that it cannot have are not encoded.
-    pub(crate) fn new(sink: Arc<dyn TrackSink>, codec: Codec) -> Self {
-        let preferences = OpusPreferences {
-            max_playback_rate: u16::try_from(codec.sample_rate()).unwrap_or(u16::MAX),
-            has_inband_fec: true,
-            ..OpusPreferences::default()
-        };
-        let rate = encoder_rate(Codec::Opus, preferences);
+#[derive(Default)]
+struct Stream {
+    numbering: Numbering,
+    encoder: Option<TrackEncoder>,
+}
+
+impl TrackOutput {
+    pub(crate) fn new(sink: Arc<dyn TrackSink>) -> Self {
         Self {
             sink,
-            encoder: Encoder::opus(preferences),
-            rate,
-            down: (rate != ROOM_RATE).then(|| Downsampler::new(rate)),
-            sequence: rand::random(),
-            timestamp: rand::random(),
+            opus: Stream::default(),
+            narrow: Stream::default(),
+            allowance: PacketAllowance::default(),
+            forwarded_at: None,
+            level_below: 127,
             hangover: 0,
+            needs_flush: false,
         }
     }
 
-    /// Sends the next 20 ms. `None` and lasting digital silence take no packet.
-    pub(crate) fn send(&mut self, voice: Option<&[i16; ROOM_FRAME]>) {
-        let timestamp = self.timestamp;
-        self.timestamp = timestamp.wrapping_add(FRAME_TICKS);
-        let Some(voice) = voice else {
-            return;
+    /// Called every 20 ms.
+    pub(crate) fn tick(&mut self) {
+        self.allowance.refill();
+    }
+
+    /// Sends a packet of the peer unchanged.
+    pub(crate) fn forward(&mut self, codec: Codec, packet: &RtpPacket<'_>, now: Instant) {
+        let duration = duration(codec, packet.payload);
+        let Some(duration) = duration.filter(|_| !self.allowance.is_spent()) else {
+            return self.withhold();
         };
-        let level_below = level_below(voice);
-        if level_below < SILENCE_BELOW {
+        self.allowance.spend();
+        self.forwarded_at = Some(now);
+        let numbering = &mut self.stream(codec).numbering;
+        let numbers = numbering.forwarded(codec, packet.header, duration, now);
+        self.send(codec, codec, numbers, packet.payload);
+    }
+
+    /// Notes a packet of the peer that is not forwarded, such as a key. Subscribers must not take it for lost.
+    pub(crate) fn withhold(&mut self) {
+        self.opus.numbering.close_gap();
+        self.narrow.numbering.close_gap();
+    }
+
+    /// Takes 20 decoded ms of a peer with this codec. Lasting digital silence is not encoded.
+    pub(crate) fn send_voice(&mut self, codec: Codec, voice: &Voice, now: Instant) {
+        self.level_below = voice.level_below;
+        if voice.level_below < SILENCE_BELOW {
             self.hangover = HANGOVER_FRAMES;
         } else if self.hangover > 0 {
             self.hangover -= 1;
         } else {
             return;
         }
-        let mut samples = [0; EDGE_FRAME];
-        let audio = match &mut self.down {
-            Some(down) => down.process(voice, &mut samples),
-            None => voice,
-        };
-        let mut payload = [0; Codec::FRAME_OCTETS];
-        let length = self.encoder.encode(audio, &mut payload);
-        self.sequence = self.sequence.wrapping_add(1);
+        let is_forwarded = self
+            .forwarded_at
+            .is_some_and(|at| now < at + FORWARDED_TIME);
+        if is_forwarded {
+            self.stream(codec).encoder = None;
+        } else {
+            self.encode(codec, codec, voice);
+        }
+        if codec == Codec::Opus {
+            return;
+        }
+        if self.sink.needs_opus(codec) {
+            self.encode(Codec::Opus, codec, voice);
+        } else {
+            self.opus.encoder = None;
+        }
+    }
+
+    /// Wakes the reader of the sink, if packets were sent since the last call.
+    pub(crate) fn flush(&mut self) {
+        if std::mem::take(&mut self.needs_flush) {
+            self.sink.flush();
+        }
+    }
+
+    fn encode(&mut self, codec: Codec, original: Codec, voice: &Voice) {
+        let stream = self.stream(codec);
+        let rate = voice.frame.rate();
+        stream.encoder.take_if(|old| !old.is_for(codec, rate));
+        let encoder = stream
+            .encoder
+            .get_or_insert_with(|| TrackEncoder::new(codec, rate));
+        let payload = encoder.encode(&voice.frame);
+        let numbers = stream.numbering.encoded(codec, FRAME, voice.at);
+        self.send(codec, original, numbers, &payload);
+    }
+
+    fn send(&mut self, codec: Codec, original: Codec, numbers: Numbers, payload: &[u8]) {
+        self.needs_flush = true;
         self.sink.track_packet(TrackPacket {
-            codec: Codec::Opus,
-            original: Codec::Opus,
-            sequence: self.sequence,
-            timestamp,
-            level_below,
-            payload: payload[..length].to_vec(),
+            codec,
+            original,
+            sequence: numbers.sequence,
+            timestamp: numbers.timestamp,
+            level_below: self.level_below,
+            payload: payload.to_vec(),
         });
-        self.sink.flush();
     }
 
-    /// Whether the encoder suits a peer's codec.
-    pub(crate) fn is_for(&self, codec: Codec) -> bool {
-        self.rate == codec.sample_rate()
-    }
-
-    pub(crate) fn sink(&self) -> Arc<dyn TrackSink> {
-        Arc::clone(&self.sink)
+    fn stream(&mut self, codec: Codec) -> &mut Stream {
+        match codec {
+            Codec::Opus => &mut self.opus,
+            Codec::G722 | Codec::Pcmu | Codec::Pcma => &mut self.narrow,
+        }
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use std::sync::Mutex;
-
-    use tandem_audio::{Decoder, Prompt, Upsampler};
-
-    use super::*;
-
-    const CODECS: [Codec; 3] = [Codec::Pcmu, Codec::Pcma, Codec::G722];
-    const SILENCE: [i16; ROOM_FRAME] = [0; ROOM_FRAME];
-
-    #[derive(Default)]
-    struct Recorder(Mutex<Vec<TrackPacket>>);
-
-    impl TrackSink for Recorder {
-        fn needs_opus(&self, _: Codec) -> bool {
-            true
-        }
-
-        fn track_packet(&self, packet: TrackPacket) {
-            self.0.lock().expect("no panic").push(packet);
-        }
+/// `None` if the payload is not valid, or too long.
+fn duration(codec: Codec, payload: &[u8]) -> Option<Duration> {
+    if !(1..=MAX_PAYLOAD_LEN).contains(&payload.len()) {
+        return None;
     }
-
-    /// The packet for each frame that a phone sends in `codec`.
-    fn track(codec: Codec, frames: &[[i16; ROOM_FRAME]]) -> Vec<Option<TrackPacket>> {
-        let recorder = Arc::new(Recorder::default());
-        let mut track = TrackEncoder::new(recorder.clone(), codec);
-        let mut encoder = Encoder::new(codec);
-        let mut decoder = Decoder::new(codec);
-        let mut down = Downsampler::new(codec.sample_rate());
-        let mut up = Upsampler::new(codec.sample_rate());
-        let send = |frame| {
-            let mut samples = [0; EDGE_FRAME];
-            let mut voice = SILENCE;
-            let mut payload = [0; Codec::FRAME_OCTETS];
-            encoder.encode(down.process(frame, &mut samples), &mut payload);
-            up.process(decoder.decode(&payload, &mut samples), &mut voice);
-            track.send(Some(&voice));
-            recorder.0.lock().expect("no panic").pop()
-        };
-        frames.iter().map(send).collect()
-    }
-
-    fn speech() -> Vec<[i16; ROOM_FRAME]> {
-        let mut up = Upsampler::new(Prompt::RATE);
-        let resample = |samples| {
-            let mut frame = SILENCE;
-            up.process(samples, &mut frame);
-            frame
-        };
-        Prompt::EnterPin
-            .samples()
-            .chunks_exact(320)
-            .map(resample)
-            .collect()
-    }
-
-    #[test]
-    fn digital_silence_takes_no_packets() {
-        let frames = [vec![SILENCE; 50], speech(), vec![SILENCE; 70]].concat();
-        for codec in CODECS {
-            let packets = track(codec, &frames);
-            let before = &packets[..50];
-            let after = &packets[packets.len() - 50..];
-            assert_eq!(before.iter().chain(after).flatten().count(), 0, "{codec:?}");
-        }
-    }
-
-    #[test]
-    fn quiet_speech_is_not_cut() {
-        // 30 dB below the usual level.
-        let quiet: Vec<_> = speech()
-            .iter()
-            .map(|frame| frame.map(|sample| sample / 32))
-            .collect();
-        for codec in CODECS {
-            let packets = track(codec, &quiet);
-            // G.711 has only one step below −66 dBov.
-            let audible = (0..quiet.len()).filter(|number| level_below(&quiet[*number]) <= 66);
-            assert!(audible.clone().count() > quiet.len() / 2);
-            for number in audible {
-                let mut with_fade = packets[number..].iter().take(5);
-                assert!(with_fade.all(Option::is_some), "{codec:?}: frame {number}");
-            }
-        }
-    }
-
-    #[test]
-    fn speech_has_inband_fec() {
-        // The LBRR flag is the second bit of a SILK frame (RFC 6716 §3.1, §4.2.3).
-        let has_fec = |packet: &&TrackPacket| matches!(packet.payload[..], [toc, first, ..] if toc & 0x83 == 0 && first & 0x40 != 0);
-        for codec in CODECS {
-            let packets: Vec<_> = track(codec, &speech()).into_iter().flatten().collect();
-            let protected = packets.iter().filter(has_fec).count();
-            let all = packets.len();
-            assert!(protected > all / 2, "{codec:?}: {protected} of {all}");
+    match codec {
+        Codec::Opus => opus_ms(payload).map(|ms| Duration::from_millis(ms.into())),
+        Codec::G722 | Codec::Pcmu | Codec::Pcma => {
+            Some(OCTET_TIME * u32::try_from(payload.len()).ok()?)
         }
     }
 }

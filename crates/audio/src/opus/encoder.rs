@@ -1,6 +1,4 @@
-//! The encoder, from `ropus`.
-
-use ropus::{Application, Bitrate, Channels, Encoder, InbandFec};
+use opus::{Application, Bitrate, Channels, Encoder};
 
 use super::EncoderSettings;
 
@@ -9,16 +7,16 @@ pub(super) struct FrameEncoder(Encoder);
 impl FrameEncoder {
     /// `None` if Opus does not support the settings.
     pub(super) fn new(settings: EncoderSettings) -> Option<Self> {
-        let fec = match settings.fec_loss_percent {
-            Some(_) => InbandFec::Enabled,
-            None => InbandFec::Disabled,
-        };
-        let builder = Encoder::builder(settings.sample_rate, Channels::Mono, Application::Voip)
-            .bitrate(Bitrate::Bits(settings.bits_per_second.into()))
-            .complexity(settings.complexity)
-            .inband_fec(fec)
-            .packet_loss_perc(settings.fec_loss_percent.unwrap_or(0));
-        builder.build().ok().map(Self)
+        let mut encoder =
+            Encoder::new(settings.sample_rate, Channels::Mono, Application::Voip).ok()?;
+        let bitrate = Bitrate::Bits(settings.bits_per_second.into());
+        encoder.set_bitrate(bitrate).ok()?;
+        encoder.set_complexity(settings.complexity.into()).ok()?;
+        if let Some(percent) = settings.fec_loss_percent {
+            encoder.set_inband_fec(true).ok()?;
+            encoder.set_packet_loss_perc(percent.into()).ok()?;
+        }
+        Some(Self(encoder))
     }
 
     /// Returns the length of the packet in octets, or 0 on failure.

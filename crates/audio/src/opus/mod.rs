@@ -1,19 +1,13 @@
+mod decoder;
 mod encoder;
 
-use opus_rs::OpusDecoder;
 use tandem_rtp_proto::sdp::OpusPreferences;
-use tandem_rtp_proto::{Codec, OpusFrames, Part, opus_ms};
+use tandem_rtp_proto::{Codec, OpusFrames};
 
+pub(crate) use self::decoder::PacketDecoder;
 use self::encoder::FrameEncoder;
-use crate::resample::rounded;
-use crate::{ROOM_FRAME, ROOM_RATE};
+use crate::ROOM_RATE;
 
-/// Samples in 10 ms at 48 kHz.
-const PART: usize = ROOM_FRAME / 2;
-/// Samples in the longest packet, 120 ms.
-const MAX_PACKET: usize = 12 * PART;
-/// Samples in a millisecond.
-const SAMPLES_PER_MS: usize = PART / 10;
 /// Encoder complexity, 0 to 10: the lowest above which no step gains 0.1 in PESQ (see `docs/performance.md`).
 const COMPLEXITY: u8 = 4;
 /// The same at 8 kHz.
@@ -26,68 +20,6 @@ const LOW_BITRATE_FEC_COMPLEXITY: u8 = 2;
 const EXPECTED_LOSS: u8 = 10;
 /// The lowest bitrate of Opus in bit/s (RFC 7587 §6.1).
 const MIN_BITRATE: u16 = 6_000;
-
-/// An Opus decoder for one channel at 48 kHz.
-pub(crate) struct PacketDecoder {
-    decoder: OpusDecoder,
-    /// The packet that `samples` were decoded from, as [`Part::at`]. `None` after [`decode`](Self::decode).
-    packet: Option<i64>,
-    /// Full scale is 1.
-    samples: Vec<f32>,
-}
-
-impl PacketDecoder {
-    pub(crate) fn new() -> Self {
-        Self {
-            decoder: OpusDecoder::new(48_000, 1).expect("48 kHz and one channel are served"),
-            packet: None,
-            samples: Vec::new(),
-        }
-    }
-
-    /// Decodes a packet into a frame of 20 ms: a longer packet is cut, a shorter one is followed by silence.
-    pub(crate) fn decode(&mut self, packet: &[u8], frame: &mut [i16]) {
-        self.packet = None;
-        self.decode_to_buffer(packet);
-        convert(&self.samples, frame);
-    }
-
-    /// Fills a frame from two parts of 10 ms. A packet is decoded once, with the first of its parts.
-    pub(crate) fn assemble(&mut self, parts: &[Part; 2], frame: &mut [i16]) {
-        for (part, frame) in parts.iter().zip(frame.chunks_exact_mut(PART)) {
-            if self.packet != Some(part.at) {
-                self.decode_to_buffer(&part.octets);
-                self.packet = Some(part.at);
-            }
-            convert(self.samples.get(PART * part.index..).unwrap_or(&[]), frame);
-        }
-    }
-
-    /// Generates a lost frame of 20 ms: from the redundant copy in the next packet, if given, otherwise by concealment.
-    pub(crate) fn conceal(&mut self, follower: Option<&[u8]>, frame: &mut [i16]) {
-        let mut heard = [0.0; ROOM_FRAME];
-        let result = match follower {
-            Some(packet) => self.decoder.decode_fec(packet, ROOM_FRAME, &mut heard),
-            // An empty packet asks the decoder to conceal.
-            None => self.decoder.decode(&[], ROOM_FRAME, &mut heard),
-        };
-        if result.is_err() {
-            heard.fill(0.0);
-        }
-        convert(&heard, frame);
-    }
-
-    fn decode_to_buffer(&mut self, packet: &[u8]) {
-        let count = SAMPLES_PER_MS * usize::from(opus_ms(packet).unwrap_or(20));
-        let heard = &mut self.samples;
-        heard.clear();
-        heard.resize(count.min(MAX_PACKET), 0.0);
-        // A broken packet becomes silence of the same length.
-        if self.decoder.decode(packet, heard.len(), heard).is_err() {
-            heard.fill(0.0);
-        }
-    }
-}
 
 /// The sample rate to encode at. An Opus peer that plays a lower rate gets no more, which takes less than half of the
 /// CPU time.
@@ -180,18 +112,12 @@ impl EncoderSettings {
     }
 }
 
-/// Converts as many decoded samples as fit, and fills the rest with silence.
-fn convert(from: &[f32], to: &mut [i16]) {
-    let (heard, rest) = to.split_at_mut(from.len().min(to.len()));
-    for (to, from) in heard.iter_mut().zip(from) {
-        *to = rounded(from * 32_768.0);
-    }
-    rest.fill(0);
-}
-
 #[cfg(test)]
 mod tests {
+    use tandem_rtp_proto::opus_ms;
+
     use super::*;
+    use crate::ROOM_FRAME;
     use crate::tone::{Sine, power};
     use crate::{Decoder, Downsampler, EDGE_FRAME, Encoder, Prompt, Upsampler};
 
@@ -360,23 +286,6 @@ mod tests {
             let heard = &heard[heard.len() / 2..];
             let share = power(heard, 440.0, ROOM_RATE) / power(heard, 700.0, ROOM_RATE).max(1e-9);
             assert!(share > 1000.0, "{rate}: {share}");
-        }
-    }
-
-    #[test]
-    fn long_packets_are_split_into_parts() {
-        // Three frames of 20 ms in one packet, all of the same length (RFC 6716 §3.2.5).
-        let silence = [0x7b, 3, 0xff, 0xfe, 0xff, 0xfe, 0xff, 0xfe];
-        let mut decoder = PacketDecoder::new();
-        let octets: std::sync::Arc<[u8]> = silence.as_slice().into();
-        for index in [0, 2, 4] {
-            let part = |index| Part {
-                octets: octets.clone(),
-                at: 7,
-                index,
-            };
-            decoder.assemble(&[part(index), part(index + 1)], &mut [0; ROOM_FRAME]);
-            assert_eq!(decoder.samples.len(), 3 * ROOM_FRAME);
         }
     }
 

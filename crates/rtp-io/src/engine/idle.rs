@@ -48,7 +48,7 @@ impl Engine {
             if may_read {
                 self.read(ready, true);
             }
-            self.unsent.flush();
+            self.flush();
         }
     }
 }

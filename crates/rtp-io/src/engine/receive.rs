@@ -137,5 +137,6 @@ impl Engine {
         }
         self.unreported.packets_in += 1;
         self.open_rtcp(index, now);
+        self.pass_on(index, now);
     }
 }

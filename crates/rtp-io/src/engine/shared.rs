@@ -29,6 +29,7 @@ impl Engine {
             has_more |= (0..MAX_BATCHES)
                 .all(|_| self.read_batch(&port, is_rtcp, now, is_punctual) == BATCH);
         }
+        self.handover.wake();
         has_more
     }
 

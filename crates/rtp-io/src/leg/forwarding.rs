@@ -137,7 +137,7 @@ impl Leg {
         }
     }
 
-    fn count_frame(&mut self, input: &InputFrame) {
+    pub(super) fn count_frame(&mut self, input: &InputFrame) {
         match input {
             InputFrame::Lost | InputFrame::LostBefore(_) => self.stats.pending_concealed += 1,
             InputFrame::Payload(_) | InputFrame::Parts(_) => {

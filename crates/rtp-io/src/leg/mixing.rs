@@ -3,39 +3,73 @@
 use std::sync::{Arc, Weak};
 use std::time::Instant;
 
-use tandem_audio::ROOM_FRAME;
+use tandem_audio::{PcmFrame, level_below};
+use tandem_rtp_proto::RtpPacket;
 
-use super::Leg;
-use crate::input::InputFrame;
-use crate::track::TrackEncoder;
+use super::{Leg, Place};
+use crate::input::{InputFrame, Voice};
+use crate::track::TrackOutput;
 use crate::{LegId, TrackSink};
+
+/// A frame that is at least this many dB below full scale has no speech, so that silence may follow it.
+const QUIET_BELOW: u8 = 55;
 
 /// The legs of a mix that one peer does not hear.
 pub(super) struct Unheard(Box<[LegId]>);
 
 impl Leg {
-    /// Decodes 20 ms of the peer into `voice`, and passes them to its recorder and its track. Returns `false` if the
-    /// peer has no audio.
+    /// Decodes 20 ms of the peer for a mix at `rate`, and passes them to its recorder and its track. `None` if the peer has
+    /// no audio.
     pub(crate) fn decode_voice(
         &mut self,
         input: &InputFrame,
-        voice: &mut [i16; ROOM_FRAME],
+        rate: u32,
         now: Instant,
-    ) -> bool {
-        let speaks = self.transcoder.decode_for_room(input, voice);
-        if speaks && let Some(sink) = self.transcoder.recorder.as_ref().and_then(Weak::upgrade) {
-            sink.voice(now, voice);
+    ) -> Option<PcmFrame> {
+        let frame = self.transcoder.decode(input, rate)?;
+        let level_below = level_below(&frame);
+        let is_quiet = level_below >= QUIET_BELOW || input.is_dtx();
+        let reception = self.reception.as_mut();
+        let at = reception.map_or(now, |reception| reception.voice_clock.place(now, is_quiet));
+        let mut voice = Voice {
+            frame,
+            level_below,
+            at,
+        };
+        if let Some(sink) = self.transcoder.recorder.as_ref().and_then(Weak::upgrade) {
+            sink.voice(voice.at, &voice.frame);
         }
-        // Also without audio, because the timestamps of the track must advance.
         if let Some(track) = &mut self.track {
-            track.send(speaks.then_some(voice));
+            track.send_voice(self.stream.codec, &voice, now);
         }
-        speaks
+        self.transcoder.convert_for_mix(&mut voice.frame, rate);
+        Some(voice.frame)
     }
 
     /// Also sends the peer's audio to `sink`; `None` stops that.
     pub(crate) fn set_track(&mut self, sink: Option<Arc<dyn TrackSink>>) {
-        self.track = sink.map(|sink| Box::new(TrackEncoder::new(sink, self.stream.codec)));
+        self.track = sink.map(|sink| Box::new(TrackOutput::new(sink)));
+    }
+
+    /// Gives an audio packet of the peer to its track, unless the room hears the peer altered.
+    pub(super) fn forward_to_track(&mut self, packet: &RtpPacket<'_>, now: Instant) {
+        let Some(track) = &mut self.track else { return };
+        if matches!(self.place, Place::Mix(_)) && !self.transcoder.suppresses_noise() {
+            track.forward(self.stream.codec, packet, now);
+        } else {
+            track.withhold();
+        }
+    }
+
+    /// Notes a packet of the peer that the room does not hear.
+    pub(super) fn withhold_from_track(&mut self) {
+        if let Some(track) = &mut self.track {
+            track.withhold();
+        }
+    }
+
+    pub(crate) fn track_mut(&mut self) -> Option<&mut TrackOutput> {
+        self.track.as_deref_mut()
     }
 
     pub(crate) fn has_track(&self) -> bool {

@@ -91,7 +91,13 @@ impl Leg {
         self.clock.mark_received(now);
         let extension = self.stream.level_extension;
         let level = extension.and_then(|number| audio_level(&octets[..length], number));
-        self.take(&packet, kind, level, now, is_punctual)
+        let received = self.take(&packet, kind, level, now, is_punctual);
+        if kind == Kind::Audio && received == Received::Audio && !self.has_backlog {
+            self.forward_to_track(&packet, now);
+        } else {
+            self.withhold_from_track();
+        }
+        received
     }
 
     /// Verifies the source of a packet. A shared port learns each new source and SSRC.

@@ -104,10 +104,18 @@ impl Leg {
         if frame.format != self.format() {
             self.apply_format(frame.format);
         }
-        if frame.kind == relay::Kind::KeepAlive || self.is_muted {
+        if frame.kind == relay::Kind::KeepAlive {
             return;
         }
+        if self.is_muted {
+            return self.withhold_from_track();
+        }
         let packet = frame.packet();
+        if frame.kind == relay::Kind::Audio {
+            self.forward_to_track(&packet, arrived.at);
+        } else {
+            self.withhold_from_track();
+        }
         self.stats.packets_in += 1;
         self.stats.octets_in += packet.payload.len() as u64;
         let codec = self.stream.codec;

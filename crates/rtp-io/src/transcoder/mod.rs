@@ -1,12 +1,15 @@
+mod splicer;
+
 use std::sync::Weak;
 
 use tandem_audio::{
-    Decoder, Downsampler, EDGE_FRAME, Encoder, LevelMeter, NoiseSuppressor, Prompt, ROOM_FRAME,
-    ROOM_RATE, Signal, SignalTone, Upsampler, encoder_rate, is_same_encoding, level_below,
+    Decoder, EDGE_FRAME, Encoder, LevelMeter, NoiseSuppressor, PcmFrame, Prompt, RateConverter,
+    Signal, SignalTone, encoder_rate, is_same_encoding, level_below,
 };
 use tandem_rtp_proto::sdp::OpusPreferences;
 use tandem_rtp_proto::{Codec, prefetch};
 
+use self::splicer::{Source, Splicer};
 use crate::VoiceSink;
 use crate::input::{InputFrame, Payload};
 use crate::player::{Clip, Music, Player, Toward};
@@ -32,10 +35,11 @@ pub(crate) struct Transcoder {
     sent: Option<Box<FrameHistory>>,
     decoder: Option<Box<Decoder>>,
     encoder: Option<Box<Encoder>>,
-    up: Option<Box<Upsampler>>,
+    to_mix: RateConverter,
     /// Removes background noise from the peer's audio.
-    noise: Option<NoiseSuppressor>,
-    down: Option<Box<Downsampler>>,
+    noise: Option<Box<NoiseSuppressor>>,
+    from_mix: RateConverter,
+    splicer: Splicer,
     /// `None` while there is nothing to play.
     player: Option<Box<Player>>,
     /// A signal that the peer hears instead of the room.
@@ -72,9 +76,10 @@ impl Transcoder {
             sent: None,
             decoder: None,
             encoder: None,
-            up: None,
+            to_mix: RateConverter::default(),
             noise: None,
-            down: None,
+            from_mix: RateConverter::default(),
+            splicer: Splicer::default(),
             player: None,
             to_peer: None,
             to_room: None,
@@ -93,15 +98,16 @@ impl Transcoder {
     /// Continues with another codec or other Opus parameters. Queued prompts are kept.
     pub(crate) fn change(&mut self, codec: Codec, preferences: OpusPreferences) {
         let to_peer = self.to_peer.take().map(|tone| tone.signal());
+        let to_room = self.to_room.take().map(|tone| tone.signal());
         *self = Self {
             player: self.player.take(),
-            to_room: self.to_room.take(),
             noise: self.noise.take(),
             recorder: self.recorder.take(),
             level: self.level,
             ..Self::new(codec, preferences)
         };
         self.signal(Toward::Peer, to_peer);
+        self.signal(Toward::Room, to_room);
     }
 
     /// Whether codec and Opus parameters are unchanged.
@@ -123,12 +129,12 @@ impl Transcoder {
     /// Notes that the peer gets a payload of another encoder. Its own would later continue from outdated audio.
     pub(crate) fn bypass_encoder(&mut self, payload: &Payload) {
         self.encoder = None;
-        self.down = None;
+        self.from_mix = RateConverter::default();
         self.record_sent(Some(payload));
     }
 
     /// The sample rate of the audio that is encoded for the peer.
-    fn rate(&self) -> u32 {
+    pub(crate) fn rate(&self) -> u32 {
         encoder_rate(self.codec, self.preferences)
     }
 
@@ -150,9 +156,8 @@ impl Transcoder {
             | InputFrame::LostBefore(_)
             | InputFrame::Parts(_)
             | InputFrame::Noise(_) => {
-                let mut samples = [0; EDGE_FRAME];
-                let audio = decoded(self.decoder(), input, &mut samples)?;
-                Some(self.encoded(audio))
+                let frame = decoded(self.decoder(self.rate()), input)?;
+                Some(self.encoded(&frame))
             }
             InputFrame::Nothing => None,
         }
@@ -189,49 +194,43 @@ impl Transcoder {
 
     /// Remembers a payload that another leg forwards to this peer.
     pub(crate) fn record_sent(&mut self, payload: Option<&Payload>) {
+        self.splicer = Splicer::default();
         if let (Codec::G722, Some(payload)) = (self.codec, payload) {
             FrameHistory::get_or_create(&mut self.sent, self.codec).push(payload.frame());
         }
     }
 
-    /// Decodes the peer's audio for the room. Returns `false` if there is none.
-    pub(crate) fn decode_for_room(
-        &mut self,
-        input: &InputFrame,
-        room: &mut [i16; ROOM_FRAME],
-    ) -> bool {
-        let mut samples = [0; EDGE_FRAME];
+    /// Decodes the peer's audio at the rate of its codec. Opus, which has none, is decoded at `mix_rate`.
+    pub(crate) fn decode(&mut self, input: &InputFrame, mix_rate: u32) -> Option<PcmFrame> {
         if matches!(input, InputFrame::Nothing) {
-            let tone = self.to_room.as_mut();
-            return tone.map(|tone| tone.fill(room)).is_some();
+            return self.room_signal();
         }
-        let Some(audio) = decoded(self.decoder(), input, &mut samples) else {
-            return false;
-        };
+        let mut frame = decoded(self.decoder(mix_rate), input)?;
         if matches!(input, InputFrame::Payload(_) | InputFrame::Parts(_)) {
-            self.level.add(level_below(audio));
-        }
-        match self.codec.sample_rate() {
-            ROOM_RATE => room.copy_from_slice(audio),
-            rate => {
-                let up = self
-                    .up
-                    .get_or_insert_with(|| Box::new(Upsampler::new(rate)));
-                up.process(audio, room);
-            }
+            self.level.add(level_below(&frame));
         }
         if let Some(noise) = &mut self.noise {
-            noise.process(room);
+            noise.process(&mut frame);
         }
-        true
+        Some(frame)
+    }
+
+    /// Brings the peer's decoded audio to the rate of its mix.
+    pub(crate) fn convert_for_mix(&mut self, voice: &mut PcmFrame, mix_rate: u32) {
+        self.to_mix.convert(voice, mix_rate);
+    }
+
+    fn room_signal(&mut self) -> Option<PcmFrame> {
+        let tone = self.to_room.as_mut()?;
+        let mut frame = PcmFrame::silence(self.codec.sample_rate());
+        tone.fill(&mut frame);
+        Some(frame)
     }
 
     /// Encodes the next 20 ms of the signal for the room in the peer's codec, for a room on another node.
     pub(crate) fn encode_room_signal(&mut self) -> Option<Payload> {
-        let tone = self.to_room.as_mut()?;
-        let mut room = [0; ROOM_FRAME];
-        tone.fill(&mut room);
-        Some(self.encode_for_peer(&room))
+        let frame = self.room_signal()?;
+        Some(self.encode_for_peer(frame))
     }
 
     /// Whether the peer's audio must be decoded even if no other leg hears it.
@@ -248,9 +247,8 @@ impl Transcoder {
             self.record_sent(payload.as_ref());
             return payload;
         }
-        let mut room = [0; ROOM_FRAME];
-        let speaks = self.decode_for_room(input, &mut room);
-        speaks.then(|| self.encode_for_peer(&room))
+        let voice = self.decode(input, self.rate())?;
+        Some(self.encode_for_peer(voice))
     }
 
     /// Removes background noise from the audio that the room hears.
@@ -258,18 +256,25 @@ impl Transcoder {
         self.noise.get_or_insert_default();
     }
 
-    /// Encodes the room's audio for the peer.
-    pub(crate) fn encode_for_peer(&mut self, room: &[i16; ROOM_FRAME]) -> Payload {
+    pub(crate) fn suppresses_noise(&self) -> bool {
+        self.noise.is_some()
+    }
+
+    /// Encodes the room's audio, at any rate, for the peer.
+    pub(crate) fn encode_for_peer(&mut self, audio: PcmFrame) -> Payload {
+        self.encode_from(Source::Room(audio.rate()), audio)
+    }
+
+    /// Notes that the peer gets silence, without encoding.
+    pub(crate) fn record_silence(&mut self) {
+        self.splicer.pause();
+    }
+
+    fn encode_from(&mut self, source: Source, mut audio: PcmFrame) -> Payload {
         let rate = self.rate();
-        if rate == ROOM_RATE {
-            return self.encoded(room);
-        }
-        let mut samples = [0; EDGE_FRAME];
-        let down = self
-            .down
-            .get_or_insert_with(|| Box::new(Downsampler::new(rate)));
-        let audio = down.process(room, &mut samples);
-        self.encoded(audio)
+        self.from_mix.convert(&mut audio, rate);
+        self.splicer.join(source, &mut audio);
+        self.encoded(&audio)
     }
 
     /// Encodes 20 ms, sampled at [`Self::rate`].
@@ -295,7 +300,12 @@ impl Transcoder {
 
     /// Whether the room hears something other than the peer's original audio.
     pub(crate) fn is_altered(&self) -> bool {
-        self.to_room.is_some() || self.noise.is_some()
+        self.signals_room() || self.suppresses_noise()
+    }
+
+    /// Whether the room hears a signal while the peer sends no audio.
+    pub(crate) fn signals_room(&self) -> bool {
+        self.to_room.is_some()
     }
 
     /// Plays a signal to the peer or the room; `None` stops it.
@@ -303,7 +313,7 @@ impl Transcoder {
         let tone = |rate| signal.map(|signal| Box::new(SignalTone::new(signal, rate)));
         match toward {
             Toward::Peer => self.to_peer = tone(self.rate()),
-            Toward::Room => self.to_room = tone(ROOM_RATE),
+            Toward::Room => self.to_room = tone(self.codec.sample_rate()),
         }
     }
 
@@ -318,10 +328,9 @@ impl Transcoder {
     }
 
     fn encode_tone(&mut self, tone: &mut SignalTone) -> Payload {
-        let mut samples = [0; EDGE_FRAME];
-        let count = usize::try_from(self.rate() / 50).unwrap_or(EDGE_FRAME);
-        tone.fill(&mut samples[..count]);
-        self.encoded(&samples[..count])
+        let mut frame = PcmFrame::silence(self.rate());
+        tone.fill(&mut frame);
+        self.encode_from(Source::Tone, frame)
     }
 
     /// Encodes the next 20 ms of the current clip, music or signal. Also returns the prompt if it ends with them.
@@ -332,14 +341,13 @@ impl Transcoder {
             self.to_peer = Some(tone);
             return Some((payload, None));
         };
-        let mut room = [0; ROOM_FRAME];
-        let ended = player.fill(&mut room);
+        let (frame, ended) = player.next_frame();
         self.player.take_if(|player| player.is_idle());
-        Some((self.encode_for_peer(&room), ended))
+        Some((self.encode_from(Source::Player, frame), ended))
     }
 
     /// The decoder, brought up to date with the forwarded frames.
-    fn decoder(&mut self) -> &mut Decoder {
+    fn decoder(&mut self, opus_rate: u32) -> &mut Decoder {
         let codec = self.codec;
         let received = self.received.take();
         // Frames are missing between the old decoder's state and the history, so a new decoder starts from the history
@@ -350,9 +358,12 @@ impl Transcoder {
         {
             self.decoder = None;
         }
-        let decoder = self
-            .decoder
-            .get_or_insert_with(|| Box::new(Decoder::new(codec)));
+        self.decoder
+            .take_if(|old| codec == Codec::Opus && old.sample_rate() != opus_rate);
+        let decoder = self.decoder.get_or_insert_with(|| match codec {
+            Codec::Opus => Box::new(Decoder::opus(opus_rate)),
+            Codec::G722 | Codec::Pcmu | Codec::Pcma => Box::new(Decoder::new(codec)),
+        });
         for payload in received.iter().flat_map(|received| received.last()) {
             decoder.decode(payload, &mut [0; EDGE_FRAME]);
         }
@@ -393,18 +404,14 @@ fn unmeasured(codec: Codec) -> u8 {
     }
 }
 
-/// Decodes 20 ms at the codec's sample rate; `None` if there is no audio.
-fn decoded<'a>(
-    decoder: &mut Decoder,
-    input: &'a InputFrame,
-    samples: &'a mut [i16; EDGE_FRAME],
-) -> Option<&'a [i16]> {
+/// Decodes 20 ms at the decoder's sample rate; `None` if there is no audio.
+fn decoded(decoder: &mut Decoder, input: &InputFrame) -> Option<PcmFrame> {
     Some(match input {
-        InputFrame::Payload(payload) => decoder.decode(payload, samples),
-        InputFrame::Parts(parts) => decoder.assemble(parts, samples),
-        InputFrame::Noise(noise) => &noise[..decoder.codec().frame_samples()],
-        InputFrame::Lost => decoder.conceal(samples),
-        InputFrame::LostBefore(follower) => decoder.recover(follower, samples),
+        InputFrame::Payload(payload) => PcmFrame::written_by(|to| decoder.decode(payload, to)),
+        InputFrame::Parts(parts) => PcmFrame::written_by(|to| decoder.assemble(parts, to)),
+        InputFrame::Noise(noise) => PcmFrame::from(&noise[..decoder.codec().frame_samples()]),
+        InputFrame::Lost => PcmFrame::written_by(|to| decoder.conceal(to)),
+        InputFrame::LostBefore(next) => PcmFrame::written_by(|to| decoder.recover(next, to)),
         InputFrame::Nothing => return None,
     })
 }

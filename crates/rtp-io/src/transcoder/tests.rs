@@ -4,6 +4,7 @@ use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 
 use super::*;
+use tandem_audio::{ROOM_FRAME, ROOM_RATE};
 
 #[test]
 fn concealment_equals_continuous_decoding() {
@@ -70,7 +71,7 @@ fn encoder_continues_after_forwarded_frames() {
         let mut room = [0; ROOM_FRAME];
         let samples = room.iter_mut().enumerate();
         samples.for_each(|(at, sample)| *sample = sine(frame * ROOM_FRAME + at, 48));
-        let peak = loudest(&mut phone, leg.encode_for_peer(&room).frame());
+        let peak = loudest(&mut phone, leg.encode_for_peer(room[..].into()).frame());
         assert!((5600..10_400).contains(&peak), "frame {frame}: {peak}");
     }
 }
@@ -89,10 +90,10 @@ fn decoder_continues_after_forwarded_frames() {
             );
             continue;
         }
-        let mut room = [0; ROOM_FRAME];
-        assert!(leg.decode_for_room(&InputFrame::Payload(*payload), &mut room));
+        let room = leg
+            .decode(&InputFrame::Payload(*payload), ROOM_RATE)
+            .unwrap();
         let peak = room.iter().map(|one| one.unsigned_abs()).max().unwrap_or(0);
-        // Holds even for the first frame, within which the resampler starts.
         assert!((5600..10_400).contains(&peak), "frame {frame}: {peak}");
     }
 }
@@ -140,8 +141,9 @@ fn suppressed_noise_does_not_reach_the_room() {
                 std::array::from_fn(|_| random.random_range(-1000..1000));
             let mut payload = [0; Codec::FRAME_OCTETS];
             encoder.encode(&noise, &mut payload);
-            let mut room = [0; ROOM_FRAME];
-            leg.decode_for_room(&InputFrame::Payload(payload), &mut room);
+            let room = leg
+                .decode(&InputFrame::Payload(payload), ROOM_RATE)
+                .unwrap();
             let squares = room.iter().map(|one| u64::from(one.unsigned_abs()).pow(2));
             power += squares.filter(|_| frame >= 100).sum::<u64>();
         }

@@ -2,6 +2,7 @@
 //! its arrival time minus its timestamp. The *spread* is the longest recent transit minus the shortest, and sets the
 //! playout delay.
 
+mod arrival;
 mod forward;
 mod store;
 #[cfg(test)]

@@ -114,7 +114,7 @@ impl Room {
         let now = self.now();
         let [one, other] = &mut self.legs;
         other.dial();
-        self.mixer.pair([one, other], now);
+        self.mixer.run(&mut [one, other], now);
         self.listen();
     }
 
@@ -301,7 +301,7 @@ fn keys_prompts_and_third_callers_end_the_wait() {
             if (51..70).contains(&room.tick) {
                 let mut prompt = room.legs[1]
                     .transcoder
-                    .encode_for_peer(&[900; ROOM_FRAME])
+                    .encode_for_peer([900; ROOM_FRAME][..].into())
                     .to_vec();
                 prompt.truncate(Codec::FRAME_OCTETS);
                 room.legs[1].send_prompt(&prompt);

@@ -1,0 +1,25 @@
+/// A token bucket that the frames of a leg refill, so that it needs no clock.
+pub(crate) struct Allowance<const PER_FRAME: u8, const BURST: u8> {
+    left: u8,
+}
+
+impl<const PER_FRAME: u8, const BURST: u8> Default for Allowance<PER_FRAME, BURST> {
+    fn default() -> Self {
+        Self { left: BURST }
+    }
+}
+
+impl<const PER_FRAME: u8, const BURST: u8> Allowance<PER_FRAME, BURST> {
+    /// Called every 20 ms.
+    pub(crate) fn refill(&mut self) {
+        self.left = self.left.saturating_add(PER_FRAME).min(BURST);
+    }
+
+    pub(crate) fn is_spent(&self) -> bool {
+        self.left == 0
+    }
+
+    pub(crate) fn spend(&mut self) {
+        self.left = self.left.saturating_sub(1);
+    }
+}

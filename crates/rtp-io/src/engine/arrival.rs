@@ -1,0 +1,73 @@
+//! Audio that does not wait for the slot of its mix: packets for tracks, and the frames of direct paths.
+
+use std::time::Instant;
+
+use super::Engine;
+use crate::LegId;
+use crate::relay::RelayedFrame;
+use crate::tick_clock::TickClock;
+
+impl Engine {
+    /// Sleeps until the next slot, except to pass on the audio that other threads have received.
+    pub(super) fn rest_until_slot(&mut self, clock: &TickClock) {
+        loop {
+            let rest = clock.wait(Instant::now());
+            if rest.is_zero() || !self.commands.rest(rest) {
+                return;
+            }
+            let began = Instant::now();
+            // A late thread may have been paused, which only its next slot can tell.
+            if clock.wait(began).is_zero() {
+                return;
+            }
+            // The sockets are left to the slot. Otherwise this thread and that of WebRTC would wake each other for every packet.
+            self.take_commands(began);
+            self.flush();
+            self.count_busy(began);
+        }
+    }
+
+    /// Handles a frame of another node, or of a client's track.
+    pub(super) fn receive_relayed(&mut self, id: LegId, arrived: &RelayedFrame, now: Instant) {
+        let Some(index) = self.index_by_leg.get(&id).copied() else {
+            return;
+        };
+        if let Some(leg) = &mut self.legs[index] {
+            leg.receive_relayed(arrived, now);
+        }
+        self.pass_on(index, arrived.at);
+    }
+
+    /// Follows a packet that has arrived for a leg.
+    pub(super) fn pass_on(&mut self, index: usize, now: Instant) {
+        let Some(speaker) = &mut self.legs[index] else {
+            return;
+        };
+        if speaker.has_track() {
+            self.fed_tracks.push(index);
+        }
+        if !speaker.is_direct() {
+            return;
+        }
+        let Some(listener) = speaker.direct_listener() else {
+            return speaker.send_arrived(None, now);
+        };
+        // The listener may have left since the last slot.
+        if let Some(other) = self.index_by_leg.get(&listener).copied()
+            && let Ok([Some(speaker), Some(listener)]) = self.legs.get_disjoint_mut([index, other])
+            && speaker.place() == listener.place()
+        {
+            speaker.send_arrived(Some(listener), now);
+        }
+    }
+
+    /// Sends the collected packets, and wakes the readers of tracks.
+    pub(super) fn flush(&mut self) {
+        self.unsent.flush();
+        for index in self.fed_tracks.drain(..) {
+            if let Some(track) = self.legs[index].as_mut().and_then(|leg| leg.track_mut()) {
+                track.flush();
+            }
+        }
+    }
+}

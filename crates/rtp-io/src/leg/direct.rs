@@ -1,0 +1,212 @@
+//! The part of a leg in a [direct](crate::direct) path, as a speaker and as a listener.
+
+use std::time::{Duration, Instant};
+
+use tandem_audio::PcmFrame;
+
+use super::Leg;
+use crate::LegId;
+use crate::allowance::Allowance;
+use crate::input::InputFrame;
+
+/// A track counts as a speaker for this long after its last packet. Senders with DTX leave pauses of 400 ms.
+const SPEAKER_TIME: Duration = Duration::from_secs(2);
+/// The most frames that are made up for, after a stream has been ahead of the clock or behind it.
+const MAX_LEAD: i8 = 6;
+
+/// Twice real time, and 200 ms at once after a stall. A faster sender must not keep the thread decoding.
+type FrameAllowance = Allowance<2, 10>;
+
+/// The state of a leg whose frames are decoded as they arrive.
+#[derive(Default)]
+pub(super) struct DirectSpeaker {
+    listener: Option<LegId>,
+    /// The rate of the mix.
+    rate: u32,
+    allowance: FrameAllowance,
+    /// Frames of silence that the listener has got since the last frame of this leg.
+    filled: u8,
+    /// The mix needs another way, so arriving frames stay in the jitter buffer.
+    is_ending: bool,
+}
+
+/// Keeps the stream to a peer in step with the clock, although its frames leave at any time.
+#[derive(Default)]
+pub(super) struct Lead {
+    /// The frames that the peer has been sent, less those that the clock has asked for.
+    frames: i8,
+    /// A prompt or a key has replaced the speaker's last frame.
+    is_interrupted: bool,
+}
+
+impl Lead {
+    fn add(&mut self, frames: i8) {
+        self.frames = (self.frames + frames).clamp(-MAX_LEAD, MAX_LEAD);
+    }
+
+    fn is_behind(&self) -> bool {
+        self.frames < 0
+    }
+
+    /// Whether the speaker's next frame is sent, and counts it. An interruption lasts until the lead is gone, because that
+    /// would stay in the peer's jitter buffer as delay.
+    fn admit(&mut self, is_replaced: bool) -> bool {
+        self.is_interrupted = is_replaced || (self.is_interrupted && self.frames > 0);
+        self.add((!self.is_interrupted).into());
+        !self.is_interrupted
+    }
+}
+
+/// The speaker.
+impl Leg {
+    /// Whether the track of this leg has sent something lately.
+    pub(crate) fn is_speaker(&self, now: Instant) -> bool {
+        let relay = self.relay.as_ref().filter(|_| self.reception.is_some());
+        relay.is_some_and(|relay| relay.silence(now) < SPEAKER_TIME)
+    }
+
+    pub(crate) fn is_direct(&self) -> bool {
+        self.direct.as_ref().is_some_and(|direct| !direct.is_ending)
+    }
+
+    /// The leg that [`Self::send_arrived`] must be given.
+    pub(crate) fn direct_listener(&self) -> Option<LegId> {
+        self.direct.as_ref()?.listener
+    }
+
+    /// Begins or continues a direct path, every 20 ms.
+    pub(crate) fn tick_direct(&mut self, mut listener: Option<&mut Self>, rate: u32, now: Instant) {
+        let direct = self.direct.get_or_insert_default();
+        direct.listener = listener.as_ref().map(|listener| listener.id);
+        direct.rate = rate;
+        direct.is_ending = false;
+        direct.allowance.refill();
+        self.send_arrived(listener.as_deref_mut(), now);
+        if let Some(listener) = listener {
+            listener.pass_frame();
+            self.fill_pause(listener, rate, now);
+        }
+    }
+
+    /// Decodes the frames that are next in order, for the listener, the recorder and the track.
+    pub(crate) fn send_arrived(&mut self, mut listener: Option<&mut Self>, now: Instant) {
+        let Some(rate) = self.direct.as_ref().map(|direct| direct.rate) else {
+            return;
+        };
+        while let Some(input) = self.next_arrived_frame(now) {
+            let voice = self.decode_voice(&input, rate, now);
+            if let Some(listener) = &mut listener {
+                listener.hear(self.id, voice);
+            }
+        }
+    }
+
+    fn next_arrived_frame(&mut self, now: Instant) -> Option<InputFrame> {
+        // A quiet speaker has probably paused. Concealment would come 60 ms late, and silence does as well.
+        if self.has_paused() {
+            return None;
+        }
+        let direct = self.direct.as_mut()?;
+        let reception = self.reception.as_mut()?;
+        if direct.allowance.is_spent() {
+            return None;
+        }
+        let filled = std::mem::take(&mut direct.filled);
+        reception.jitter.skip_missing(filled);
+        let input = reception.jitter.pop_arrived(now)?.into();
+        let input = reception.fill_silence(input);
+        direct.allowance.spend();
+        self.count_frame(&input);
+        Some(input)
+    }
+
+    /// Whether the peer has no frame to play, and is not in the middle of a word.
+    fn has_paused(&self) -> bool {
+        self.reception.as_ref().is_none_or(|reception| {
+            let is_quiet = reception.voice_clock.is_quiet() || reception.is_silent();
+            let jitter = &reception.jitter;
+            !jitter.has_frames() && (is_quiet || !jitter.has_stream())
+        })
+    }
+
+    /// Keeps the listener's stream going with silence or comfort noise.
+    fn fill_pause(&mut self, listener: &mut Self, rate: u32, now: Instant) {
+        while self.has_paused() && listener.awaits_frame() {
+            let reception = self.reception.as_mut();
+            let input = reception.map_or(InputFrame::Nothing, |reception| {
+                reception.fill_silence(InputFrame::Nothing)
+            });
+            self.count_frame(&input);
+            listener.hear(self.id, self.decode_voice(&input, rate, now));
+            if let Some(direct) = &mut self.direct {
+                direct.filled = direct.filled.saturating_add(1);
+            }
+        }
+    }
+
+    /// Lets the jitter buffer fill after a direct path. Returns whether a listener has to wait for that.
+    pub(crate) fn refill_after_direct(&mut self, now: Instant) -> bool {
+        let Some(direct) = &mut self.direct else {
+            return false;
+        };
+        direct.is_ending = true;
+        let Some(reception) = &mut self.reception else {
+            return false;
+        };
+        let is_refilling = reception.jitter.refill(now);
+        is_refilling && direct.listener.is_some() && !reception.voice_clock.is_quiet()
+    }
+
+    pub(crate) fn end_direct(&mut self) {
+        self.direct = None;
+    }
+}
+
+/// The listener.
+impl Leg {
+    /// Processes 20 ms without a speaker.
+    pub(crate) fn fill_with_silence(&mut self) {
+        self.pass_frame();
+        while self.awaits_frame() {
+            self.lead.add(1);
+            self.send_frame(None);
+        }
+    }
+
+    /// Processes 20 ms in which a speaker's jitter buffer fills. A former listener gets nothing, and so hears no gap.
+    pub(crate) fn wait_for_refill(&mut self) {
+        if self.direct.is_some() {
+            self.pass_frame();
+        } else if self.hears_mix() && !self.transcoder.is_prompting() {
+            self.send_frame(None);
+        }
+    }
+
+    /// Sends a frame of the speaker; `None` is silence.
+    fn hear(&mut self, speaker: LegId, voice: Option<PcmFrame>) {
+        if !self.lead.admit(self.hears_own_audio()) {
+            return;
+        }
+        let is_unheard = self.unheard().is_some_and(|legs| legs.contains(&speaker));
+        let voice = voice.filter(|_| !self.is_deaf && !is_unheard);
+        let payload = voice.map(|voice| self.transcoder.encode_for_peer(voice));
+        self.send_frame(payload.as_deref());
+    }
+
+    /// Notes that 20 ms have passed, which need a frame unless a prompt or a key has filled them.
+    fn pass_frame(&mut self) {
+        let has_prompted = std::mem::take(&mut self.has_prompted);
+        if !has_prompted && !self.hears_own_audio() {
+            self.lead.add(-1);
+        }
+    }
+
+    fn awaits_frame(&self) -> bool {
+        self.lead.is_behind() && !self.hears_own_audio()
+    }
+
+    /// Whether a prompt or a key replaces the room's audio.
+    fn hears_own_audio(&self) -> bool {
+        self.transcoder.is_prompting() || self.is_sounding
+    }
+}
