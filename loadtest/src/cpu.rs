@@ -2,7 +2,7 @@
 
 use std::fs;
 use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// The most connections that a node has to its two files of SQLite at once. SQLite keeps the descriptor of a closed connection for
 /// the next one, because closing it would drop the locks of the whole process. So their number rises to this, and no further.
@@ -27,6 +27,17 @@ pub struct Reading {
     pub sip_ns: u64,
 }
 
+/// One live thread.
+#[derive(Clone, Debug)]
+pub struct Thread {
+    /// The kernel's id.
+    pub id: u32,
+    /// At most 15 characters.
+    pub name: String,
+    /// Processor time since the thread began, in nanoseconds.
+    pub spent_ns: u64,
+}
+
 impl Meter {
     /// Makes a meter for the process with this id.
     #[must_use]
@@ -40,22 +51,26 @@ impl Meter {
     /// If the process has ended.
     pub fn read(&self) -> io::Result<Reading> {
         let mut reading = Reading::default();
-        for task in fs::read_dir(self.path("task"))? {
-            let task = task?.path();
-            let Ok(text) = fs::read_to_string(task.join("schedstat")) else {
-                continue;
-            };
-            let spent = text.split(' ').next().and_then(|word| word.parse().ok());
-            let spent: u64 = spent.unwrap_or(0);
-            reading.process_ns += spent;
-            let name = fs::read_to_string(task.join("comm")).unwrap_or_default();
-            if name.starts_with("rtp-") {
-                reading.media_ns += spent;
-            } else if name.starts_with("sip-") {
-                reading.sip_ns += spent;
+        for thread in self.threads()? {
+            reading.process_ns += thread.spent_ns;
+            if thread.name.starts_with("rtp-") {
+                reading.media_ns += thread.spent_ns;
+            } else if thread.name.starts_with("sip-") {
+                reading.sip_ns += thread.spent_ns;
             }
         }
         Ok(reading)
+    }
+
+    /// Reads the processor time of each live thread.
+    ///
+    /// # Errors
+    /// If the process has ended.
+    pub fn threads(&self) -> io::Result<Vec<Thread>> {
+        let tasks = fs::read_dir(self.path("task"))?.flatten();
+        Ok(tasks
+            .filter_map(|task| Thread::read(&task.path()))
+            .collect())
     }
 
     /// Resident memory in kilobytes.
@@ -87,6 +102,19 @@ impl Meter {
 
     fn path(&self, name: &str) -> PathBuf {
         PathBuf::from(format!("/proc/{}/{name}", self.pid))
+    }
+}
+
+impl Thread {
+    /// `None` if the thread has just ended.
+    fn read(task: &Path) -> Option<Self> {
+        let times = fs::read_to_string(task.join("schedstat")).ok()?;
+        let name = fs::read_to_string(task.join("comm")).ok()?;
+        Some(Self {
+            id: task.file_name()?.to_str()?.parse().ok()?,
+            name: name.trim_end().to_owned(),
+            spent_ns: times.split(' ').next()?.parse().ok()?,
+        })
     }
 }
 

@@ -1,24 +1,34 @@
 //! A load generator for rooms with LiveKit's signalling. `docs/performance.md` describes the method.
 
-mod callers;
+mod caller;
+mod calls;
 mod connection;
+mod cost;
+mod direction;
+mod microphone;
+mod narrow;
+mod observer;
 mod participant;
 mod reception;
 mod signalling;
+mod socket;
+mod source;
 mod speech;
+mod tape;
 
 use std::net::SocketAddr;
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
-use anyhow::Result;
+use anyhow::{Context as _, Result};
 use clap::{Parser, Subcommand, value_parser};
 use futures::future::try_join_all;
 use serde_json::{Value, json};
 use tandem_loadtest::cpu::Meter;
 use tokio::time::sleep;
 
-use crate::callers::Callers;
+use crate::caller::{Caller, Voice};
+use crate::calls::Calls;
 use crate::participant::{Others, Participant};
 use crate::reception::Reception;
 use crate::signalling::Server;
@@ -27,6 +37,8 @@ use crate::signalling::Server;
 const TIMEOUT: Duration = Duration::from_secs(15);
 /// Time for the work that a server defers after participants have joined or left.
 const SETTLE_TIME: Duration = Duration::from_secs(1);
+/// The time between two calls of `audio`, long enough for LiveKit on two cores.
+const CALL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Fills rooms with talking participants, and prints the server's cost as JSON
 #[derive(Parser)]
@@ -39,10 +51,10 @@ struct Load {
     /// Number of rooms
     #[arg(long, default_value_t = 10, value_parser = value_parser!(u16).range(1..))]
     rooms: u16,
-    /// Participants that join per second
+    /// Participants that join, or calls that begin, per second
     #[arg(long, default_value_t = 40, value_parser = value_parser!(u32).range(1..))]
     rate: u32,
-    /// Duration of the measurement for `forward` and `audio`
+    /// Duration of the measurement in all scenarios but `setup`
     #[arg(long, default_value_t = 8, value_parser = value_parser!(u64).range(1..))]
     seconds: u64,
     #[command(subcommand)]
@@ -67,6 +79,28 @@ enum Scenario {
         /// SIP server that puts a caller into the room named by the called number
         sip: SocketAddr,
     },
+    /// A caller and an agent talk in each room; reports the delays, and counts refused calls
+    Agents {
+        /// SIP server that answers at once, and puts a caller into the room named by the called number
+        sip: SocketAddr,
+        /// Program and arguments of other agents than the generator's own
+        #[arg(last = true)]
+        program: Vec<String>,
+    },
+    /// One caller speaks to other callers in one room
+    Conference {
+        /// SIP server, as for `agents`
+        sip: SocketAddr,
+        /// Callers who listen
+        size: usize,
+    },
+    /// One caller speaks to WebRTC participants in one room
+    Listeners {
+        /// SIP server, as for `agents`
+        sip: SocketAddr,
+        /// Participants who listen
+        size: usize,
+    },
 }
 
 #[tokio::main(flavor = "current_thread")]
@@ -77,6 +111,16 @@ async fn main() -> Result<()> {
         Scenario::Forward { size } => load.forward(size.into()).await?,
         Scenario::Audio { sip } => load.audio(sip).await?,
         Scenario::Setup { sip } => load.setup(sip).await?,
+        Scenario::Agents { sip, ref program } if program.is_empty() => {
+            Calls::new(&load, sip).await?.agents().await?
+        }
+        Scenario::Agents { sip, ref program } => {
+            Calls::new(&load, sip).await?.program(program).await?
+        }
+        Scenario::Conference { sip, size } => {
+            Calls::new(&load, sip).await?.conference(size).await?
+        }
+        Scenario::Listeners { sip, size } => Calls::new(&load, sip).await?.listeners(size).await?,
     };
     println!("{report:#}");
     Ok(())
@@ -104,9 +148,13 @@ impl Load {
         let empty_mb = self.resident_mb()?;
         let participants = self.join(&prefix, 1, Others::Caller, &reception).await?;
         let calls = participants.len();
-        let callers = Callers::call(sip, &prefix, calls, &reception).await?;
+        let mut callers = Vec::new();
+        for room in 0..calls {
+            callers.push(call(sip, &format!("{prefix}{room}"), &reception).await?);
+            sleep(CALL_INTERVAL).await;
+        }
         let report = self.measure(&reception, 2 * calls, empty_mb).await;
-        callers.hang_up().await?;
+        try_join_all(callers.into_iter().map(Caller::hang_up)).await?;
         try_join_all(participants.into_iter().map(Participant::leave)).await?;
         report
     }
@@ -154,8 +202,8 @@ impl Load {
         let reception = Reception::default();
         let room = format!("{prefix}0");
         let participant =
-            Participant::join(&self.server, &room, Others::Caller, &reception).await?;
-        let caller = Callers::call(sip, &prefix, 1, &reception).await?;
+            Participant::join(&self.server, &room, Others::Caller, reception.receiver()).await?;
+        let caller = call(sip, &room, &reception).await?;
         reception.wait_for_speech(2).await?;
         let times = (ms(participant.join_time), caller.answer_ms());
         tokio::try_join!(participant.leave(), caller.hang_up())?;
@@ -170,12 +218,25 @@ impl Load {
         others: Others,
         reception: &Reception,
     ) -> Result<Vec<Participant>> {
-        let rooms = (0..size).flat_map(|_| 0..self.rooms);
-        let joins = rooms.zip(0..).map(async |(room, index)| {
-            sleep(Duration::from_secs(index) / self.rate).await;
-            Participant::join(&self.server, &format!("{prefix}{room}"), others, reception).await
+        let rooms = usize::from(self.rooms);
+        let join = async |index| {
+            let room = format!("{prefix}{}", index % rooms);
+            Participant::join(&self.server, &room, others, reception.receiver()).await
+        };
+        self.ramp(size * rooms, join).await
+    }
+
+    /// Runs `begin` for each index below `count`, at the rate of the options.
+    async fn ramp<T>(
+        &self,
+        count: usize,
+        begin: impl AsyncFn(usize) -> Result<T>,
+    ) -> Result<Vec<T>> {
+        let begun = (0..count).map(async |index| {
+            sleep(Duration::from_secs(index as u64) / self.rate).await;
+            begin(index).await
         });
-        try_join_all(joins).await
+        try_join_all(begun).await
     }
 
     /// Measures the steady state, once all streams carry speech.
@@ -208,6 +269,11 @@ impl Load {
         let read = |pid: &u32| Ok(Meter::new(*pid).resident_kb()? as f64 / 1024.0);
         self.server_pid.iter().map(read).sum()
     }
+}
+
+async fn call(sip: SocketAddr, room: &str, reception: &Reception) -> Result<Caller> {
+    let caller = Caller::call(sip, room, Voice::Speech, reception.receiver()).await?;
+    caller.context("the server refused a call with 503")
 }
 
 /// Room names are phone numbers, so that callers can dial them.

@@ -1,28 +1,34 @@
-//! A WebRTC participant that talks until it leaves.
+//! A WebRTC participant that talks or listens until it leaves.
 
 use std::time::{Duration, Instant, UNIX_EPOCH};
 
 use anyhow::{Context as _, Result, bail};
+use rtc::peer_connection::sdp::RTCSessionDescription;
+use rtc::sansio::Protocol as _;
 use tandem_wire::livekit_rtc::signal_request::Message;
 use tandem_wire::livekit_rtc::{LeaveRequest, Ping};
 use tokio::sync::oneshot;
 use tokio::task::JoinHandle;
 use tokio::time::{interval, timeout};
-use webrtc::peer_connection::RTCSessionDescription;
 
 use crate::TIMEOUT;
 use crate::connection::Connection;
-use crate::reception::Reception;
+use crate::microphone::Microphone;
+use crate::observer::Observer;
 use crate::signalling::{Response, Server, Signalling};
-use crate::speech::frame_timer;
+use crate::speech::{FRAME_TIME, random_timer};
 
 const PING_INTERVAL: Duration = Duration::from_secs(5);
+/// How often the connection of a listener runs its timers. That of a speaker does so with each frame.
+const LISTENER_TICK: Duration = Duration::from_millis(100);
 
 /// The other members of a participant's room.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Others {
     Caller,
     Participants(usize),
+    /// One speaker. The participant is hidden and publishes nothing, as in the audience of a webinar.
+    Speaker,
 }
 
 pub struct Participant {
@@ -38,21 +44,27 @@ impl Participant {
         server: &Server,
         room: &str,
         others: Others,
-        reception: &Reception,
+        observer: impl Observer,
     ) -> Result<Self> {
-        let mut connection = Connection::new(reception.clone()).await?;
+        let mut connection = Connection::new().await?;
+        let microphone = match others {
+            Others::Caller => Some(Microphone::add_to(&mut connection.peer, false)?),
+            Others::Participants(_) => Some(Microphone::add_to(&mut connection.peer, true)?),
+            Others::Speaker => None,
+        };
         let sections = match others {
-            Others::Caller => 1,
+            Others::Caller | Others::Speaker => 1,
             Others::Participants(count) => count,
         };
-        let offer = connection.offer(sections).await?;
-        let mut is_connected = connection.is_connected.clone();
+        let offer = connection.offer(sections)?;
+        let mut is_connected = connection.is_connected.subscribe();
         let start = Instant::now();
+        let signalling = Signalling::join(server, room, offer, microphone.is_some());
         let client = Client {
-            signalling: timeout(TIMEOUT, Signalling::join(server, room, offer)).await??,
+            signalling: timeout(TIMEOUT, signalling).await??,
             connection,
-            // Stamps do not survive transcoding.
-            is_stamped: others != Others::Caller,
+            microphone,
+            observer,
             awaits_answer: true,
             requested_sections: None,
         };
@@ -77,31 +89,50 @@ impl Participant {
     }
 }
 
-struct Client {
+struct Client<O> {
     signalling: Signalling,
     connection: Connection,
-    is_stamped: bool,
+    microphone: Option<Microphone>,
+    observer: O,
     awaits_answer: bool,
     /// `Some(0)` if the server has requested an offer without new sections.
     requested_sections: Option<usize>,
 }
 
-impl Client {
+impl<O: Observer> Client<O> {
     async fn run(mut self, mut stopped: oneshot::Receiver<()>) -> Result<()> {
-        let mut frames = frame_timer();
+        let mut ticks = match self.microphone {
+            Some(_) => random_timer(FRAME_TIME),
+            None => random_timer(LISTENER_TICK),
+        };
         let mut pings = interval(PING_INTERVAL);
         loop {
             tokio::select! {
-                _ = frames.tick() => self.connection.send_frame(self.is_stamped).await?,
+                biased;
+                _ = ticks.tick() => self.tick().await?,
+                datagram = self.connection.socket.receive() => self.connection.receive(datagram?, &mut self.observer)?,
                 _ = pings.tick() => self.ping().await?,
                 response = self.signalling.receive() => self.handle(response?).await?,
                 _ = &mut stopped => break,
             }
+            self.connection.flush().await?;
         }
         self.signalling
             .send(Message::Leave(LeaveRequest::default()))
             .await?;
-        Ok(self.connection.peer.close().await?)
+        self.connection.peer.close()?;
+        self.connection.flush().await
+    }
+
+    async fn tick(&mut self) -> Result<()> {
+        if let Some(microphone) = &mut self.microphone
+            && *self.connection.is_connected.borrow()
+        {
+            let frame = microphone.write_frame(&mut self.connection.peer)?;
+            self.observer.sending(frame);
+            self.connection.flush().await?;
+        }
+        Ok(self.connection.peer.handle_timeout(Instant::now())?)
     }
 
     async fn ping(&mut self) -> Result<()> {
@@ -114,14 +145,13 @@ impl Client {
     }
 
     async fn handle(&mut self, response: Response) -> Result<()> {
-        let peer = &self.connection.peer;
+        let peer = &mut self.connection.peer;
         if let Some(answer) = response.answer {
-            peer.set_remote_description(RTCSessionDescription::answer(answer.sdp)?)
-                .await?;
+            let answer = RTCSessionDescription::answer(answer.sdp)?;
+            peer.set_remote_description(Instant::now(), answer)?;
             self.awaits_answer = false;
         } else if let Some(trickle) = response.trickle {
-            peer.add_ice_candidate(serde_json::from_str(&trickle.candidate_init)?)
-                .await?;
+            peer.add_remote_candidate(serde_json::from_str(&trickle.candidate_init)?)?;
         } else if let Some(sections) = response.sections {
             *self.requested_sections.get_or_insert(0) += sections.num_audios as usize;
         } else if let Some(leave) = response.leave {
@@ -130,7 +160,7 @@ impl Client {
         if !self.awaits_answer
             && let Some(sections) = self.requested_sections.take()
         {
-            let offer = self.connection.offer(sections).await?;
+            let offer = self.connection.offer(sections)?;
             self.signalling.send(Message::Offer(offer)).await?;
             self.awaits_answer = true;
         }

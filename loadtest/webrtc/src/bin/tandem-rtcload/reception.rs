@@ -1,17 +1,20 @@
 //! Statistics of received audio.
 
+use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard};
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 
 use anyhow::{Result, ensure};
 use rtc::rtp::Packet;
 use serde_json::{Value, json};
-use tandem_audio::{Decoder, EDGE_FRAME, level_below};
+use tandem_audio::level_below;
 use tandem_loadtest::histogram::Histogram;
 use tandem_rtp_proto::Codec;
 use tokio::time::{Instant, sleep};
 
 use crate::TIMEOUT;
+use crate::narrow::NarrowDecoder;
+use crate::observer::Observer;
 use crate::speech::{self, FRAME_TIME, SPEECH_LEVEL};
 
 /// The share of a measurement during which each stream must carry speech.
@@ -31,33 +34,50 @@ struct Counts {
     delay: Histogram,
 }
 
+/// Counts the streams of one receiver.
+pub struct Receiver {
+    reception: Reception,
+    /// By SSRC.
+    streams: HashMap<u32, Stream>,
+}
+
+struct Stream {
+    /// In [`Counts::speech_frames`].
+    index: usize,
+    decoder: NarrowDecoder,
+    highest: Option<u16>,
+}
+
+impl Observer for Receiver {
+    fn received(&mut self, codec: Codec, packet: &Packet, _: SystemTime) {
+        let mut counts = self.reception.counts();
+        let stream = self.streams.entry(packet.header.ssrc);
+        let stream = stream.or_insert_with(|| counts.add_stream());
+        let delay = speech::age(&packet.payload).filter(|_| codec == Codec::Opus);
+        // A stamped packet is the generator's own speech, and needs no decoding.
+        let is_speech = delay.is_some()
+            || level_below(&stream.decoder.decode(codec, &packet.payload)) <= SPEECH_LEVEL;
+        counts.received += 1;
+        counts.speech_frames[stream.index] += u32::from(is_speech);
+        let number = packet.header.sequence_number;
+        let step = stream
+            .highest
+            .map_or(1, |highest| number.wrapping_sub(highest));
+        if step.cast_signed() > 0 {
+            stream.highest = Some(number);
+            counts.expected += u32::from(step);
+        }
+        if let Some(delay) = delay {
+            counts.delay.add(delay);
+        }
+    }
+}
+
 impl Reception {
-    /// Adds a stream, and returns the function that counts its packets.
-    pub fn add_stream(&self, codec: Codec) -> impl FnMut(&Packet) + use<> {
-        let mut counts = self.counts();
-        let index = counts.speech_frames.len();
-        counts.speech_frames.push(0);
-        let reception = self.clone();
-        let mut decoder = Decoder::without_concealment(codec);
-        let mut highest = None;
-        move |packet| {
-            let delay = speech::age(&packet.payload).filter(|_| codec == Codec::Opus);
-            // A stamped packet is the generator's own speech, and needs no decoding.
-            let is_speech = delay.is_some()
-                || level_below(decoder.decode(&packet.payload, &mut [0; EDGE_FRAME]))
-                    <= SPEECH_LEVEL;
-            let mut counts = reception.counts();
-            counts.received += 1;
-            counts.speech_frames[index] += u32::from(is_speech);
-            let number = packet.header.sequence_number;
-            let step = highest.map_or(1, |highest| number.wrapping_sub(highest));
-            if step.cast_signed() > 0 {
-                highest = Some(number);
-                counts.expected += u32::from(step);
-            }
-            if let Some(delay) = delay {
-                counts.delay.add(delay);
-            }
+    pub fn receiver(&self) -> Receiver {
+        Receiver {
+            reception: self.clone(),
+            streams: HashMap::new(),
         }
     }
 
@@ -111,6 +131,15 @@ impl Reception {
 }
 
 impl Counts {
+    fn add_stream(&mut self) -> Stream {
+        self.speech_frames.push(0);
+        Stream {
+            index: self.speech_frames.len() - 1,
+            decoder: NarrowDecoder::new(),
+            highest: None,
+        }
+    }
+
     fn streams_with_speech(&self, min_frames: f64) -> usize {
         let streams = self.speech_frames.iter();
         streams

@@ -16,9 +16,13 @@ use tandem_wire::livekit_rtc::{
 };
 use tokio::net::TcpStream;
 use tokio_tungstenite::tungstenite::Message;
+use tokio_tungstenite::tungstenite::protocol::WebSocketConfig;
 use tokio_tungstenite::{MaybeTlsStream, WebSocketStream, connect_async_with_config};
 
-use crate::connection::TRACK_ID;
+use crate::microphone::TRACK_ID;
+
+/// The library clears its whole buffer whenever it is polled, which is once for each packet. Its default is 128 KiB.
+const READ_BUFFER_LEN: usize = 1024;
 
 #[derive(clap::Args)]
 pub struct Server {
@@ -54,19 +58,25 @@ pub struct Response {
 pub struct Signalling(WebSocketStream<MaybeTlsStream<TcpStream>>);
 
 impl Signalling {
-    /// Joins with a random identity, publishes a microphone, and subscribes to all tracks.
-    pub async fn join(server: &Server, room: &str, offer: SessionDescription) -> Result<Self> {
+    /// Joins with a random identity, and subscribes to all tracks. A participant without a microphone is hidden.
+    pub async fn join(
+        server: &Server,
+        room: &str,
+        offer: SessionDescription,
+        has_microphone: bool,
+    ) -> Result<Self> {
+        let microphone = has_microphone.then(|| AddTrackRequest {
+            cid: TRACK_ID.to_owned(),
+            source: TrackSource::Microphone.into(),
+            disable_red: true,
+            ..Default::default()
+        });
         let mut request = JoinRequest {
             client_info: Some(ClientInfo {
                 protocol: 17,
                 ..Default::default()
             }),
-            add_track_requests: vec![AddTrackRequest {
-                cid: TRACK_ID.to_owned(),
-                source: TrackSource::Microphone.into(),
-                disable_red: true,
-                ..Default::default()
-            }],
+            add_track_requests: microphone.into_iter().collect(),
             publisher_offer: Some(offer),
             ..Default::default()
         };
@@ -79,10 +89,11 @@ impl Signalling {
         let url = format!(
             "{}/rtc/v1?access_token={}&join_request={}",
             server.url.replace("http://", "ws://"),
-            server.token(room)?,
+            server.token(room, !has_microphone)?,
             URL_SAFE.encode(wrapped.encode_to_vec())
         );
-        let connected = connect_async_with_config(url, None, true).await;
+        let config = WebSocketConfig::default().read_buffer_size(READ_BUFFER_LEN);
+        let connected = connect_async_with_config(url, Some(config), true).await;
         let (socket, _) = connected.with_context(|| format!("cannot join at {}", server.url))?;
         Ok(Self(socket))
     }
@@ -113,14 +124,14 @@ impl Signalling {
 }
 
 impl Server {
-    fn token(&self, room: &str) -> Result<String> {
+    fn token(&self, room: &str, is_hidden: bool) -> Result<String> {
         let encode = |part: Value| URL_SAFE_NO_PAD.encode(part.to_string());
         let header = encode(json!({"alg": "HS256", "typ": "JWT"}));
         let claims = encode(json!({
             "iss": self.api_key,
             "sub": format!("load-{:x}", rand::random::<u64>()),
             "exp": UNIX_EPOCH.elapsed()?.as_secs() + 600,
-            "video": {"roomJoin": true, "room": room},
+            "video": {"roomJoin": true, "room": room, "hidden": is_hidden},
         }));
         let signed = format!("{header}.{claims}");
         let key = hmac::Key::new(hmac::HMAC_SHA256, self.api_secret.as_bytes());

@@ -4,18 +4,32 @@ use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use opus_rs::{Application, OpusEncoder};
+use ropus::{Application, Bitrate, Channels};
 use tandem_audio::{Downsampler, EDGE_FRAME, Encoder, Prompt, ROOM_FRAME, Upsampler, level_below};
 use tandem_rtp_proto::Codec;
+
+use crate::narrow::{FRAME, NarrowDecoder};
 
 pub const FRAME_TIME: Duration = Duration::from_millis(20);
 /// Frames at least this loud count as speech, in dB below full scale.
 pub const SPEECH_LEVEL: u8 = 45;
 /// Follows the TOC octet: one frame and eight octets of padding (RFC 6716 §3.2.5).
 const PADDING_HEADER: [u8; 2] = [0x41, 8];
+/// The default of browsers for one channel.
+const BITS_PER_SECOND: u32 = 32_000;
+/// The highest at which the encoder keeps the full band although the prompt has only 16 kHz.
+const COMPLEXITY: u8 = 6;
+/// The configuration in the TOC octet for 20 ms of the full band in hybrid mode (RFC 6716 §3.1).
+const FULL_BAND: u8 = 15;
 
 /// A spoken prompt without its pauses, so that no server saves work during silence.
 pub static FRAMES: LazyLock<Vec<Frame>> = LazyLock::new(encode);
+/// [`FRAMES`] as a receiver of their Opus hears them. So the delay of the sender's codec is not taken for the server's.
+pub static DECODED_OPUS: LazyLock<Vec<[i16; FRAME]>> =
+    LazyLock::new(|| decode(Codec::Opus, |frame| &frame.opus));
+/// [`FRAMES`] as a receiver of their PCMU hears them.
+pub static DECODED_PCMU: LazyLock<Vec<[i16; FRAME]>> =
+    LazyLock::new(|| decode(Codec::Pcmu, |frame| &frame.pcmu));
 static EPOCH: LazyLock<Instant> = LazyLock::new(Instant::now);
 
 /// 20 ms of speech.
@@ -47,16 +61,24 @@ pub fn age(opus: &[u8]) -> Option<Duration> {
     EPOCH.elapsed().checked_sub(sent)
 }
 
-/// A timer for the frames of one sender. Its phase is random, because real clients are not synchronised.
-pub fn frame_timer() -> tokio::time::Interval {
-    let start = tokio::time::Instant::now() + FRAME_TIME.mul_f64(rand::random());
-    tokio::time::interval_at(start, FRAME_TIME)
+/// A timer with a random phase, because real clients are not synchronised.
+pub fn random_timer(period: Duration) -> tokio::time::Interval {
+    let start = tokio::time::Instant::now() + period.mul_f64(rand::random());
+    tokio::time::interval_at(start, period)
+}
+
+fn decode(codec: Codec, payload: fn(&Frame) -> &Bytes) -> Vec<[i16; FRAME]> {
+    let mut decoder = NarrowDecoder::new();
+    let decode = |frame| decoder.decode(codec, payload(frame));
+    FRAMES.iter().map(decode).collect()
 }
 
 fn encode() -> Vec<Frame> {
-    let mut opus = OpusEncoder::new(48_000, 1, Application::Voip).expect("a rate of Opus");
-    // The default of browsers for one channel.
-    opus.bitrate_bps = 32_000;
+    let mut opus = ropus::Encoder::builder(48_000, Channels::Mono, Application::Voip)
+        .bitrate(Bitrate::Bits(BITS_PER_SECOND))
+        .complexity(COMPLEXITY)
+        .build()
+        .expect("valid settings");
     let mut pcmu = Encoder::new(Codec::Pcmu);
     let mut upsampler = Upsampler::new(Prompt::RATE);
     let mut downsampler = Downsampler::new(8_000);
@@ -66,7 +88,12 @@ fn encode() -> Vec<Frame> {
         upsampler.process(samples, &mut wide);
         let mut packet = [0; 400];
         let mut payload = [0; Codec::FRAME_OCTETS];
-        let opus_length = opus.encode_i16(&wide, ROOM_FRAME, &mut packet);
+        let opus_length = opus.encode(&wide, &mut packet);
+        assert_eq!(
+            packet[0] >> 3,
+            FULL_BAND,
+            "a narrower band would be cheaper to decode"
+        );
         let pcmu_length = pcmu.encode(downsampler.process(&wide, &mut narrow), &mut payload);
         Frame {
             opus: Bytes::copy_from_slice(&packet[..opus_length.expect("a whole frame")]),
