@@ -137,6 +137,11 @@ const GROUPS: &[Group] = &[
                 "Chromium talks with examples/voice-agent; downloads 1 GB of models",
             ),
             Task::script(
+                "long quality",
+                "tests/long/quality",
+                "PESQ between callers and agents, with and without loss; needs two idle cores",
+            ),
+            Task::script(
                 "long guests",
                 "tests/long/guests",
                 "A minute of attacks beside 20 ordinary rooms; needs two idle cores",
@@ -255,6 +260,11 @@ const GROUPS: &[Group] = &[
                 "bench calls",
                 "loadtest/run",
                 "Calls and packets beside SIPp; with --peers beside Kamailio and rtpengine",
+            ),
+            Task::script(
+                "bench agents",
+                "loadtest/agents-run",
+                "Cost, delay and limit of calls with agents, beside the binary in BEFORE",
             ),
             Task::script(
                 "bench sipp",
