@@ -11,6 +11,8 @@ const MIN_CORRELATION: f64 = 0.6;
 const SEARCH_FRAMES: usize = 10;
 /// Frames in a row that are not recognised until the next search begins.
 const MAX_MISSES: usize = 8;
+/// A search takes milliseconds, and would fail again and again in the streams of an overloaded server.
+const MAX_SEARCHES: usize = 5;
 /// The longest delay that a search finds, in frames.
 const MAX_DELAY_FRAMES: usize = 25;
 
@@ -42,8 +44,11 @@ impl Source {
         let mut matches = Vec::new();
         let mut expected = None;
         let mut misses = 0;
+        let mut searches = 0;
         for (index, arrived_at) in arrivals.iter().enumerate() {
-            if misses % MAX_MISSES == 0 && (misses > 0 || expected.is_none()) {
+            let is_astray = index == 0 || (misses > 0 && misses % MAX_MISSES == 0);
+            if is_astray && searches < MAX_SEARCHES {
+                searches += 1;
                 expected = self.search(&heard[index..], *arrived_at).or(expected);
             }
             let found = expected.and_then(|position| self.follow(&heard[index..], position));
