@@ -18,7 +18,7 @@ use rtc::rtp_transceiver::rtp_sender::{
 };
 use rtc::rtp_transceiver::{RTCRtpTransceiverDirection, RTCRtpTransceiverInit};
 use rtc::sansio::Protocol as _;
-use rtc::sdp::extmap::AUDIO_LEVEL_URI;
+use rtc::sdp::extmap::{AUDIO_LEVEL_URI, SDES_MID_URI};
 use rtc::shared::{TaggedBytesMut, TransportContext};
 use tandem_rtp_proto::Codec;
 use tandem_wire::livekit_rtc::SessionDescription;
@@ -135,10 +135,10 @@ fn media_engine() -> Result<MediaEngine> {
         };
         media.register_codec(parameters, RtpCodecKind::Audio)?;
     }
-    let level = RTCRtpHeaderExtensionCapability {
-        uri: AUDIO_LEVEL_URI.to_owned(),
-    };
-    media.register_header_extension(level, RtpCodecKind::Audio, None)?;
+    for uri in [AUDIO_LEVEL_URI, SDES_MID_URI].map(str::to_owned) {
+        let extension = RTCRtpHeaderExtensionCapability { uri };
+        media.register_header_extension(extension, RtpCodecKind::Audio, None)?;
+    }
     Ok(media)
 }
 
