@@ -44,6 +44,10 @@ impl Tape {
 }
 
 impl Observer for Tape {
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "the kernel stamps arrivals with this clock"
+    )]
     fn sending(&mut self, frame: usize) {
         let at = SystemTime::now();
         self.content().sent.push(Sent { at, frame });
