@@ -9,32 +9,45 @@ PITCH_WINDOW = 160
 FADE_BEGINS = 80
 FADE_ENDS = 480
 CROSS_FADE = 32
+# A pause is this many packets in a row whose samples stay 40 dB below full scale.
+PAUSE_PACKETS = 5
+MAX_PAUSE_SAMPLE = 327
 
 
 def play(packets, begin, length, depth_ms):
-    """Returns `length` samples from the time `begin` on. Each packet has its time of arrival, its timestamp and its samples.
-
-    A packet is dropped if it has taken `depth_ms` longer than the quickest one.
-    """
+    """Returns `length` samples from the time `begin` on. Each packet has its time of arrival, its timestamp and its samples."""
     packets = [packet for packet in packets if 0 <= packet.arrived_at - begin < length / RATE]
-    audio = np.zeros(length)
-    if not packets:
-        return audio
+    assert packets, "the caller has received nothing"
     # Timestamps wrap around, and the first packet may have overtaken others.
     starts = [(packet.timestamp - packets[0].timestamp + 2**31) % 2**32 - 2**31 for packet in packets]
     transits = [packet.arrived_at - begin - start / RATE for packet, start in zip(packets, starts)]
-    quickest = min(transits)
+    offset = round(np.median(transits) * RATE)
+    audio = np.zeros(length)
     is_filled = np.zeros(length, bool)
-    for packet, start, transit in zip(packets, starts, transits):
-        start += round(quickest * RATE)
+    for packet, start, late_seconds in zip(packets, starts, lateness(packets, transits)):
+        start += offset
         end = start + len(packet.samples)
-        if transit - quickest <= depth_ms / 1000 and start >= 0 and end <= length:
+        if late_seconds <= depth_ms / 1000 and start >= 0 and end <= length:
             audio[start:end] = packet.samples
             is_filled[start:end] = True
     edges = np.flatnonzero(np.diff(is_filled, prepend=True, append=True))
     for start, end in edges.reshape(-1, 2):
         conceal(audio, start, end)
     return audio
+
+
+def lateness(packets, transits):
+    """Yields how much longer each packet has taken than the quickest one at the end of the last pause.
+
+    A phone sets its playout time anew in pauses, where that is not heard. Early packets only wait longer.
+    """
+    quickest = min(transits[:PAUSE_PACKETS])
+    quiet_packets = 0
+    for index, packet in enumerate(packets):
+        quiet_packets = quiet_packets + 1 if np.abs(packet.samples).max() <= MAX_PAUSE_SAMPLE else 0
+        if quiet_packets >= PAUSE_PACKETS:
+            quickest = min(transits[index + 1 - PAUSE_PACKETS:index + 1])
+        yield transits[index] - quickest
 
 
 def conceal(audio, start, end):
