@@ -69,6 +69,8 @@ pub(crate) struct Engine {
     unsent: SendBatch,
     /// Legs whose tracks may have got packets since the last flush, as indexes into `legs`.
     fed_tracks: Vec<usize>,
+    /// Direct speakers with frames that wait for a missing one, as indexes into `legs`.
+    gaps: Vec<usize>,
     /// Boxed, so that an empty slot is small and moving a leg copies only a pointer.
     legs: Vec<Option<Box<Leg>>>,
     /// Indexes of the empty entries of `legs`.
@@ -127,6 +129,7 @@ impl Engine {
             received: ReceiveBatch::default(),
             unsent: SendBatch::default(),
             fed_tracks: Vec::new(),
+            gaps: Vec::new(),
             legs: Vec::new(),
             free: Vec::new(),
             index_by_leg: HashMap::default(),
@@ -158,6 +161,7 @@ impl Engine {
                 return self.close_all();
             }
             self.read(&mut ready, tick.is_punctual);
+            self.close_gaps(tick.due);
             self.flush();
             // With the scheduled time, not the real one: a late thread then takes the same frames as a punctual one.
             self.run_slot(slot, tick.due);

@@ -304,6 +304,15 @@ fn pauses_are_filled_in_time() {
 }
 
 #[test]
+fn stall_in_a_pause_adds_no_lasting_delay() {
+    let mut room = Room::new();
+    let stalled = |at| if (510..630).contains(&at) { 630 } else { at };
+    room.plan(0, tone(0, 100), |number| Some(stalled(7 + 20 * number)));
+    room.run_until(2_000);
+    room.assert_continuous();
+}
+
+#[test]
 fn silence_follows_a_stream_that_breaks_off() {
     let mut room = Room::new();
     room.plan(0, speech(25), |number| Some(7 + 20 * number));

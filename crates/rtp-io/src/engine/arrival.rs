@@ -58,6 +58,20 @@ impl Engine {
             && speaker.place() == listener.place()
         {
             speaker.send_arrived(Some(listener), now);
+            if speaker.has_waiting_frames() {
+                self.gaps.push(index);
+            }
+        }
+    }
+
+    /// Gives up the missing frames that have become overdue. At the next packet, their replacements might be too late for
+    /// the phone.
+    pub(super) fn close_gaps(&mut self, now: Instant) {
+        let mut gaps = std::mem::take(&mut self.gaps);
+        gaps.sort_unstable();
+        gaps.dedup();
+        for index in gaps {
+            self.pass_on(index, now);
         }
     }
 

@@ -13,6 +13,9 @@ use crate::input::InputFrame;
 const SPEAKER_TIME: Duration = Duration::from_secs(2);
 /// The most frames that are made up for, after a stream has been ahead of the clock or behind it.
 const MAX_LEAD: i8 = 6;
+/// The lead that is kept in a pause: the frame of the current 20 ms, and one against jitter. Any more would stay in the
+/// peer's jitter buffer as delay.
+const MAX_QUIET_LEAD: i8 = 2;
 
 /// Twice real time, and 200 ms at once after a stall. A faster sender must not keep the thread decoding.
 type FrameAllowance = Allowance<2, 10>;
@@ -46,6 +49,10 @@ impl Lead {
 
     fn is_behind(&self) -> bool {
         self.frames < 0
+    }
+
+    fn is_ahead(&self) -> bool {
+        self.frames >= MAX_QUIET_LEAD
     }
 
     /// Whether the speaker's next frame is sent, and counts it. An interruption lasts until the lead is gone, because that
@@ -95,10 +102,26 @@ impl Leg {
         };
         while let Some(input) = self.next_arrived_frame(now) {
             let voice = self.decode_voice(&input, rate, now);
-            if let Some(listener) = &mut listener {
+            let Some(listener) = &mut listener else {
+                continue;
+            };
+            // After a stall in a pause, the listener has already got silence in place of these frames.
+            let is_surplus = self.is_quiet() && listener.lead.is_ahead();
+            if !is_surplus {
                 listener.hear(self.id, voice);
             }
         }
+    }
+
+    /// Whether frames wait behind a gap, so that [`Self::send_arrived`] must soon run again.
+    pub(crate) fn has_waiting_frames(&self) -> bool {
+        let reception = self.reception.as_ref();
+        reception.is_some_and(|reception| reception.jitter.has_frames())
+    }
+
+    fn is_quiet(&self) -> bool {
+        let reception = self.reception.as_ref();
+        reception.is_none_or(|reception| reception.voice_clock.is_quiet())
     }
 
     fn next_arrived_frame(&mut self, now: Instant) -> Option<InputFrame> {
@@ -154,7 +177,7 @@ impl Leg {
             return false;
         };
         let is_refilling = reception.jitter.refill(now);
-        is_refilling && direct.listener.is_some() && !reception.voice_clock.is_quiet()
+        is_refilling && direct.listener.is_some() && !self.is_quiet()
     }
 
     pub(crate) fn end_direct(&mut self) {

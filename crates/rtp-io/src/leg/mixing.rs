@@ -11,9 +11,6 @@ use crate::input::{InputFrame, Voice};
 use crate::track::TrackOutput;
 use crate::{LegId, TrackSink};
 
-/// A frame that is at least this many dB below full scale has no speech, so that silence may follow it.
-const QUIET_BELOW: u8 = 55;
-
 /// The legs of a mix that one peer does not hear.
 pub(super) struct Unheard(Box<[LegId]>);
 
@@ -28,9 +25,13 @@ impl Leg {
     ) -> Option<PcmFrame> {
         let frame = self.transcoder.decode(input, rate)?;
         let level_below = level_below(&frame);
-        let is_quiet = level_below >= QUIET_BELOW || input.is_dtx();
-        let reception = self.reception.as_mut();
-        let at = reception.map_or(now, |reception| reception.voice_clock.place(now, is_quiet));
+        let mut at = now;
+        if let Some(reception) = &mut self.reception {
+            at = reception.voice_clock.place(now, level_below);
+            if input.is_dtx() {
+                reception.voice_clock.begin_pause();
+            }
+        }
         let mut voice = Voice {
             frame,
             level_below,
