@@ -1,24 +1,21 @@
 //! Turns the changes of this process's calls into entries.
 
-use std::collections::{HashSet, VecDeque};
+use std::collections::HashSet;
 use std::time::{Duration, Instant};
 
 use tandem_call_log::{CallRecord, RecordChange};
-use tandem_model::{CallId, ReasonCode, Region, Residency, Timestamp};
+use tandem_model::{CallId, Region, Residency, Timestamp};
 use tandem_sip_trace::Capture;
 use tandem_telemetry::instruments;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 
 use crate::peaks::Peaks;
+use crate::waiting_traces::WaitingTraces;
 use crate::{Retention, codec};
 
 /// The time between two signs of life while calls are open. An estimated end is early by at most this.
 const SIGN_OF_LIFE_INTERVAL: Duration = Duration::from_secs(2);
-/// How long after the end of a call its trace is read. The answer to its BYE and late packets come in between.
-const TRACE_DELAY: Duration = Duration::from_secs(2);
-/// The most traces that wait, for failed calls and for the others. With the delay, that allows 500 a second of each.
-const MAX_WAITING_TRACES: usize = 1_000;
 
 /// Makes entries in the name of one process.
 #[derive(Clone)]
@@ -46,14 +43,11 @@ impl Author {
     }
 }
 
-/// The state that entries depend on: the answered calls, and the ended ones whose traces are not read yet.
+/// The state that entries depend on: the answered calls, and the ended ones whose traces are not stored yet.
 pub(crate) struct Entries {
     author: Author,
-    capture: Capture,
-    retention: Retention,
     peaks: Peaks,
-    /// The waiting traces of normal calls and of failed ones, each with the time at which it is due.
-    traces: [VecDeque<(Instant, Box<CallRecord>)>; 2],
+    traces: WaitingTraces,
     last_sign_of_life: Instant,
 }
 
@@ -73,9 +67,7 @@ impl Entries {
         Self {
             peaks: Peaks::new(author.writer.region.clone()),
             author,
-            capture,
-            retention,
-            traces: Default::default(),
+            traces: WaitingTraces::new(capture, retention),
             last_sign_of_life: Instant::now(),
         }
     }
@@ -102,10 +94,10 @@ impl Entries {
                 self.author
                     .entry(Some(stored), &record.details.residency, now)
             }));
-            if matches!(change, RecordChange::Ended | RecordChange::Refused)
-                && !circumstances.is_backlogged
-            {
-                self.wait_for_trace(change, record);
+            // The traces of a scan would displace those of real calls.
+            let is_known_refusal = change == RecordChange::Refused && !record.is_of_stranger();
+            if change == RecordChange::Ended || is_known_refusal {
+                self.traces.add(record, circumstances.is_backlogged);
             }
         }
         if circumstances.must_reopen {
@@ -165,41 +157,13 @@ impl Entries {
             })
     }
 
-    fn wait_for_trace(&mut self, change: RecordChange, record: Box<CallRecord>) {
-        let has_failed = has_failed(&record);
-        let waiting = &mut self.traces[usize::from(has_failed)];
-        // The traces of a scan would displace those of real calls.
-        let is_of_scan = change == RecordChange::Refused && record.is_of_stranger();
-        if is_of_scan || self.retention.of_trace(has_failed).is_zero() {
-            return;
-        }
-        if waiting.len() >= MAX_WAITING_TRACES {
-            return instruments::records("without-trace", 1);
-        }
-        waiting.push_back((Instant::now() + TRACE_DELAY, record));
-    }
-
     fn due_traces(&mut self, is_last: bool, now: Timestamp) -> Vec<wire::RecordEntry> {
-        let mut entries = Vec::new();
-        for waiting in &mut self.traces {
-            while let Some((_, record)) =
-                waiting.pop_front_if(|(due, _)| is_last || *due <= Instant::now())
-            {
-                let Some(trace) = self.capture.read_call(record.sip_call_ids()) else {
-                    continue;
-                };
-                let change = Change::Trace(wire::StoredTrace {
-                    call: Some(codec::record::key(&record)),
-                    has_failed: has_failed(&record),
-                    compressed: codec::trace::compress(trace),
-                });
-                entries.push(
-                    self.author
-                        .entry(Some(change), &record.details.residency, now),
-                );
-            }
-        }
-        entries
+        let due = self.traces.take_due(is_last).into_iter();
+        due.map(|due| {
+            let change = Change::Trace(due.trace);
+            self.author.entry(Some(change), &due.residency, now)
+        })
+        .collect()
     }
 
     fn sign_of_life(&mut self, now: Timestamp) -> Option<wire::RecordEntry> {
@@ -210,24 +174,4 @@ impl Entries {
         self.last_sign_of_life = Instant::now();
         Some(self.author.entry(None, &Residency::ANYWHERE, now))
     }
-}
-
-/// Whether the call ended otherwise than by the wish of a party or an application.
-fn has_failed(record: &CallRecord) -> bool {
-    use ReasonCode::{
-        AnsweredElsewhere, CalleeHangup, CallerHangup, Cancelled, OtherPartyHangup, Removed,
-        Replaced, RoomDeleted, Transferred,
-    };
-    let normal = [
-        AnsweredElsewhere,
-        CalleeHangup,
-        CallerHangup,
-        Cancelled,
-        OtherPartyHangup,
-        Removed,
-        Replaced,
-        RoomDeleted,
-        Transferred,
-    ];
-    !record.reason.is_some_and(|reason| normal.contains(&reason))
 }

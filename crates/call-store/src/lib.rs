@@ -22,6 +22,7 @@ mod reader;
 mod recordings;
 mod sql;
 mod store;
+mod waiting_traces;
 mod writer;
 
 pub use codec::details as stored_details;

@@ -9,3 +9,4 @@ mod both;
 mod faults;
 mod records;
 mod support;
+mod traces;

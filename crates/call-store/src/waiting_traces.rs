@@ -1,0 +1,124 @@
+//! The SIP traces of ended calls, between the end and their entry.
+
+use std::collections::VecDeque;
+use std::time::{Duration, Instant};
+
+use bytes::Bytes;
+use tandem_call_log::CallRecord;
+use tandem_model::{ReasonCode, Residency};
+use tandem_sip_trace::{Capture, Captured};
+use tandem_telemetry::instruments;
+use tandem_wire::internal as wire;
+
+use crate::{Retention, codec};
+
+/// How long after the end of a call its trace is stored. The answer to its BYE and late packets come in between.
+const TRACE_DELAY: Duration = Duration::from_secs(2);
+/// The most traces that wait, for failed calls and for the others. With the delay, that allows 500 a second of each.
+const MAX_WAITING_TRACES: usize = 1_000;
+
+/// Reads a trace when its call ends, and again after the delay, because a busy capture drops it in between.
+pub(crate) struct WaitingTraces {
+    capture: Capture,
+    retention: Retention,
+    /// Those of normal calls and those of failed ones, oldest first.
+    queues: [VecDeque<Waiting>; 2],
+}
+
+/// A trace to store, and the regions that may have it.
+pub(crate) struct DueTrace {
+    pub(crate) trace: wire::StoredTrace,
+    pub(crate) residency: Residency,
+}
+
+struct Waiting {
+    due: Instant,
+    record: Box<CallRecord>,
+    /// The trace at the end of the call, and the number of its entries.
+    compressed: Bytes,
+    entries: usize,
+}
+
+impl WaitingTraces {
+    pub(crate) fn new(capture: Capture, retention: Retention) -> Self {
+        Self {
+            capture,
+            retention,
+            queues: Default::default(),
+        }
+    }
+
+    /// Takes the trace of an ended call. One that should be stored and cannot be is counted as `without-trace`.
+    pub(crate) fn add(&mut self, record: Box<CallRecord>, is_backlogged: bool) {
+        let has_failed = has_failed(&record);
+        if self.retention.of_trace(has_failed).is_zero() {
+            return;
+        }
+        let queue = &mut self.queues[usize::from(has_failed)];
+        let has_room = !is_backlogged && queue.len() < MAX_WAITING_TRACES;
+        let read = || self.capture.read_call(record.sip_call_ids());
+        let Some(trace) = has_room.then(read).flatten() else {
+            return instruments::records("without-trace", 1);
+        };
+        queue.push_back(Waiting {
+            due: Instant::now() + TRACE_DELAY,
+            record,
+            entries: count_entries(&trace),
+            compressed: codec::trace::compress(trace),
+        });
+    }
+
+    /// The traces whose delay is over, or all of them.
+    pub(crate) fn take_due(&mut self, takes_all: bool) -> Vec<DueTrace> {
+        let now = Instant::now();
+        let mut traces = Vec::new();
+        for queue in &mut self.queues {
+            while let Some(waiting) = queue.pop_front_if(|one| takes_all || one.due <= now) {
+                traces.push(waiting.complete(&self.capture));
+            }
+        }
+        traces
+    }
+}
+
+impl Waiting {
+    fn complete(self, capture: &Capture) -> DueTrace {
+        // A late message of a dropped trace begins a new one, which has only that message.
+        let longer = capture
+            .read_call(self.record.sip_call_ids())
+            .filter(|trace| count_entries(trace) > self.entries);
+        DueTrace {
+            trace: wire::StoredTrace {
+                call: Some(codec::record::key(&self.record)),
+                has_failed: has_failed(&self.record),
+                compressed: longer.map_or(self.compressed, codec::trace::compress),
+            },
+            residency: self.record.details.residency,
+        }
+    }
+}
+
+/// Includes those that were left out, because a trace at its limit does not grow.
+fn count_entries(trace: &Captured) -> usize {
+    trace.entries.len() + trace.left_out as usize
+}
+
+/// Whether the call ended otherwise than by the wish of a party or an application.
+fn has_failed(record: &CallRecord) -> bool {
+    use ReasonCode::{
+        AnsweredElsewhere, CalleeHangup, CallerHangup, Cancelled, OtherPartyHangup, Removed,
+        Replaced, RoomDeleted, Transferred,
+    };
+    let normal = [
+        AnsweredElsewhere,
+        CalleeHangup,
+        CallerHangup,
+        Cancelled,
+        OtherPartyHangup,
+        Removed,
+        Replaced,
+        RoomDeleted,
+        Transferred,
+    ];
+    !record.reason.is_some_and(|reason| normal.contains(&reason))
+}
