@@ -20,6 +20,12 @@ pub(crate) fn media_cookie(slot: Slot, command_sender: &CommandSender<GatewayCom
     slot.number() | (command_sender.thread() as u64) << THREAD_SHIFT
 }
 
+/// Queues a command, and returns `false` if a call misses it. At a stop, the SIP threads end before media and rooms do.
+/// Their calls have ended or are saved by then, so none misses it.
+fn deliver(command: GatewayCommand, sender: &CommandSender<GatewayCommand>) -> bool {
+    sender.post(command).is_ok() || sender.is_closed()
+}
+
 /// Forwards events of media legs to the gateway's mailbox.
 #[derive(Default)]
 pub struct MediaEventForwarder(OnceLock<Vec<CommandSender<GatewayCommand>>>);
@@ -38,7 +44,7 @@ impl MediaEvents for MediaEventForwarder {
         // Legs without a call may have any cookie.
         let sender = self.0.get().map(|senders| &senders[thread % senders.len()]);
         let command = GatewayCommand::Media(cookie & !THREAD_MASK, event);
-        if sender.is_none_or(|sender| sender.post(command).is_err()) {
+        if sender.is_none_or(|sender| !deliver(command, sender)) {
             tracing::error!("an event of a media leg was lost");
         }
     }
@@ -52,21 +58,15 @@ pub(crate) struct RoomEventForwarder {
 
 impl ParticipantSink for RoomEventForwarder {
     fn room_event(&self, event: RoomEvent) {
-        if self
-            .command_sender
-            .post(GatewayCommand::Room(self.slot.number(), event))
-            .is_err()
-        {
+        let command = GatewayCommand::Room(self.slot.number(), event);
+        if !deliver(command, &self.command_sender) {
             tracing::error!("an event of a room was lost");
         }
     }
 
     fn participant_updated(&self) {
-        if self
-            .command_sender
-            .post(GatewayCommand::ParticipantUpdated(self.slot.number()))
-            .is_err()
-        {
+        let command = GatewayCommand::ParticipantUpdated(self.slot.number());
+        if !deliver(command, &self.command_sender) {
             tracing::error!("a change of a participant was lost");
         }
     }
@@ -92,14 +92,14 @@ impl ParticipantSink for RoomEventForwarder {
 
     fn room_bound(&self, residency: &Residency) {
         let command = GatewayCommand::RoomBound(self.slot.number(), residency.clone());
-        if self.command_sender.post(command).is_err() {
+        if !deliver(command, &self.command_sender) {
             tracing::error!("a call could not take over the regions of its room");
         }
     }
 
     fn room_moved(&self, checkpoint: Checkpoint) {
         let command = GatewayCommand::RoomMoved(self.slot.number(), Box::new(checkpoint));
-        if self.command_sender.post(command).is_err() {
+        if !deliver(command, &self.command_sender) {
             tracing::error!("a caller could not follow its room to another node");
         }
     }

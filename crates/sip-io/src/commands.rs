@@ -49,6 +49,12 @@ impl<M> CommandSender<M> {
             .map_err(QueueFull)
     }
 
+    /// Whether the thread has ended, so that it takes no more commands.
+    #[must_use]
+    pub fn is_closed(&self) -> bool {
+        self.inbox().is_closed()
+    }
+
     /// The index of the thread, from 0.
     #[must_use]
     pub fn thread(&self) -> usize {

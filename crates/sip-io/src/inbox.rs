@@ -137,6 +137,10 @@ impl<M> Inbox<M> {
         drop(inputs);
     }
 
+    pub(crate) fn is_closed(&self) -> bool {
+        self.lock().is_none()
+    }
+
     fn lock(&self) -> MutexGuard<'_, Option<VecDeque<Input<M>>>> {
         self.inputs.lock().unwrap_or_else(PoisonError::into_inner)
     }

@@ -1,5 +1,6 @@
 //! The log at the level `debug` tells the story of a call, without personal data.
 
+use std::path::Path;
 use std::process::Command;
 
 use serde_json::json;
@@ -8,6 +9,8 @@ use tandem_sip_proto::Method;
 use tandem_test_kit::{Phone, until};
 
 use crate::agents::{ECHO, Worker, expect_echo, listed};
+use crate::direct;
+use crate::failover::expect_copies;
 use crate::support::{Node, TANDEM};
 
 const CALLER: &str = "+15550107311";
@@ -24,16 +27,39 @@ const STORY: [&str; 7] = [
     "a call ended",
 ];
 
+/// The command of a node whose log goes to a file.
+fn logging_to(log: &Path) -> Command {
+    let mut command = Command::new("sh");
+    command
+        .args(["-c", "exec \"$@\" 2>\"$0\""])
+        .arg(log)
+        .arg(TANDEM);
+    command
+}
+
+#[test]
+fn stop_with_a_live_call_logs_no_error() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let log = folder.path().join("log");
+    let data = folder.path().join("data");
+    let node = Node::start_by(logging_to(&log), &data, &["--answer", "at-once"]);
+    node.sip_api("CreateSIPDispatchRule", &direct("desk", ""));
+    let mut phone = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
+    phone.call();
+    expect_copies(node.http, "owner", 1);
+    node.signal("TERM");
+    assert_eq!(node.wait(), Some(0));
+    let text = std::fs::read_to_string(&log).expect("a log");
+    assert!(text.contains("calls are left to the standby"), "{text}");
+    assert!(!text.contains("ERROR"), "{text}");
+}
+
 #[test]
 #[ignore = "needs Python"]
 fn call_with_agent_and_transfer() {
     let folder = tempfile::tempdir().expect("a folder");
     let log = folder.path().join("log");
-    let mut command = Command::new("sh");
-    command
-        .args(["-c", "exec \"$@\" 2>\"$0\""])
-        .arg(&log)
-        .arg(TANDEM);
+    let mut command = logging_to(&log);
     command.env("RUST_LOG", "debug");
     let node = Node::start_by(command, &folder.path().join("data"), &[]);
     // The name of such a room contains the called number.
