@@ -63,14 +63,18 @@ impl StatsService {
         let catalog = self.plane.catalog();
         let mut groups = groups(&grouped.rows, period);
         let left_out = groups.split_off(groups.len().min(limit(&request)));
+        let whole = group("", &total.rows.iter().collect::<Vec<_>>(), period);
         for group in &mut groups {
+            if total.problems.is_empty() {
+                limit_peaks(group, &whole);
+            }
             group.name = name(&catalog, by, &group.key).unwrap_or_default();
         }
         let problems: BTreeSet<_> = total.problems.into_iter().chain(grouped.problems).collect();
         Ok(wire::GetCallStatsResponse {
             since: Some(timestamp(period.since)),
             until: Some(timestamp(period.until)),
-            total: Some(group("", &total.rows.iter().collect::<Vec<_>>(), period)),
+            total: Some(whole),
             groups,
             groups_left_out: left_out.len().try_into().unwrap_or(u32::MAX),
             unreachable_nodes: context.missing_nodes.count(),
@@ -152,6 +156,22 @@ fn group(key: &str, rows: &[&FiguresRow], period: Period) -> wire::CallStatsGrou
         name: String::new(),
         figures: Some(figures_to_wire(&whole)),
         steps: steps.collect(),
+    }
+}
+
+/// A group's peak adds those of its trunks, which need not have come at once. It cannot exceed the peak of all calls.
+fn limit_peaks(group: &mut wire::CallStatsGroup, whole: &wire::CallStatsGroup) {
+    let limit = |part: &mut Option<wire::CallFigures>, whole: Option<wire::CallFigures>| {
+        if let (Some(part), Some(whole)) = (part, whole) {
+            part.peak_calls = part.peak_calls.min(whole.peak_calls);
+        }
+    };
+    limit(&mut group.figures, whole.figures);
+    // Both have their steps in the order of time, and every step of a group is one of the whole.
+    let mut whole_steps = whole.steps.iter();
+    for step in &mut group.steps {
+        let same = whole_steps.find(|other| other.start_time == step.start_time);
+        limit(&mut step.figures, same.and_then(|same| same.figures));
     }
 }
 
@@ -253,6 +273,21 @@ fn timestamp(unix_seconds: u64) -> Timestamp {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn peak_of_a_group_is_at_most_that_of_all_calls() {
+        let period = Period::new(0..7_200, 3_600, 7_200).unwrap();
+        let row = |start, peak| FiguresRow {
+            start_unix_seconds: start,
+            peaks: [(start, peak)].into(),
+            ..Default::default()
+        };
+        let whole = group("", &[&row(0, 5), &row(3_600, 3)], period);
+        let mut region = group("eu", &[&row(3_600, 3), &row(3_600, 3)], period);
+        limit_peaks(&mut region, &whole);
+        assert_eq!(region.figures.unwrap().peak_calls, 5);
+        assert_eq!(region.steps[0].figures.unwrap().peak_calls, 3);
+    }
 
     #[test]
     fn copies_count_only_for_an_absent_origin() {
