@@ -144,8 +144,8 @@ async function search() {
   await see("Failed 403");
   assert.equal(await field("Status").inputValue(), "403");
   await inspect("search");
-  const [header, ...lines] = String(await download("CSV")).trimEnd().split("\r\n");
-  assert.match(header, /^call_id,sip_call_id,direction,from,to,/);
+  const [header, ...lines] = String(await download("CSV")).trimEnd().split("\n");
+  assert.match(header, /^call_id,sip_call_id,direction,state,from,to,/);
   assert(lines.length > 0 && lines.every((line) => line.includes(",+12125550100,")));
   const [first] = String(await download("JSON lines")).split("\n");
   assert.equal(JSON.parse(first).reason, "source-not-allowed");
@@ -154,21 +154,17 @@ async function search() {
   await see("No call matches these filters.");
 }
 
-/** The lossy trunk is added to real responses, because SIPp's calls lose no packets. */
+/** The fault of the database is added to real responses, because the other parts need their records. */
 async function figures() {
   await follow("Trunks");
   await row("Berlin hotline").getByRole("cell", {name: /^\d+\s%$/}).waitFor();
   await page.route("**/GetCallStats", async (route) => {
     const stats = await api("GetCallStats", route.request().postDataJSON());
-    for (const {figures} of stats.groups) Object.assign(figures, {attempts: "3", answered: "3", ner: 1, packet_loss: 0.09});
     await route.fulfill({json: {...stats, problems: ["the database does not answer"]}});
   });
   await follow("Overview");
   await button("7 d").click();
-  await see("Packet loss 9 % in 3 calls of the last 7 days");
   await see("The database does not answer");
-  // The names of trunks are loaded apart from the figures.
-  await field("Trunks that need attention").getByRole("link", {name: "Berlin hotline"}).waitFor();
   await field("Calls over time").press("Home");
   await see(/^From \d+ \w+/);
   await inspect("overview-trouble");

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import {test} from "node:test";
-import {findWorseTrunks, reachabilityOf} from "../src/console/figures/findings";
+import {findLossyTrunks, findWorseTrunks, isNews, reachabilityOf} from "../src/console/figures/findings";
 
 function trunk(key, calls, changes = {}) {
   const good = {asr: 0.8, ner: 0.98, pdd_seconds: 1.5, mos: 4.35, packet_loss: 0.001};
@@ -17,8 +17,24 @@ test("one lossy trunk among nine good ones is named after three calls, without a
   assert.deepEqual(findWorseTrunks(present, []).get("lossy")[0].usual, {value: 0.001, source: "others"});
 });
 
-test("one bad call names no trunk", () => {
-  assert.deepEqual(named([trunk("new", 1, {packet_loss: 0.5, mos: 1, ner: 0, asr: 0})]), []);
+test("one bad call names its trunk only for lost packets, and only for more than a few", () => {
+  const bad = {packet_loss: 0.09, mos: 1, ner: 0, asr: 0};
+  assert.deepEqual(named([trunk("new", 1, {...bad, minutes: 2 / 60})]), ["new: packet_loss"]);
+  assert.deepEqual(named([trunk("new", 1, {...bad, minutes: 1 / 60})]), []);
+  assert.deepEqual(named([trunk("new", 1, {packet_loss: 0.02, minutes: 10})]), []);
+});
+
+test("the packets of a trunk's latest calls are judged together", () => {
+  const call = (trunk_id, received, lost) => ({
+    trunk_id,
+    media: {packets_received: `${received}`, packets_lost: `${lost}`},
+  });
+  const calls = [
+    [call("lossy", 91, 9), {trunk_id: "lossy"}],
+    [call("short", 10, 4), call("", 91, 9)],
+    [call("mostly good", 91, 9), call("mostly good", 900, 0)],
+  ];
+  assert.deepEqual([...findLossyTrunks(calls.flat())], [["lossy", {measure: "packet_loss", value: 0.09, calls: 1}]]);
 });
 
 test("fixed limits apply even if all trunks have always been bad", () => {
@@ -47,6 +63,13 @@ test("ASR is compared only with the own past", () => {
   const present = [...goodTrunks(100), trunk("campaign", 100, {asr: 0.3})];
   assert.deepEqual(named(present), []);
   assert.deepEqual(named(present, [trunk("campaign", 100)]), ["campaign: asr"]);
+});
+
+test("the last hour is shown beside the period only if it is worse", () => {
+  const loss = (value) => ({measure: "packet_loss", value});
+  assert(isNews(loss(0.09), [loss(0.015)]));
+  assert(isNews(loss(0.09), [{measure: "mos", value: 3}]));
+  assert(!isNews(loss(0.09), [loss(0.085)]));
 });
 
 test("calls without a trunk are not judged", () => {

@@ -5,6 +5,7 @@ use std::process::Command;
 use tandem_test_kit::require;
 
 use crate::cluster::Cluster;
+use crate::support::Node;
 use crate::web_clients::Script;
 
 const WEB: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../web");
@@ -54,4 +55,13 @@ fn every_page_on_a_cluster_with_calls() {
     }
     cluster.kill(2);
     script.wait();
+}
+
+#[test]
+#[ignore = "needs LiveKit's SDKs and Node.js"]
+fn overview_names_the_lossy_trunk() {
+    require_packages();
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &["--answer", "at-once"]);
+    Script::start_behind(node.http, node.http, data.path(), "console_trunks.mjs", "").wait();
 }

@@ -69,6 +69,7 @@ impl Script {
         let child = Command::new(needed[0])
             .env("SDK", tools.join("node"))
             .env("GO_CLIENT", &go_client)
+            .env("TANDEM", TANDEM)
             .arg(root.join("tests/interop").join(name))
             .env("LIVEKIT_URL", &urls[0])
             .env("NODES", urls.join(" "))

@@ -101,10 +101,12 @@ export function Quality({call}: {call: Call}) {
 
 export function QualityOverTime({samples}: {samples: QualitySample[]}) {
   if (samples.length === 0) return null;
-  const seriesOf = (field: keyof Impairment): Series[] => [
-    {label: RECEIVED, color: "blue", values: samples.map(({received}) => received?.[field])},
-    {label: SENT, color: "orange", isDashed: true, values: samples.map(({sent}) => sent?.[field])},
-  ];
+  const seriesOf = (field: keyof Impairment): Series[] => {
+    const from: Series = {label: RECEIVED, color: "blue", values: samples.map(({received}) => received?.[field])};
+    const to: Series = {label: SENT, color: "orange", isDashed: true, values: samples.map(({sent}) => sent?.[field])};
+    // Without RTCP reports, a legend would suggest a line at zero.
+    return samples.some(({sent}) => sent) ? [from, to] : [from];
+  };
   const edges = [0, ...samples.map((sample) => sample.offset_seconds)];
   const axis = {
     edges,

@@ -14,7 +14,7 @@ const ACCOUNTS_TRUNK = "accounts";
 export const STORED = "${stored}";
 
 /** The first values of enums, which a message has if nothing was set. */
-const DEFAULTS = ["SIP_NO_HEADERS", "SIP_MEDIA_ENCRYPT_DISABLE", "JRP_ON_FAILURE"];
+const DEFAULTS = ["SIP_NO_HEADERS", "SIP_MEDIA_ENCRYPT_DISABLE", "SIP_STATUS_UNKNOWN", "JRP_ON_FAILURE"];
 
 export const idOf = (kind: Kind, object: CatalogObject): string => object[kind.name][kind.idField];
 export const titleOf = (kind: Kind, object: CatalogObject): string =>

@@ -3,6 +3,7 @@ import {admin} from "../api/client";
 import type {Call, CallFigures, HistoryEntry, Member} from "../api/messages";
 import {useQuery} from "../api/query";
 import {CallTable, hasFailed} from "../calls/CallTable";
+import {useLatestCalls} from "../calls/latest";
 import {PeriodPicker} from "../figures/period";
 import {PeriodCharts, PeriodFigures, useSteps} from "../figures/PeriodFigures";
 import {TroubledTrunks} from "../figures/TroubledTrunks";
@@ -14,8 +15,6 @@ import {Bar, Figure, Page, Table, type Column} from "../ui/layout";
 import {liveCalls, readyNodes} from "./ClusterPage";
 import {NodeState, cluster} from "./status";
 
-/** The number of recent calls whose failures are grouped by reason. */
-const SAMPLE_SIZE = 200;
 const SHOWN_CALLS = 7;
 const SHOWN_REASONS = 4;
 const SHOWN_CHANGES = 4;
@@ -107,7 +106,7 @@ function LatestChanges() {
 }
 
 export function OverviewPage() {
-  const query = useQuery("live", () => admin("ListCalls", {limit: SAMPLE_SIZE}));
+  const query = useLatestCalls();
   const stats = useSteps();
   return (
     <Page title="Overview" summary="Calls, failures and changes across the cluster." actions={<PeriodPicker />}>
@@ -126,7 +125,7 @@ export function OverviewPage() {
       )}
       <Missing gaps={stats.data?.problems?.length ? stats.data : query.data} />
       <Figures figures={stats.data?.total?.figures} />
-      <TroubledTrunks />
+      <TroubledTrunks latest={query} />
       <PeriodCharts query={stats} />
       <div class="columns">
         <div class="vstack gap-3">

@@ -7,7 +7,7 @@ import {useQuery} from "../api/query";
 import {ScoreBadge} from "../calls/Quality";
 import {link} from "../shell/location";
 import {Loaded, Missing} from "../ui/feedback";
-import {capitalized, count, duration, ifSet, number, percent, seconds} from "../ui/format";
+import {capitalized, count, duration, ifSet, number, percent, score, seconds} from "../ui/format";
 import {Table, type Column} from "../ui/layout";
 import {ago, chosenPeriod} from "./period";
 
@@ -51,11 +51,27 @@ function groupCell(by: string, {key, name}: CallStatsGroup) {
   );
 }
 
+/** The main figures in one line, for tables that are too narrow for their columns. */
+function summaryOf({asr, first_word_seconds, mos}: CallFigures) {
+  const parts = [
+    ifSet(asr, (value) => `ASR\u00a0${percent(value)}`),
+    ifSet(mos, (value) => `MOS\u00a0${score(value)}`),
+    ifSet(first_word_seconds, (value) => `First\u00a0word\u00a0${seconds(value)}`),
+  ];
+  return parts.filter(Boolean).join(" · ");
+}
+
 /** `by` is as in GetCallStatsRequest. */
 export function GroupTable({by, aside}: {by: string; aside: ComponentChild}) {
   const {key, lengthMs, words} = chosenPeriod();
   const query = useQuery("slow", () => admin("GetCallStats", {by, since: ago(lengthMs)}), [by, key]);
-  const columns = [{title: capitalized(by), cell: (group: CallStatsGroup) => groupCell(by, group)}, ...FIGURES];
+  const cell = (group: CallStatsGroup) => (
+    <>
+      {groupCell(by, group)}
+      <small class="narrow-only">{summaryOf(group.figures)}</small>
+    </>
+  );
+  const columns = [{title: capitalized(by), cell}, ...FIGURES];
   const title = `Calls by ${by}`;
   const leftOut = query.data?.groups_left_out ?? 0;
   return (

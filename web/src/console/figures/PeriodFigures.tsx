@@ -29,12 +29,14 @@ export function PeriodFigures({figures}: {figures?: CallFigures}) {
       <Figure
         label="Answered (ASR)"
         value={ifSet(asr, percent) || NONE}
-        note={ifSet(ner, (share) => `NER ${percent(share)}`)}
+        note={
+          ifSet(ner, (share) => `NER ${percent(share)}`) + ifSet(acd_seconds, (mean) => ` · ACD\u00a0${duration(mean)}`)
+        }
       />
       <Figure
         label="Until ringing (PDD)"
         value={ifSet(pdd_seconds, seconds) || NONE}
-        note={ifSet(acd_seconds, (mean) => `Mean duration ${duration(mean)}`)}
+        note={ifSet(pdd_seconds, () => "After the INVITE")}
       />
       <Figure
         label="Audio (MOS)"

@@ -1,5 +1,6 @@
 import {CircleCheck} from "lucide-preact";
 import {Card} from "../../shared/components";
+import type {LatestCalls} from "../calls/latest";
 import {TrunkLink} from "../catalog/ObjectLink";
 import {useTrunks} from "../catalog/objects";
 import {link} from "../shell/location";
@@ -43,8 +44,8 @@ function TroubleList({conditions}: {conditions: Map<string, Condition>}) {
   );
 }
 
-export function TroubledTrunks() {
-  const query = useConditions();
+export function TroubledTrunks({latest}: {latest: LatestCalls}) {
+  const query = useConditions(latest);
   return (
     <Card
       title="Trunks that need attention"

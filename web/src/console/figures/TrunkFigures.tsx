@@ -1,4 +1,5 @@
 import {Alert} from "../../shared/components";
+import {useLatestCalls} from "../calls/latest";
 import {Missing} from "../ui/feedback";
 import {useConditions} from "./conditions";
 import {PeriodCharts, PeriodFigures, useSteps} from "./PeriodFigures";
@@ -6,7 +7,7 @@ import {PeriodCharts, PeriodFigures, useSteps} from "./PeriodFigures";
 /** The troubles, figures and charts on the page of a trunk. */
 export function TrunkFigures({id}: {id: string}) {
   const stats = useSteps(id);
-  const troubles = useConditions().data?.get(id)?.troubles ?? [];
+  const troubles = useConditions(useLatestCalls()).data?.get(id)?.troubles ?? [];
   return (
     <>
       <Missing gaps={stats.data} />

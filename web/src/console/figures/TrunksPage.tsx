@@ -1,4 +1,5 @@
 import type {CallFigures} from "../api/messages";
+import {useLatestCalls} from "../calls/latest";
 import {ScoreBadge} from "../calls/Quality";
 import {ListPage, type ListProps} from "../catalog/ListPage";
 import {Missing, QueryFailure} from "../ui/feedback";
@@ -29,7 +30,7 @@ function healthCell(condition?: Condition) {
 
 /** The list of trunks, with their figures. */
 export function TrunksPage(list: ListProps) {
-  const {data: conditions, error, gaps} = useConditions();
+  const {data: conditions, error, gaps} = useConditions(useLatestCalls());
   const figure = (title: string, cell: Column<CallFigures>["cell"]): Column<string> => ({
     title,
     optional: true,

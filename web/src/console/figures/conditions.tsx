@@ -1,22 +1,37 @@
 // The condition of each trunk, from its figures and its probes.
 import {useMemo} from "preact/hooks";
 import {Badge, type Tone} from "../../shared/components";
-import {admin} from "../api/client";
-import type {CallFigures, CallStats, TrunkHealth} from "../api/messages";
+import {admin, now} from "../api/client";
+import type {Call, CallFigures, CallStats, TrunkHealth} from "../api/messages";
 import {useQuery} from "../api/query";
+import type {LatestCalls} from "../calls/latest";
 import {count, percent, score, seconds} from "../ui/format";
-import {MIN_CALLS, findWorseTrunks, reachabilityOf, type Finding, type Measure, type Reachability} from "./findings";
+import {
+  MIN_CALLS,
+  findLossyTrunks,
+  findWorseTrunks,
+  isNews,
+  reachabilityOf,
+  type Finding,
+  type Measure,
+  type Reachability,
+} from "./findings";
 import {DAY_MS, HOUR_MS, PERIODS, ago, chosenPeriod, type Period} from "./period";
 
 /** The most groups that a node returns. */
 const MAX_GROUPS = 1000;
 /** The time before the period that counts as usual. A week has every weekday. */
 const PAST_MS = 7 * DAY_MS;
+/** An ended call is judged with the live ones for this long, so that its trouble stays until the figures are loaded again. */
+const LAST_MINUTE_MS = 60_000;
+/** Has the parameter of the shortest period, whose search finds live calls too. */
+const LAST_MINUTE = {key: PERIODS[0].key, words: "last minute"};
 
 export interface Trouble {
   tone: Tone;
   label: string;
   text: string;
+  measure?: Measure;
   /** The parameters of the page of calls that show the trouble. */
   filter?: Record<string, string>;
 }
@@ -24,7 +39,7 @@ export interface Trouble {
 export interface Condition {
   figures?: CallFigures;
   isUp: boolean;
-  /** An outage first, then the findings of the last hour, then those of the period. */
+  /** An outage first, then the findings of the last hour, of the period, and of the last minute. */
   troubles: Trouble[];
 }
 
@@ -46,13 +61,13 @@ const WORDING: Record<Measure, Omit<Trouble, "text"> & {name: string; format(val
   pdd_seconds: {tone: "warning", label: "Slow to ring", name: "PDD", format: seconds},
 };
 
-function troubleOf({measure, value, calls, usual}: Finding, period: Period): Trouble {
+function troubleOf({measure, value, calls, usual}: Finding, period: Pick<Period, "key" | "words">): Trouble {
   const {tone, label, name, format, filter} = WORDING[measure];
   const comparison = usual
     ? `; ${usual.source === "past" ? "usually" : "other trunks have"} ${format(usual.value)}`
     : "";
   const text = `${name} ${format(value)} in ${count(calls, "call")} of the ${period.words}${comparison}.`;
-  return {tone, label, text, filter: {...filter, period: period.key}};
+  return {tone, label, text, measure, filter: {...filter, period: period.key}};
 }
 
 const byTrunk = (since: string, until?: string) =>
@@ -69,8 +84,7 @@ async function loadFigures(period: Period) {
   const worseLately = findWorseTrunks(lastHour?.groups ?? [], past.groups);
   const troublesOf = (id: string) => {
     const lasting = worse.get(id) ?? [];
-    const recent =
-      worseLately.get(id)?.filter(({measure}) => !lasting.some((other) => other.measure === measure)) ?? [];
+    const recent = worseLately.get(id)?.filter((finding) => isNews(finding, lasting)) ?? [];
     return [
       ...recent.map((finding) => troubleOf(finding, PERIODS[0])),
       ...lasting.map((finding) => troubleOf(finding, period)),
@@ -80,9 +94,22 @@ async function loadFigures(period: Period) {
   return {present, troubles};
 }
 
+const isOfLastMinute = ({ended_at}: Call) => !ended_at || now() - Date.parse(ended_at) < LAST_MINUTE_MS;
+
+/** Adds the loss in the latest calls to the troubles of trunks whose figures do not show it yet. */
+function withLatestLoss(troubles: Map<string, Trouble[]>, latest: Call[]) {
+  const all = new Map(troubles);
+  for (const [id, finding] of findLossyTrunks(latest.filter(isOfLastMinute))) {
+    const known = troubles.get(id) ?? [];
+    if (!known.some(({measure}) => measure === finding.measure))
+      all.set(id, [...known, troubleOf(finding, LAST_MINUTE)]);
+  }
+  return all;
+}
+
 function combine(present: CallStats, troubles: Map<string, Trouble[]>, probes: TrunkHealth[]) {
   const figures = new Map(present.groups.map((group) => [group.key, group.figures]));
-  const ids = new Set([...figures.keys(), ...probes.map(({trunk_id}) => trunk_id)].filter(Boolean));
+  const ids = new Set([...troubles.keys(), ...probes.map(({trunk_id}) => trunk_id)].filter(Boolean));
   const conditionOf = (id: string): Condition => {
     const reachability = reachabilityOf(probes.filter(({trunk_id}) => trunk_id === id));
     const outage = reachability && OUTAGES[reachability];
@@ -95,16 +122,17 @@ function combine(present: CallStats, troubles: Map<string, Trouble[]>, probes: T
   return new Map([...ids].map((id) => [id, conditionOf(id)]));
 }
 
-/** The conditions of the trunks with calls or probes, by id, in the chosen period. */
-export function useConditions() {
+/** The conditions of the trunks with calls or probes, by id, in the chosen period. `latest` is from `useLatestCalls`. */
+export function useConditions(latest: LatestCalls) {
   const period = chosenPeriod();
   const figures = useQuery("slow", () => loadFigures(period), [period.key]);
   const health = useQuery("live", () => admin("ListTrunkHealth", {}));
-  const data = useMemo(
-    () => figures.data && health.data && combine(figures.data.present, figures.data.troubles, health.data.items),
-    [figures.data, health.data],
-  );
-  return {data, error: figures.error ?? health.error, gaps: figures.data?.present};
+  const data = useMemo(() => {
+    if (!figures.data || !health.data || !latest.data) return undefined;
+    const troubles = withLatestLoss(figures.data.troubles, latest.data.calls);
+    return combine(figures.data.present, troubles, health.data.items);
+  }, [figures.data, health.data, latest.data]);
+  return {data, error: figures.error ?? health.error ?? latest.error, gaps: figures.data?.present};
 }
 
 export function ConditionBadge({condition}: {condition?: Condition}) {

@@ -1,5 +1,5 @@
 // Decides which trunks need attention. docs/console.md lists the limits for operators.
-import type {CallFigures, CallStatsGroup, TrunkHealth} from "../api/messages";
+import type {Call, CallFigures, CallStatsGroup, TrunkHealth} from "../api/messages";
 
 /** Fewer calls say more about their callers than about their trunk. */
 export const MIN_CALLS = 3;
@@ -7,6 +7,11 @@ export const MIN_CALLS = 3;
 const MIN_CALLS_TO_COMPARE = 20;
 /** The median of fewer trunks is no standard. */
 const MIN_OTHER_TRUNKS = 2;
+/** Loss is measured in packets, so even one call can show it. A few lost ones in a short call may be chance, though. */
+const MIN_LOST_PACKETS = 5;
+/** The figures do not count packets. Nearly all calls have one every 20 ms. */
+const PACKETS_PER_MINUTE = 3000;
+const BAD_LOSS = 0.03;
 
 export type Measure = "ner" | "asr" | "packet_loss" | "mos" | "pdd_seconds";
 
@@ -15,6 +20,8 @@ interface Check {
   /** The calls that the measure is based on. */
   basis: "attempts" | "answered";
   minCalls?: number;
+  /** Whether the figures are enough for the fixed limit even with fewer calls. */
+  isEvident?(figures: CallFigures): boolean;
   /** The measure depends on who is called, so other trunks are no standard. */
   onlyOwnPast?: boolean;
   isBad(value: number): boolean;
@@ -35,7 +42,8 @@ const CHECKS: Check[] = [
   {
     measure: "packet_loss",
     basis: "answered",
-    isBad: (loss) => loss >= 0.03,
+    isEvident: ({packet_loss, minutes}) => (packet_loss ?? 0) * minutes * PACKETS_PER_MINUTE >= MIN_LOST_PACKETS,
+    isBad: (loss) => loss >= BAD_LOSS,
     isWorse: (loss, usual) => loss >= usual + 0.01,
   },
   {measure: "mos", basis: "answered", isBad: (mos) => mos < 3.6, isWorse: (mos, usual) => mos <= usual - 0.3},
@@ -75,7 +83,8 @@ function standardOf(check: Check, others: CallStatsGroup[], past?: CallFigures):
 
 function findingsOf(figures: CallFigures, others: CallStatsGroup[], past?: CallFigures) {
   return CHECKS.flatMap((check): Finding[] => {
-    const value = measured(check, figures, check.minCalls ?? MIN_CALLS);
+    const minCalls = check.isEvident?.(figures) ? 1 : (check.minCalls ?? MIN_CALLS);
+    const value = measured(check, figures, minCalls);
     if (value === undefined) return [];
     const calls = Number(figures[check.basis]);
     const usual = standardOf(check, others, past);
@@ -94,6 +103,31 @@ export function findWorseTrunks(present: CallStatsGroup[], past: CallStatsGroup[
     const others = trunks.filter((other) => other !== trunk);
     const findings = findingsOf(trunk.figures, others, pastOf.get(trunk.key));
     if (findings.length > 0) found.set(trunk.key, findings);
+  }
+  return found;
+}
+
+/** Whether a finding of a shorter time says more than those of a longer one, whose good calls may dilute it. */
+export function isNews({measure, value}: Finding, lasting: Finding[]) {
+  const known = lasting.find((other) => other.measure === measure);
+  return !known || CHECKS.some((check) => check.measure === measure && check.isWorse(value, known.value));
+}
+
+/** The trunks that lose packets in these calls, by id. Figures lack live calls, which may last for hours. */
+export function findLossyTrunks(calls: Call[]) {
+  const sums = new Map<string, {calls: number; lost: number; received: number}>();
+  for (const {trunk_id, media} of calls) {
+    if (!trunk_id || !Number(media?.packets_received)) continue;
+    const sum = sums.get(trunk_id) ?? {calls: 0, lost: 0, received: 0};
+    sum.calls++;
+    sum.lost += Number(media?.packets_lost);
+    sum.received += Number(media?.packets_received);
+    sums.set(trunk_id, sum);
+  }
+  const found = new Map<string, Finding>();
+  for (const [id, {calls, lost, received}] of sums) {
+    const value = lost / (lost + received);
+    if (lost >= MIN_LOST_PACKETS && value >= BAD_LOSS) found.set(id, {measure: "packet_loss", value, calls});
   }
   return found;
 }

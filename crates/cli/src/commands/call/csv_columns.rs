@@ -1,6 +1,7 @@
 //! The columns of `call list -o csv`.
 //!
 //! Billing programs read them by title or by position, so a new column goes to the end, and none is renamed or removed.
+//! The console writes the same file, in `web/src/console/calls/csv.ts`.
 
 use std::num::{NonZeroU32, NonZeroU64};
 
