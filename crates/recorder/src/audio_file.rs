@@ -3,8 +3,6 @@ use std::io;
 use std::os::unix::fs::FileExt as _;
 use std::sync::Arc;
 
-use tandem_audio::{Downsampler, EDGE_FRAME};
-
 use crate::cipher::Cipher;
 use crate::format::FileEncoder;
 use crate::timeline::Frame;
@@ -18,8 +16,6 @@ const RESERVED_OCTETS: u64 = 128 << 20;
 /// A growing audio file, which can be played after every [`Self::flush`].
 pub(crate) struct AudioFile {
     file: Arc<File>,
-    /// One for each channel; `None` at the rate of rooms.
-    downsamplers: Vec<Option<Downsampler>>,
     encoder: Box<dyn FileEncoder>,
     cipher: Option<Cipher>,
     header_position: u64,
@@ -39,11 +35,8 @@ impl AudioFile {
     ) -> Self {
         let (cipher, preamble) = key.map(Cipher::create).unzip();
         let pending = preamble.unwrap_or_default();
-        let downsampler =
-            |_| (rate != SampleRate::FULLBAND).then(|| Downsampler::new(rate.hertz()));
         let mut file = Self {
             file,
-            downsamplers: (0..channels).map(downsampler).collect(),
             encoder: format.encoder(channels, rate),
             cipher,
             header_position: pending.len() as u64,
@@ -56,13 +49,7 @@ impl AudioFile {
     }
 
     pub(crate) fn add(&mut self, frame: &Frame) {
-        let mut buffers = [[0; EDGE_FRAME]; 2];
-        let channels = self.downsamplers.iter_mut().zip(frame).zip(&mut buffers);
-        let channels = channels.map(|((downsampler, samples), buffer)| match downsampler {
-            Some(downsampler) => downsampler.process(samples, buffer),
-            None => samples,
-        });
-        self.encoder.add(&channels.collect::<Vec<_>>());
+        self.encoder.add(frame);
     }
 
     /// Writes the added audio, then the header that states its length. After an error, the next call writes both.
@@ -116,16 +103,17 @@ mod tests {
     use std::io::Read as _;
 
     use super::*;
+    use crate::voices::tests::voice;
 
     #[test]
     fn audio_of_a_failed_write_is_written_later() {
         let disk = Arc::new(tempfile::tempfile().expect("a file"));
         let full = File::create("/dev/full").expect("a device that takes nothing");
         let mut file = AudioFile::new(Arc::new(full), Format::Wav, 2, SampleRate::FULLBAND, None);
-        file.add(&[[1; 960], [2; 960]]);
+        file.add(&[voice(&[1; 960]), voice(&[2; 960])]);
         assert!(file.flush(false).is_err());
         file.file = Arc::clone(&disk);
-        file.add(&[[3; 960], [4; 960]]);
+        file.add(&[voice(&[3; 960]), voice(&[4; 960])]);
         file.flush(false).expect("written");
         let mut octets = Vec::new();
         (&*disk).read_to_end(&mut octets).expect("read");

@@ -29,6 +29,7 @@ mod session;
 mod timeline;
 mod upload_queue;
 mod uploads;
+mod voices;
 
 pub use archive::FilePart;
 pub use backup::{BackupWriter, read_backup, restore_entry};

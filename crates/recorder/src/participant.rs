@@ -1,7 +1,6 @@
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
-use tandem_audio::ROOM_FRAME;
 use tandem_model::{ParticipantSid, TrackId};
 use tandem_rooms::{
     ParticipantKind, ParticipantSink, RecorderSink, RoomEvent, RoomUpdate, VoiceSource,
@@ -155,7 +154,7 @@ impl ParticipantSink for Participant {
 }
 
 impl RecorderSink for Participant {
-    fn voice(&self, source: &VoiceSource, at: Instant, samples: &[i16; ROOM_FRAME]) {
+    fn voice(&self, source: &VoiceSource, at: Instant, samples: &[i16]) {
         let channels = self.layout.channels_of(source);
         if channels == Channels::Neither {
             return;

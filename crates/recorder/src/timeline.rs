@@ -1,15 +1,14 @@
 use std::collections::VecDeque;
 use std::time::Instant;
 
-use tandem_audio::ROOM_FRAME;
+use crate::voices::Voices;
 
 const FRAME_MS: u128 = 20;
-/// Frames that may wait for a slow disk: 30 s, or 5.8 MB. Later ones are dropped.
+/// Frames that may wait for a slow disk: 30 s, or 1 MB at 8 kHz and 6 MB at 48 kHz. Later ones are dropped.
 const MAX_FRAMES: usize = 1_500;
 
-/// 20 ms of the left and the right channel at 48 kHz. Mono uses the left one.
-pub(crate) type Frame = [[i16; ROOM_FRAME]; 2];
-pub(crate) const SILENCE: Frame = [[0; ROOM_FRAME]; 2];
+/// 20 ms of the left and the right channel. Mono uses the left one.
+pub(crate) type Frame = [Voices; 2];
 
 /// Audio that waits to be written. Voices are placed by their time, so gaps and late speakers shift nothing.
 pub(crate) struct Timeline {
@@ -31,25 +30,23 @@ impl Timeline {
     }
 
     /// Mixes a voice into channel 0 or 1.
-    pub(crate) fn add(&mut self, channel: usize, at: Instant, samples: &[i16; ROOM_FRAME]) {
+    pub(crate) fn add(&mut self, channel: usize, at: Instant, samples: &[i16]) {
         let Some(index) = self.index(at) else { return };
         if index >= MAX_FRAMES {
             self.has_dropped = true;
             return;
         }
         if index >= self.frames.len() {
-            self.frames.resize(index + 1, SILENCE);
+            self.frames.resize_with(index + 1, Frame::default);
         }
-        for (sum, sample) in self.frames[index][channel].iter_mut().zip(samples) {
-            *sum = sum.saturating_add(*sample);
-        }
+        self.frames[index][channel].add(samples);
     }
 
     /// Takes the next frame, if it has ended by `until`.
     pub(crate) fn pop(&mut self, until: Instant) -> Option<Frame> {
         self.index(until).filter(|ended| *ended > 0)?;
         self.taken += 1;
-        Some(self.frames.pop_front().unwrap_or(SILENCE))
+        Some(self.frames.pop_front().unwrap_or_default())
     }
 
     /// Whether audio was lost because too much was waiting.
@@ -69,6 +66,12 @@ mod tests {
     use std::time::Duration;
 
     use super::*;
+    use crate::SampleRate;
+    use crate::voices::Mixdown;
+
+    fn first(voices: &Voices) -> i16 {
+        Mixdown::new(SampleRate::NARROWBAND).mix(voices)[0]
+    }
 
     #[test]
     fn voices_are_placed_by_time() {
@@ -82,21 +85,23 @@ mod tests {
             (0, 47, 2),
             (0, 87, 9),
         ] {
-            timeline.add(channel, at(ms), &[sample; ROOM_FRAME]);
+            timeline.add(channel, at(ms), &[sample; 160]);
         }
         let frames = std::iter::from_fn(|| timeline.pop(at(99)));
-        let firsts: Vec<_> = frames.map(|[left, right]| (left[0], right[0])).collect();
+        let firsts: Vec<_> = frames
+            .map(|[left, right]| (first(&left), first(&right)))
+            .collect();
         assert_eq!(firsts, [(0, i16::MAX), (0, 0), (3, 0), (0, 0)]);
         // Too late for its frame.
-        timeline.add(0, at(67), &[5; ROOM_FRAME]);
-        assert_eq!(timeline.pop(at(100)).map(|frame| frame[0][0]), Some(9));
+        timeline.add(0, at(67), &[5; 160]);
+        assert_eq!(timeline.pop(at(100)).map(|frame| first(&frame[0])), Some(9));
     }
 
     #[test]
     fn waiting_audio_is_limited() {
         let start = Instant::now();
         let mut timeline = Timeline::new(start);
-        timeline.add(0, start + Duration::from_secs(30), &SILENCE[0]);
+        timeline.add(0, start + Duration::from_secs(30), &[0; 160]);
         assert!(timeline.has_dropped() && timeline.frames.is_empty());
     }
 }

@@ -4,7 +4,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use arc_swap::ArcSwap;
-use tandem_audio::ROOM_FRAME;
 use tandem_model::{ParticipantSid, TrackId};
 use tandem_room::{ParticipantKind, Room, Subject};
 use tandem_rtp_io::{LegId, VoiceSink};
@@ -14,8 +13,8 @@ use crate::router::MediaRouter;
 
 /// A participant that receives the decoded audio of each track. None of its methods may block.
 pub trait RecorderSink: ParticipantSink {
-    /// Called on a media thread, as [`VoiceSink::voice`].
-    fn voice(&self, source: &VoiceSource, at: Instant, samples: &[i16; ROOM_FRAME]);
+    /// Called on a media thread, as [`VoiceSink::voice`]: with 20 ms at 8, 16 or 48 kHz.
+    fn voice(&self, source: &VoiceSource, at: Instant, samples: &[i16]);
 
     /// Called once, when the subject of the recording is gone or the recorder is no longer in the room.
     fn end(&self);
@@ -133,9 +132,6 @@ impl Recorders {
 
 impl VoiceSink for Connection {
     fn voice(&self, at: Instant, samples: &[i16]) {
-        let Ok(samples) = samples.try_into() else {
-            return;
-        };
         for recorder in self.list.load().iter() {
             let is_private = self.is_waiting.load(Ordering::Relaxed)
                 && matches!(&recorder.subject, Subject::Call(caller) if *caller != self.source.publisher);

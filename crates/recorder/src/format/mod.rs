@@ -1,9 +1,12 @@
 //! File formats. Their encoders do no I/O.
 
 mod ogg_opus;
+mod opus_stream;
 mod wav;
 
 use serde::{Deserialize, Serialize};
+
+use crate::timeline::Frame;
 
 /// The format of an audio file.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -16,13 +19,13 @@ pub enum Format {
 }
 
 /// A sample rate that files can have.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize)]
 pub struct SampleRate(u16);
 
 /// Converts audio to the octets of a file.
 pub(crate) trait FileEncoder: Send {
     /// Adds 20 ms of each channel.
-    fn add(&mut self, channels: &[&[i16]]);
+    fn add(&mut self, frame: &Frame);
 
     /// The octets to append to the file, which can then be played.
     fn take(&mut self, is_last: bool) -> Vec<u8>;
@@ -58,20 +61,28 @@ impl Format {
 }
 
 impl SampleRate {
+    /// 8 kHz: all that G.711 carries.
+    pub const NARROWBAND: Self = Self(8_000);
     /// 16 kHz: all that G.722 carries, and the rate of most speech recognition.
     pub const WIDEBAND: Self = Self(16_000);
-    /// 48 kHz: the rate of rooms.
+    /// 48 kHz: all that Opus carries.
     pub const FULLBAND: Self = Self(48_000);
+    pub(crate) const ALL: [Self; 3] = [Self::NARROWBAND, Self::WIDEBAND, Self::FULLBAND];
 
     /// `None` unless `hertz` is 8,000, 16,000 or 48,000.
     #[must_use]
     pub fn new(hertz: i64) -> Option<Self> {
-        [Self(8_000), Self::WIDEBAND, Self::FULLBAND]
+        Self::ALL
             .into_iter()
             .find(|rate| i64::from(rate.0) == hertz)
     }
 
     pub(crate) fn hertz(self) -> u32 {
         self.0.into()
+    }
+
+    /// The samples in 20 ms.
+    pub(crate) fn frame_samples(self) -> usize {
+        usize::from(self.0) / 50
     }
 }

@@ -1,15 +1,14 @@
 use ogg::{PacketWriteEndInfo, PacketWriter};
-use tandem_audio::{Encoder, ROOM_FRAME};
-use tandem_rtp_proto::Codec;
-use tandem_rtp_proto::sdp::OpusPreferences;
 
+use super::opus_stream::{OpusStream, SILENT_PACKET};
 use super::{FileEncoder, SampleRate};
+use crate::timeline::Frame;
 
+/// Granule positions count samples at 48 kHz, whatever the rate of the encoder (RFC 7845 §4).
+const FRAME_GRANULES: u64 = 960;
 /// The delay of the encoder in samples at 48 kHz, which players skip (RFC 7845 §4.2).
 const PRE_SKIP: u16 = 312;
 
-/// A packet with 20 ms of silence (CELT, one frame).
-const SILENT_PACKET: [u8; 3] = [0xF8, 0xFF, 0xFE];
 /// The comment header with a vendor and no comments (RFC 7845 §5.2).
 const OPUS_TAGS: &[u8] = b"OpusTags\x06\0\0\0Tandem\0\0\0\0";
 
@@ -17,7 +16,7 @@ const OPUS_TAGS: &[u8] = b"OpusTags\x06\0\0\0Tandem\0\0\0\0";
 ///
 /// Each channel is a stream of its own. Coupled stereo would let one speaker leak into the other's channel.
 pub(super) struct OggOpus {
-    encoders: Vec<Encoder>,
+    streams: Vec<OpusStream>,
     writer: PacketWriter<'static, Vec<u8>>,
     serial: u32,
     header: Vec<u8>,
@@ -29,13 +28,8 @@ pub(super) struct OggOpus {
 
 impl OggOpus {
     pub(super) fn new(channels: u8, rate: SampleRate) -> Self {
-        let preferences = OpusPreferences {
-            max_playback_rate: rate.0,
-            has_inband_fec: false,
-            ..OpusPreferences::default()
-        };
         let mut ogg = Self {
-            encoders: (0..channels).map(|_| Encoder::opus(preferences)).collect(),
+            streams: (0..channels).map(|_| OpusStream::new(rate)).collect(),
             writer: PacketWriter::new(Vec::new()),
             serial: rand::random(),
             header: Vec::new(),
@@ -59,7 +53,7 @@ impl OggOpus {
             packet.insert(1, length);
         }
         self.held = Some(packets.concat());
-        self.granule_position += ROOM_FRAME as u64;
+        self.granule_position += FRAME_GRANULES;
     }
 
     fn write_held(&mut self, end: PacketWriteEndInfo) {
@@ -72,26 +66,18 @@ impl OggOpus {
 }
 
 impl FileEncoder for OggOpus {
-    fn add(&mut self, channels: &[&[i16]]) {
-        let packets = self
-            .encoders
-            .iter_mut()
-            .zip(channels)
-            .map(|(encoder, samples)| {
-                let mut packet = [0; Codec::FRAME_OCTETS];
-                match encoder.encode(samples, &mut packet) {
-                    0 => SILENT_PACKET.to_vec(),
-                    length => packet[..length].to_vec(),
-                }
-            });
-        let packets = packets.collect();
+    fn add(&mut self, frame: &Frame) {
+        let channels = self.streams.iter_mut().zip(frame);
+        let packets = channels
+            .map(|(stream, voices)| stream.encode(voices))
+            .collect();
         self.hold(packets);
     }
 
     fn take(&mut self, is_last: bool) -> Vec<u8> {
         if is_last {
             // The last page needs a packet, even if all audio is written.
-            self.hold(vec![SILENT_PACKET.to_vec(); self.encoders.len()]);
+            self.hold(vec![SILENT_PACKET.to_vec(); self.streams.len()]);
             self.write_held(PacketWriteEndInfo::EndStream);
         } else {
             self.write_held(PacketWriteEndInfo::EndPage);

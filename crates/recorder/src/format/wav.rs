@@ -1,4 +1,6 @@
 use super::{FileEncoder, SampleRate};
+use crate::timeline::Frame;
+use crate::voices::Mixdown;
 
 /// The octets of the header that the size of the RIFF chunk includes.
 const HEADER_REST: u32 = 36;
@@ -10,6 +12,8 @@ const SAMPLE_BITS: u16 = 16;
 pub(super) struct Wav {
     channels: u16,
     rate: SampleRate,
+    /// One for each channel.
+    mixdowns: Vec<Mixdown>,
     pending: Vec<u8>,
     taken_octets: usize,
 }
@@ -19,6 +23,7 @@ impl Wav {
         Self {
             channels: channels.into(),
             rate,
+            mixdowns: (0..channels).map(|_| Mixdown::new(rate)).collect(),
             pending: Vec::new(),
             taken_octets: 0,
         }
@@ -26,13 +31,15 @@ impl Wav {
 }
 
 impl FileEncoder for Wav {
-    fn add(&mut self, channels: &[&[i16]]) {
+    fn add(&mut self, frame: &Frame) {
+        let channels = self.mixdowns.len();
         let start = self.pending.len();
-        self.pending
-            .resize(start + size_of_val(channels[0]) * channels.len(), 0);
+        let octets = self.rate.frame_samples() * channels * size_of::<i16>();
+        self.pending.resize(start + octets, 0);
         let (interleaved, _) = self.pending[start..].as_chunks_mut();
-        for (offset, samples) in channels.iter().enumerate() {
-            for (block, sample) in interleaved.chunks_exact_mut(channels.len()).zip(*samples) {
+        for (offset, mixdown) in self.mixdowns.iter_mut().enumerate() {
+            let samples = mixdown.mix(&frame[offset]);
+            for (block, sample) in interleaved.chunks_exact_mut(channels).zip(samples) {
                 block[offset] = sample.to_le_bytes();
             }
         }
