@@ -16,7 +16,7 @@ use rtc::sdp::extmap::{AUDIO_LEVEL_URI, SDES_MID_URI};
 use rtc::shared::error::Error;
 
 use crate::media::MediaKind;
-use crate::{Description, DescriptionError, rtp_session};
+use crate::{Description, DescriptionError, interceptors};
 
 /// Sent packets that are kept for retransmission: 5 s of audio.
 const NACK_HISTORY: u16 = 256;
@@ -47,7 +47,7 @@ pub fn configuration() -> RTCConfiguration {
 #[must_use]
 pub fn interceptors() -> Registry {
     let responder = NackResponderBuilder::new().with_size(NACK_HISTORY);
-    rtp_session::interceptors().with(Slot::NackResponder, responder.build())
+    interceptors::registry().with(Slot::NackResponder, responder.build())
 }
 
 /// The number of the header extension for the audio level (RFC 6464) in the first section of an answer.

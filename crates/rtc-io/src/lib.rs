@@ -18,6 +18,7 @@ mod engine;
 mod feedback;
 mod filler;
 mod history;
+mod interceptors;
 mod lines;
 mod local_description;
 mod media;

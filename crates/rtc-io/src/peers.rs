@@ -1,4 +1,4 @@
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -26,6 +26,8 @@ pub(crate) struct Peers {
     id_by_ufrag: HashMap<String, PeerId, RandomState>,
     /// Routes on which an authentic check has arrived, and their last use.
     id_by_route: HashMap<Route, (PeerId, Instant), RandomState>,
+    /// The `wakes_at` of all entries, so that a round takes no time for connections that have nothing to do.
+    timers: BTreeSet<(Instant, PeerId)>,
     /// Connections that may have something to send or report.
     busy: Vec<PeerId>,
     /// Media and feedback that wait to be forwarded.
@@ -33,7 +35,7 @@ pub(crate) struct Peers {
 }
 
 struct Entry {
-    /// Boxed, so that the search for due timers reads little memory.
+    /// Boxed, so that the spare capacity of the table takes little memory.
     peer: Box<Peer>,
     events: Arc<dyn PeerEvents>,
     ufrag: String,
@@ -156,9 +158,8 @@ impl Peers {
     }
 
     pub(crate) fn handle_timeouts(&mut self, now: Instant) {
-        let is_due = |entry: &Entry| entry.wakes_at.is_some_and(|wakes_at| wakes_at <= now);
-        let due = self.entries.iter().filter(|(_, entry)| is_due(entry));
-        for id in due.map(|(id, _)| *id).collect::<Vec<_>>() {
+        let due = self.timers.iter().take_while(|(at, _)| *at <= now);
+        for id in due.map(|(_, id)| *id).collect::<Vec<_>>() {
             self.with(id, |peer| peer.handle_timeout(now));
         }
     }
@@ -185,10 +186,7 @@ impl Peers {
 
     /// The time of the earliest timer.
     pub(crate) fn next_timeout(&self) -> Option<Instant> {
-        self.entries
-            .values()
-            .filter_map(|entry| entry.wakes_at)
-            .min()
+        self.timers.first().map(|(at, _)| *at)
     }
 
     /// Sends and reports everything that is due.
@@ -206,7 +204,11 @@ impl Peers {
                 send_datagrams(peer, port);
                 peer.poll_timeout(now)
             });
-            entry.wakes_at = flushed.flatten();
+            let wakes_at = flushed.flatten();
+            if let Some(former) = std::mem::replace(&mut entry.wakes_at, wakes_at) {
+                self.timers.remove(&(former, id));
+            }
+            self.timers.extend(wakes_at.map(|at| (at, id)));
             entry.is_busy = false;
             // Each ICE restart changes the fragment.
             let ufrag = &entry.peer.transport.local.ufrag;
@@ -227,6 +229,9 @@ impl Peers {
             peer.close(now);
             send_datagrams(peer, port);
         });
+        if let Some(wakes_at) = entry.wakes_at {
+            self.timers.remove(&(wakes_at, id));
+        }
         self.id_by_ufrag.remove(&entry.ufrag);
         for route in &entry.routes {
             self.id_by_route.remove(route);

@@ -2,14 +2,10 @@ use std::collections::HashSet;
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
-use rtc::interceptor::{
-    AttributedPacket, Interceptor, NackGeneratorBuilder, Packet, ReceiverReportBuilder, Registry,
-    SenderReportBuilder, Slot, StreamInfo, TaggedPacket, TwccReceiverBuilder,
-};
+use rtc::interceptor::{Packet, StreamInfo};
 use rtc::rtcp::transport_feedbacks::transport_layer_nack::TransportLayerNack;
 use rtc::rtp::Header;
 use rtc::sdp::extmap::{SDES_MID_URI, SDES_RTP_STREAM_ID_URI, TRANSPORT_CC_URI};
-use rtc::shared::TransportContext;
 use rtc::shared::marshal::{Marshal as _, MarshalSize as _};
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
@@ -17,23 +13,20 @@ use crate::Budget;
 use crate::description::Section;
 use crate::dropped::DropReason;
 use crate::history::History;
+use crate::interceptors::Interceptors;
 use crate::media::Media;
 use crate::transport::Transport;
 
 /// The most packets in one request for retransmission: 1 s of a sharp video.
 const MAX_REQUESTED: usize = 256;
-/// How often a lost packet is requested. Later it would be too late to play.
-const MAX_NACKS: u16 = 3;
 /// The sequence numbers that a client may skip in a second. The interceptors visit each one, also for each subscriber.
 const SKIPPED_PER_SECOND: u32 = 1 << 15;
 /// The packets that a client may request again in a second. One datagram can ask for thousands.
 const RETRANSMISSIONS_PER_SECOND: u32 = 1_000;
 
 /// The RTP streams of a connection. The library's interceptors send their reports, and request lost packets.
-///
-/// Errors of the interceptors are ignored: each concerns one packet, and their chain only logs them.
 pub(crate) struct RtpSession {
-    interceptors: Box<dyn Interceptor>,
+    interceptors: Interceptors,
     sources: Vec<Source>,
     /// The highest number of transport-cc.
     highest: Option<u16>,
@@ -56,20 +49,10 @@ pub(crate) struct Source {
     highest: Option<u16>,
 }
 
-/// Reports (RFC 3550), requests for retransmission (RFC 4585 §6.2.1) and transport-cc.
-pub(crate) fn interceptors() -> Registry {
-    let generator = NackGeneratorBuilder::new().with_max_nacks_per_packet(MAX_NACKS);
-    Registry::new()
-        .with(Slot::ReceiverReport, ReceiverReportBuilder::new().build())
-        .with(Slot::SenderReport, SenderReportBuilder::new().build())
-        .with(Slot::NackGenerator, generator.build())
-        .with(Slot::TwccReceiver, TwccReceiverBuilder::new().build())
-}
-
 impl RtpSession {
     pub(crate) fn new(now: Instant) -> Self {
         Self {
-            interceptors: Box::new(interceptors().build()),
+            interceptors: Interceptors::new(),
             sources: Vec::new(),
             repairable: HashSet::default(),
             history: History::default(),
@@ -154,10 +137,7 @@ impl RtpSession {
             return None;
         }
         // Packets of other streams count for transport-cc.
-        let _ = self
-            .interceptors
-            .handle_read(tagged(Packet::Rtp(packet), now));
-        let Packet::Rtp(packet) = self.interceptors.poll_read()?.message.packet else {
+        let Packet::Rtp(packet) = self.interceptors.receive(Packet::Rtp(packet), now)? else {
             return None;
         };
         let media = &self.sources[index?].media;
@@ -223,11 +203,7 @@ impl RtpSession {
         {
             self.repeat(request, now);
         }
-        let _ = self
-            .interceptors
-            .handle_read(tagged(Packet::Rtcp(packets), now));
-        // The chain passes each packet on, and would keep it until it is read.
-        while self.interceptors.poll_read().is_some() {}
+        self.interceptors.receive(Packet::Rtcp(packets), now);
     }
 
     /// Queues the requested packets, unless they are too many or beyond the client's budget.
@@ -254,7 +230,7 @@ impl RtpSession {
         {
             self.history.add(packet.clone(), now);
         }
-        let _ = self.interceptors.handle_write(tagged(packet, now));
+        self.interceptors.send(packet, now);
     }
 
     /// Sends all packets that are due.
@@ -262,10 +238,10 @@ impl RtpSession {
         for packet in self.repeats.drain(..) {
             send_rtp(&packet, transport);
         }
-        while let Some(written) = self.interceptors.poll_write() {
-            if let Packet::Rtp(packet) = &written.message.packet {
+        while let Some(written) = self.interceptors.poll_packet() {
+            if let Packet::Rtp(packet) = &written {
                 send_rtp(packet, transport);
-            } else if let Packet::Rtcp(packets) = &written.message.packet
+            } else if let Packet::Rtcp(packets) = &written
                 && let Ok(octets) = rtc::rtcp::packet::marshal(packets)
             {
                 transport.send_rtcp(&octets).unwrap_or_else(DropReason::log);
@@ -279,7 +255,7 @@ impl RtpSession {
 
     pub(crate) fn handle_timeout(&mut self, now: Instant) {
         self.history.forget_old(now);
-        let _ = self.interceptors.handle_timeout(now);
+        self.interceptors.handle_timeout(now);
     }
 }
 
@@ -304,14 +280,6 @@ fn send_rtp(packet: &rtc::rtp::Packet, transport: &mut Transport) {
     transport
         .send_rtp(packet.marshal_size(), |space| packet.marshal_to(space).ok())
         .unwrap_or_else(DropReason::log);
-}
-
-fn tagged(packet: Packet, now: Instant) -> TaggedPacket {
-    TaggedPacket {
-        now,
-        transport: TransportContext::default(),
-        message: AttributedPacket::new(packet),
-    }
 }
 
 /// Names a stream to end.
