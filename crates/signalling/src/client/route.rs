@@ -24,6 +24,9 @@ const PATH: &str = "/rtc/v1";
 const OLDER_PATH: &str = "/rtc";
 /// Octets of a WebSocket's read buffer. The default of 128 KiB is cleared for every read.
 const READ_BUFFER: usize = 4 << 10;
+/// Octets of short messages that are collected for one write. The buffer never shrinks, so with the default of 128 KiB one
+/// burst of updates in a large room would cost that much for each client.
+const WRITE_BUFFER: usize = 4 << 10;
 
 /// Both paths, also after a second slash, as users configure URLs that end in one.
 pub(crate) fn routes() -> Router<Signal> {
@@ -96,6 +99,7 @@ pub(crate) fn limited(upgrade: WebSocketUpgrade) -> WebSocketUpgrade {
         .max_message_size(MAX_MESSAGE_LEN)
         .max_frame_size(MAX_MESSAGE_LEN)
         .read_buffer_size(READ_BUFFER)
+        .write_buffer_size(WRITE_BUFFER)
 }
 
 fn request(path: &MatchedPath, parameters: &Parameters) -> Result<ClientRequest, Refusal> {
