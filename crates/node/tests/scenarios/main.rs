@@ -24,6 +24,7 @@ mod injection;
 mod ipv6;
 mod livekit;
 mod local_sites;
+mod memory;
 mod metrics;
 mod nat;
 mod noise;

@@ -17,10 +17,10 @@ use crate::support::{Node, write_node_config};
 use crate::transfer::transfer;
 use crate::{direct, reason};
 
-const SECRET: &str = "api_secret = \"secret\"\n";
+pub(crate) const SECRET: &str = "api_secret = \"secret\"\n";
 
 /// A node that answers calls when they are heard. `more` are lines of `[rooms.livekit]`.
-fn gateway(server: SocketAddr, more: &str) -> Testbed {
+pub(crate) fn gateway(server: SocketAddr, more: &str) -> Testbed {
     let data = tempfile::tempdir().expect("a folder");
     let rooms = format!(
         "[rooms]\nbackend = \"livekit\"\n[rooms.livekit]\nurl = \"ws://{server}\"\napi_key = \"devkey\"\n{more}"
