@@ -1,6 +1,7 @@
+use crate::frame::frame_len;
 use crate::{Downsampler, EDGE_FRAME, PcmFrame, ROOM_FRAME, ROOM_RATE, Upsampler};
 
-/// Converts a stream between any two of 8, 16 and 48 kHz, by way of 48 kHz.
+/// Converts a stream between any two of 8, 16 and 48 kHz. From 16 to 8 kHz it goes by way of 48 kHz.
 pub struct Resampler {
     from: u32,
     to: u32,
@@ -12,33 +13,32 @@ impl Resampler {
     /// Both rates are in hertz.
     #[must_use]
     pub fn new(from: u32, to: u32) -> Self {
-        let needs_filter = |rate| from != to && rate != ROOM_RATE;
         Self {
             from,
             to,
-            up: needs_filter(from).then(|| Box::new(Upsampler::new(from))),
-            down: needs_filter(to).then(|| Box::new(Downsampler::new(to))),
+            up: (from != to && from != ROOM_RATE).then(|| Box::new(Upsampler::new(from))),
+            down: (from > to).then(|| Box::new(Downsampler::new(to))),
         }
     }
 
     /// Converts 20 ms.
     pub fn process<'a>(&mut self, input: &[i16], output: &'a mut [i16; EDGE_FRAME]) -> &'a [i16] {
-        let mut wide = [0; ROOM_FRAME];
-        let len = match &mut self.up {
-            Some(up) => {
-                up.process(input, &mut wide);
-                ROOM_FRAME
-            }
-            None => {
-                wide[..input.len()].copy_from_slice(input);
-                input.len()
-            }
+        let Some(down) = &mut self.down else {
+            let output = &mut output[..frame_len(self.to)];
+            raise(self.up.as_deref_mut(), input, output);
+            return output;
         };
-        if let Some(down) = &mut self.down {
-            return down.process(&wide, output);
-        }
-        *output = wide;
-        &output[..len]
+        let mut wide = [0; ROOM_FRAME];
+        raise(self.up.as_deref_mut(), input, &mut wide);
+        down.process(&wide, output)
+    }
+}
+
+/// Without an upsampler, the input has the rate of the output.
+fn raise(up: Option<&mut Upsampler>, input: &[i16], output: &mut [i16]) {
+    match up {
+        Some(up) => up.process(input, output),
+        None => output.copy_from_slice(input),
     }
 }
 

@@ -36,8 +36,8 @@ impl Upsampler {
         }
     }
 
-    /// Converts 20 ms.
-    pub fn process(&mut self, samples: &[i16], room: &mut [i16; ROOM_FRAME]) {
+    /// Converts 20 ms. `raised` has 960 samples, or 320 to go from 8 to 16 kHz.
+    pub fn process(&mut self, samples: &[i16], raised: &mut [i16]) {
         let factor = self.filter.factor();
         let kept = self.filter.taps() - 1;
         let count = ROOM_FRAME / factor;
@@ -48,10 +48,17 @@ impl Upsampler {
         for (slot, sample) in window[kept..].iter_mut().zip(samples) {
             *slot = f32::from(*sample) * gain;
         }
-        for (phase, taps) in self.filter.phases().iter().enumerate() {
+        // At 16 kHz only every third output is needed. It has no aliases, because the filter passes 4 kHz at most.
+        let phases = self
+            .filter
+            .phases()
+            .iter()
+            .step_by(ROOM_FRAME / raised.len());
+        let outputs_per_input = phases.len();
+        for (phase, taps) in phases.enumerate() {
             let mut sums = [0.0; LOW_FRAME];
             add_filtered(taps, &window, &mut sums[..count]);
-            let outputs = room[phase..].iter_mut().step_by(factor);
+            let outputs = raised[phase..].iter_mut().step_by(outputs_per_input);
             for (output, sample) in outputs.zip(sums.map(rounded)) {
                 *output = sample;
             }
@@ -162,6 +169,17 @@ mod tests {
             low.extend_from_slice(down.process(&room, &mut [0; EDGE_FRAME]));
         }
         low.split_off(low.len() / 2)
+    }
+
+    #[test]
+    fn output_at_16_khz_is_every_third_sample() {
+        let mut samples = [0; 160];
+        Sine::new(1_000.0, 8_000, AMPLITUDE).fill(&mut samples);
+        let mut room = [0; ROOM_FRAME];
+        Upsampler::new(8_000).process(&samples, &mut room);
+        let mut wideband = [0; LOW_FRAME];
+        Upsampler::new(8_000).process(&samples, &mut wideband);
+        assert!(wideband.iter().eq(room.iter().step_by(3)));
     }
 
     /// The level of a frequency relative to the tone that was sent, in decibels.
