@@ -80,7 +80,9 @@ fn call_with_agent_and_transfer() {
     });
     let token = crate::support::token_for_room(&room);
     std::thread::scope(|scope| {
-        scope.spawn(|| phone.follow_refer(2));
+        // The state of libopus may move to another thread, but cannot be shared.
+        let phone = &mut phone;
+        scope.spawn(move || phone.follow_refer(2));
         let path = "/twirp/livekit.SIP/TransferSIPParticipant";
         let (status, answer) = node.post_as(&format!("Bearer {token}"), path, &request);
         assert_eq!(status, 200, "{answer}");
