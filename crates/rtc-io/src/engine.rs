@@ -75,18 +75,34 @@ impl Engine {
         while !self.is_stopped {
             let readable = self.wait();
             let begun = Instant::now();
-            while begun.elapsed() < COMMAND_TIME
-                && let Some(command) = self.commands.try_recv()
-            {
-                self.handle(command, begun);
-            }
+            self.take_commands(begun);
             self.tick(readable, Instant::now());
-            if self.may_rest() {
-                std::thread::sleep(TICK.saturating_sub(begun.elapsed()));
-            }
+            self.rest(begun + TICK);
         }
         for id in self.peers.ids() {
             self.close(id, Instant::now());
+        }
+    }
+
+    fn take_commands(&mut self, now: Instant) {
+        while now.elapsed() < COMMAND_TIME
+            && let Some(command) = self.commands.try_recv()
+        {
+            self.handle(command, now);
+        }
+    }
+
+    /// Lets datagrams collect in the sockets. Batches of other threads have already waited for a tick there, so they pass at
+    /// once, without the cost of a round: no socket is polled, and no timer is looked for.
+    fn rest(&mut self, until: Instant) {
+        while self.may_rest()
+            && let Some(left) = until.checked_duration_since(Instant::now())
+            && self.commands.rest(left)
+        {
+            self.take_commands(Instant::now());
+            let now = Instant::now();
+            self.forward_backlog(now);
+            self.peers.flush(&mut self.port, now);
         }
     }
 
@@ -160,10 +176,17 @@ impl Engine {
     fn forward_backlog(&mut self, now: Instant) {
         let begun = Instant::now();
         let time = FORWARD_TIME.max(begun - now);
+        let mut forwarded = Vec::new();
         while begun.elapsed() < time
             && let Some(packet) = self.backlog.pop()
         {
             self.forward(&packet.track, &packet.media, packet.is_muted, now);
+            forwarded.push(packet.track);
+        }
+        // After all packets, so that each media thread wakes once.
+        let tracks = forwarded.iter().filter_map(|id| self.tracks.get(id));
+        for input in tracks.filter_map(|track| track.mix.as_ref()) {
+            input.flush();
         }
     }
 
