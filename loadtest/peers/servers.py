@@ -74,7 +74,7 @@ def tandem(threads=1, shares_port=False):
     """A node with default limits, records, metrics and traces."""
     with tempfile.TemporaryDirectory() as folder:
         node = Node(folder, "10000-20000", 15, sections=f'[webrtc]\nlisten = "{HOST}:0"\ntcp_port = 0\n',
-                    rtp="shared_port = 10000\n" if shares_port else "", sip=f"threads = {threads}\n" if threads > 1 else "")
+                    rtp="shared_port = 10000\n" if shares_port else "", sip=f"threads = {threads}\n")
         try:
             if not node.sip:
                 sys.exit(f"tandem did not start:\n{Path(folder, 'node.log').read_text()}")

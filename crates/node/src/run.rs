@@ -21,7 +21,7 @@ use anyhow::{Context as _, Result, bail};
 use tandem_api::Running;
 use tandem_gateway::Services;
 use tandem_node::certificates::{Reloader, reload, sip_tls};
-use tandem_node::config::{Config, sections};
+use tandem_node::config::{Config, Threads, sections};
 use tandem_rooms::RoomMover;
 use tandem_sip_io::{SipIo, Tls};
 use tandem_sip_proto::OwnPort;
@@ -52,6 +52,7 @@ pub(crate) enum Mode {
 
 /// Runs a node until it is stopped.
 pub(crate) fn run(config: &Config, mode: Mode) -> Result<()> {
+    // Tokio starts one worker for each core that the process may use.
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .enable_all()
         .build()
@@ -120,7 +121,9 @@ impl Node {
         let state = State::open(config, &credentials).await?;
         let coordination = state.coordination();
         let failover = signalling::open_failover(config, coordination).await;
-        let media = MediaEngine::start(&config.rtp)?;
+        let threads = Threads::of(config);
+        tracing::debug!(?threads, "starting the threads");
+        let media = MediaEngine::start(&config.rtp, threads.media)?;
         let tls = sip_tls(config).context("sip.tls")?;
         let rooms = RoomHost::start(
             config,

@@ -13,8 +13,7 @@ pub struct MediaConfig {
     /// A port for the calls that [`Media::reserve_for`](crate::Media::reserve_for) can tell apart. RTCP uses the next
     /// one. Default: none.
     pub shared_port: Option<u16>,
-    /// The number of media threads. Default: 1. One thread can handle several thousand calls. All legs of a mix are on
-    /// the same thread.
+    /// The number of media threads. Default: 1; a node sets one for each core. All legs of a mix are on the same thread.
     pub shards: usize,
     /// How long a port is not used again after a call. Default: 2 s. If no other port is free, 200 ms are enough for a
     /// port that has received nothing.

@@ -425,7 +425,7 @@ impl Engine {
                 remove(&mut self.slots[index % SLOTS].solos, index)
             }
             Place::Mix(mix) => {
-                let mixes = &mut self.slots[slot_of(mix)].mixes;
+                let mixes = &mut self.slots[slot_of(mix, self.config.shards)].mixes;
                 if let Some(members) = mixes.get_mut(&mix) {
                     members.retain(|other| *other != index);
                     if members.len() < MIN_PHONES {
@@ -441,7 +441,7 @@ impl Engine {
             Place::Alone | Place::Echo | Place::Relayed => {
                 self.slots[index % SLOTS].solos.push(index);
             }
-            Place::Mix(mix) => self.slots[slot_of(mix)]
+            Place::Mix(mix) => self.slots[slot_of(mix, self.config.shards)]
                 .mixes
                 .entry(mix)
                 .or_default()
@@ -589,6 +589,9 @@ fn remove(solos: &mut Vec<usize>, index: usize) {
     }
 }
 
-fn slot_of(mix: MixId) -> usize {
-    usize::try_from(mix.0 % SLOTS as u64).expect("a remainder below 4 fits")
+/// The remainder by `shards` has chosen the shard, so the quotient chooses the slot. Otherwise each of two or four shards
+/// would use only some of its slots.
+fn slot_of(mix: MixId, shards: usize) -> usize {
+    let number = mix.0 / shards.max(1) as u64;
+    usize::try_from(number % SLOTS as u64).expect("a remainder below 4 fits")
 }

@@ -58,9 +58,9 @@ pub struct DevArgs {
     /// Port for SIP over TLS, with a self-signed certificate; 5061 with the default SIP port if it is free, otherwise a free one
     #[arg(long, value_name = "PORT")]
     pub sip_tls_port: Option<u16>,
-    /// Signalling threads, 1 to 8.
-    #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..=8))]
-    pub sip_threads: u8,
+    /// Signalling threads, 1 to 8; one for every four cores by default
+    #[arg(long, value_parser = clap::value_parser!(u8).range(1..=8))]
+    pub sip_threads: Option<u8>,
     /// Address for WebRTC media; the first of --bind by default. Firefox cannot use the loopback
     #[arg(long, value_name = "IP")]
     pub webrtc_ip: Option<IpAddr>,
@@ -153,7 +153,7 @@ impl DevArgs {
             listeners: self.sip_listeners(),
             tls: Some(self.sip_tls()),
             answer: self.answer,
-            threads: NonZero::new(self.sip_threads.into()).unwrap_or(NonZero::<usize>::MIN),
+            threads: self.sip_threads.map(usize::from).and_then(NonZero::new),
             // A first call needs only a rule; calls from other machines still need a trunk.
             calls_without_trunk: CallsWithoutTrunk::FromLoopback,
             ..Sip::default()

@@ -15,6 +15,7 @@ pub mod sections;
 mod syntax;
 #[cfg(test)]
 mod tests;
+mod threads;
 pub mod values;
 
 use std::collections::BTreeMap;
@@ -32,6 +33,7 @@ use self::sections::{
     Api, Capture, Cluster, Failover, Grpc, Http, Limits, Metrics, Node, Recordings, Records, Rooms,
     Rtp, Secrets, Sip, Siprec, Storage, Telemetry, WebRtc, Webhooks,
 };
+pub use self::threads::Threads;
 
 /// API key of `tandem dev`.
 pub const DEV_KEY: &str = "devkey";

@@ -162,7 +162,7 @@ fn complete_file() {
     assert_eq!(advertised, [("10.0.0.0/8", None), own]);
     assert_eq!(config.sip.listeners.len(), 1);
     assert_eq!(config.sip.listeners[0].transport, Transport::Tcp);
-    assert_eq!((config.rtp.shards, config.limits.calls), (2, 50));
+    assert_eq!((config.rtp.shards, config.limits.calls), (Some(2), 50));
     assert!(config.rooms.departure_timeout.is_zero());
     let webhooks = &config.webhooks;
     assert_eq!(webhooks.ca.as_deref(), Some(Path::new("receivers.pem")));

@@ -16,10 +16,10 @@ pub(super) struct MediaEngine {
 }
 
 impl MediaEngine {
-    pub(super) fn start(rtp: &Rtp) -> Result<Self> {
+    pub(super) fn start(rtp: &Rtp, shards: usize) -> Result<Self> {
         let events = Arc::new(MediaEventForwarder::default());
-        let (media, owner) =
-            tandem_rtp_io::start(media_config(rtp), events.clone()).context("the media engine")?;
+        let (media, owner) = tandem_rtp_io::start(media_config(rtp, shards), events.clone())
+            .context("the media engine")?;
         Ok(Self {
             owner,
             media,
@@ -47,11 +47,11 @@ impl MediaEngine {
     }
 }
 
-fn media_config(rtp: &Rtp) -> MediaConfig {
+fn media_config(rtp: &Rtp, shards: usize) -> MediaConfig {
     MediaConfig {
         ports: PortRange(rtp.ports.first..=rtp.ports.last),
         shared_port: rtp.shared_port,
-        shards: rtp.shards,
+        shards,
         quarantine: rtp.quarantine,
         initial_timeout: rtp.initial_timeout,
         media_timeout: rtp.media_timeout,

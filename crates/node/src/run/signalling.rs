@@ -13,8 +13,8 @@ use tandem_gateway::{
     TrunkPlanner,
 };
 use tandem_model::CallId;
-use tandem_node::config::Config;
 use tandem_node::config::sections::{Answer, Role};
+use tandem_node::config::{Config, Threads};
 use tandem_node::sounds::{load_recording_announcement, load_sounds};
 use tandem_rooms::Cluster;
 use tandem_sip_io::{
@@ -72,7 +72,7 @@ impl Signalling {
         let resolver_config = resolver_config(config, services.refused.clone());
 
         let gateway = Gateway::for_threads(gateway, services, rooms.clone(), nonce_key);
-        let io = tandem_sip_io::start_threads(sip_config, config.sip.threads, gateway)?;
+        let io = tandem_sip_io::start_threads(sip_config, Threads::of(config).sip, gateway)?;
         media.deliver_events_to(&io.command_sender());
         let (resolver, resolver_owner) =
             Resolver::start(resolver_config, io.locals()).context("the resolver of SIP servers")?;

@@ -312,3 +312,12 @@ fn stop_during_moves_closes_every_leg() {
         assert_eq!(world.counters.legs.load(Ordering::Relaxed), 0);
     }
 }
+
+#[test]
+fn each_shard_uses_all_its_slots() {
+    for shards in 1..=8 {
+        let of_first_shard = (0..SLOTS * shards).step_by(shards);
+        let slots = of_first_shard.map(|mix| slot_of(MixId(mix as u64), shards));
+        assert!(slots.eq(0..SLOTS), "{shards} shards");
+    }
+}

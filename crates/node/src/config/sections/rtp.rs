@@ -22,9 +22,9 @@ pub struct Rtp {
     /// Address in session descriptions, if it differs from that of SIP; not used for peers in `sip.networks`.
     #[serde(deserialize_with = "ip_address")]
     pub advertised_ip: Option<IpAddr>,
-    /// Number of media threads.
+    /// Number of media threads. By default one for each core that the process may use, and 16 at most.
     #[schemars(range(min = 1, max = 64))]
-    pub shards: usize,
+    pub shards: Option<usize>,
     /// How long a port stays unused after a call, so that late packets reach no other call.
     #[serde(with = "Between::<0, { 10 * MINUTE }>")]
     pub quarantine: Duration,
@@ -49,7 +49,7 @@ impl Default for Rtp {
             },
             advertised_ip: None,
             shared_port: None,
-            shards: 1,
+            shards: None,
             quarantine: Duration::from_secs(2),
             initial_timeout: Duration::from_secs(30),
             media_timeout: Duration::from_secs(15),

@@ -32,9 +32,9 @@ const FROM_LOOPBACK: &str = "from-loopback";
 pub struct Sip {
     /// When inbound calls are answered.
     pub answer: Answer,
-    /// Number of signalling threads.
+    /// Number of signalling threads. By default one for every four cores that the process may use, and 4 at most.
     #[schemars(range(min = 1, max = 8))]
-    pub threads: NonZero<usize>,
+    pub threads: Option<NonZero<usize>>,
     /// Drops calls that match no trunk or rule, instead of refusing them with the reason.
     pub hide_unmatched: bool,
     /// Whether a call without a matching inbound trunk may use a rule without `trunk_ids`. `tandem dev` allows it from
@@ -104,7 +104,7 @@ impl Default for Sip {
     fn default() -> Self {
         Self {
             answer: Answer::WhenHeard,
-            threads: NonZero::<usize>::MIN,
+            threads: None,
             hide_unmatched: false,
             calls_without_trunk: CallsWithoutTrunk::Refuse,
             drain_deadline: Duration::from_secs(30),
