@@ -26,6 +26,7 @@ tests:
       - {series: 'tandem_trunk_registrations{job="tandem",instance="a",stage="failed"}', values: 0x30 1x30}
       - {series: 'tandem_call_mos_bucket{job="tandem",instance="a",le="3.6"}', values: 0+1x30 30+50x30}
       - {series: 'tandem_call_mos_count{job="tandem",instance="a"}', values: 0+100x61}
+      - {series: 'tandem_thread_load{job="tandem",instance="a",thread="rtp-0"}', values: 0.3x30 0.65x30}
       - {series: 'tandem_rtp_stalls_total{job="tandem",instance="a"}', values: 0+1x30 30+60x30}
       - {series: 'tandem_agent_jobs{job="tandem",instance="a",state="waiting"}', values: 0x30 2x30}
       - {series: 'tandem_webhook_delay_seconds{job="tandem",instance="a"}', values: 1x30 60+60x30}
@@ -57,6 +58,7 @@ tests:
           - {labels: '{alertname="TandemTrunkDown"}', value: 1}
           - {labels: '{alertname="TandemRegistrationFailed"}', value: 1}
           - {labels: '{alertname="TandemPoorAudio"}', value: 1}
+          - {labels: '{alertname="TandemMediaBusy"}', value: 1}
           - {labels: '{alertname="TandemMediaStalls"}', value: 1}
           - {labels: '{alertname="TandemCallersWaitForAgents"}', value: 1}
           - {labels: '{alertname="TandemWebhooksDelayed"}', value: 1}

@@ -99,14 +99,14 @@ groups:
       - alert: TandemOverloaded
         expr: |
           sum by (job, instance) (
-            (tandem_calls_ended_total{reason=~"overloaded|no-port"}
-              unless last_over_time(tandem_calls_ended_total{reason=~"overloaded|no-port"}[1h] offset 10m))
-            or increase(tandem_calls_ended_total{reason=~"overloaded|no-port"}[10m])
+            (tandem_calls_ended_total{reason=~"overloaded|media-overloaded|no-port"}
+              unless last_over_time(tandem_calls_ended_total{reason=~"overloaded|media-overloaded|no-port"}[1h] offset 10m))
+            or increase(tandem_calls_ended_total{reason=~"overloaded|media-overloaded|no-port"}[10m])
           ) > 0
         labels: {severity: critical}
         annotations:
           summary: Node {{ $labels.instance }} rejects calls because it is full.
-          description: Add a gateway, or raise the limit of calls and widen `rtp.ports`.
+          description: Add a gateway. Unless the reason is `media-overloaded`, raising the limit of calls and widening `rtp.ports` may help, too.
       - alert: TandemSipOverloaded
         expr: rate(tandem_sip_messages_total{kind="overloaded"}[5m]) > 0
         for: 5m
@@ -199,6 +199,13 @@ groups:
         annotations:
           summary: More than 10 % of the calls in {{ $labels.job }} have a MOS of 3.6 or less.
           description: "`tandem call trace ID` shows the loss and jitter of a call."
+      - alert: TandemMediaBusy
+        expr: max by (job, instance) (tandem_thread_load) > 0.6
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The media or WebRTC threads of {{ $labels.instance }} are nearly full.
+          description: The node refuses new calls at `limits.thread_load`, by default 70 %. Add cores or a gateway.
       - alert: TandemMediaStalls
         expr: rate(tandem_rtp_stalls_total[5m]) > 0.1
         for: 5m

@@ -49,6 +49,8 @@ pub struct Load {
     pub most_calls: u32,
     /// Processor use, in thousandths of the machine's capacity.
     pub cpu_permille: u32,
+    /// Whether the media threads have no time for another call.
+    pub is_overloaded: bool,
 }
 
 /// The deciding node.
@@ -139,7 +141,7 @@ pub enum Outcome {
     Starting,
     /// The gateway is shutting down.
     Draining,
-    /// The gateway has reached its limit of calls.
+    /// The gateway has reached its limit of calls, or of load.
     Full,
 }
 
@@ -416,10 +418,10 @@ impl GatewayState {
 }
 
 impl Load {
-    /// Whether the gateway has reached its limit of calls.
+    /// Whether the gateway has reached its limit of calls, or of load.
     #[must_use]
     pub fn is_full(self) -> bool {
-        self.calls >= self.most_calls
+        self.calls >= self.most_calls || self.is_overloaded
     }
 
     /// The share of calls or of the processor in use, whichever is higher, in thousandths.

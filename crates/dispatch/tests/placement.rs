@@ -45,6 +45,7 @@ fn ready(calls: u32) -> GatewayState {
         calls,
         most_calls: 100,
         cpu_permille: 0,
+        is_overloaded: false,
     })
 }
 
@@ -240,12 +241,25 @@ fn gateway_serves_only_its_countries() {
 }
 
 #[test]
+fn overloaded_gateway_is_skipped() {
+    let overloaded = GatewayState::Ready(Load {
+        most_calls: 100,
+        is_overloaded: true,
+        ..Load::default()
+    });
+    let gateways = [gateway(1, "us", overloaded), gateway(2, "us", ready(99))];
+    let placed = place(&Catalog::default(), &to(""), &gateways, &here());
+    assert_eq!(chosen(&placed).0, 2);
+}
+
+#[test]
 fn least_loaded_gateway_wins() {
     let table = Catalog::default();
     let busy = GatewayState::Ready(Load {
         calls: 0,
         most_calls: 100,
         cpu_permille: 900,
+        is_overloaded: false,
     });
     let gateways = [
         gateway(1, "us", ready(40)),
@@ -288,7 +302,7 @@ prop_compose! {
             0 => GatewayState::Away,
             1 => GatewayState::Draining,
             2 => GatewayState::Starting,
-            _ => GatewayState::Ready(Load { calls, most_calls: 100, cpu_permille: cpu }),
+            _ => GatewayState::Ready(Load { calls, most_calls: 100, cpu_permille: cpu, is_overloaded: false }),
         };
         (place, state, (own < COUNTRIES.len()).then_some(own))
     }

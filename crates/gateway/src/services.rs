@@ -5,6 +5,7 @@ use std::net::IpAddr;
 use tandem_call_log::{CallEvent, TransferStep};
 use tandem_control_plane::ControlPlane;
 use tandem_coordination::Coordination;
+use tandem_coordination::nodes::Capacity;
 use tandem_dispatch::placement::may_serve;
 use tandem_model::{CallId, OutboundTrunk, ReasonCode};
 use tandem_provisioning::Catalog;
@@ -34,6 +35,10 @@ pub struct Services {
 }
 
 impl Services {
+    pub(crate) fn capacity(&self) -> &Capacity {
+        self.coordination.nodes().capacity()
+    }
+
     /// Adds a notice to the record of a live call.
     pub(crate) fn notice(&self, call: &CallId, reason: ReasonCode) {
         tracing::debug!(%call, %reason, "the record of a call gets a notice");

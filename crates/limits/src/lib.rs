@@ -2,20 +2,25 @@
 //!
 //! A [`Source`] names a peer. A [`TokenBucket`] limits its rate, [`Shares`] its part of a pool, and [`Lockout`] its wrong
 //! passwords. Peers take turns in a [`FairQueue`]. A [`RecentMap`] holds such state for keys that an attacker chooses.
-//! [`LocalSites`] keeps foreign web pages away from a developer's node.
+//! [`LocalSites`] keeps foreign web pages away from a developer's node. [`ThreadLoad`] and [`Headroom`] tell how many more
+//! calls the whole node can carry.
 
 mod fair_queue;
+mod headroom;
 mod local_sites;
 mod lockout;
 mod recent_map;
 mod shares;
 mod source;
+mod thread_load;
 mod token_bucket;
 
 pub use fair_queue::FairQueue;
+pub use headroom::{CallCounts, Headroom};
 pub use local_sites::{ForeignSite, LocalSites};
 pub use lockout::{LockScope, Lockout, LockoutPolicy, Penalty};
 pub use recent_map::RecentMap;
 pub use shares::Shares;
 pub use source::Source;
+pub use thread_load::{ThreadLoad, ThreadTimes};
 pub use token_bucket::{Rate, TokenBucket};

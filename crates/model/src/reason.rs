@@ -115,7 +115,7 @@ reasons! {
     /// All gateways of the allowed regions are shutting down.
     GatewaysDraining = "gateways-draining", "All gateways in the country's regions are shutting down.", "Wait until one is back, or allow another region.";
     /// All gateways of the allowed regions have reached their limit of calls.
-    GatewaysFull = "gateways-full", "All gateways in the country's regions have reached their limit of calls.", "Add a gateway there, raise limits.calls, or allow another region.";
+    GatewaysFull = "gateways-full", "All gateways in the country's regions have reached their limit of calls or of load.", "Add a gateway there, raise limits.calls, or allow another region.";
     /// The callee hung up.
     CalleeHangup = "callee-hangup", "The callee hung up.", "Nothing to do.";
     /// The called account has no registered phone.
@@ -236,6 +236,8 @@ reasons! {
     AccountDisabled = "account-disabled", "The call's account was disabled or deleted.", "Enable the account, and call again.";
     /// A part of the call would be outside the regions that it must never leave.
     OutsideRegions = "outside-regions", "A part of the call would be outside the regions that its country route, trunk or rule allows.", "Send the call to a gateway in these regions, and run its room, agent and recorder there; tandem region explain shows each part.";
+    /// The media or WebRTC threads of the node have no time for another call.
+    MediaOverloaded = "media-overloaded", "The gateway has no processor time for the audio of another call.", "Add cores or a gateway; the metric tandem_thread_load shows the busy thread.";
 }
 
 impl fmt::Display for ReasonCode {

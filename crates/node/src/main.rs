@@ -1,5 +1,6 @@
 //! The `tandem` command.
 
+mod admission;
 mod capture;
 mod cpu;
 mod node_polling;

@@ -34,6 +34,7 @@ use self::rooms::RoomHost;
 use self::signalling::{LastCalls, Signalling};
 use self::signals::{Request, Signals, StartSignals};
 use self::state::State;
+use crate::admission::Admission;
 use crate::capture::SipCapture;
 use crate::peers::{Credentials, Peers};
 use crate::periodic::{NodeParts, PERIOD, run_periodic_tasks};
@@ -180,7 +181,17 @@ impl Node {
             reloader: tls.clone().map(Reloader::new),
             turn: rooms.webrtc().and_then(|webrtc| webrtc.turn().cloned()),
         };
-        let periodic_tasks = tokio::spawn(run_periodic_tasks(parts, signalling.io().watcher()));
+        let admission = Admission {
+            coordination: coordination.clone(),
+            media: media.handle().clone(),
+            cores: threads.cores,
+            threads: threads.media + rooms.webrtc().map_or(0, |_| 1),
+            max_percent: config.limits.thread_load,
+        };
+        let periodic = run_periodic_tasks(parts, signalling.io().watcher());
+        let periodic_tasks = tokio::spawn(async {
+            tokio::join!(periodic, admission.run());
+        });
         Ok(Self {
             api,
             signalling,

@@ -62,7 +62,7 @@ pub fn start(config: RtcConfig) -> io::Result<(Rtc, RtcOwner)> {
     let (commands, inbox) = bounded(COMMAND_BOUND)?;
     let port = Port::new(config.udp, config.tcp, &inbox)?;
     let engine = Engine::new(port, inbox);
-    let thread = std::thread::Builder::new().name("rtc".to_owned());
+    let thread = std::thread::Builder::new().name("rtc-0".to_owned());
     let thread = thread.spawn(|| engine.run())?;
     let shared = Shared {
         commands,

@@ -22,6 +22,10 @@ pub struct Counters {
     pub lost: AtomicU64,
     /// Open legs.
     pub legs: AtomicU64,
+    /// Open tracks of WebRTC clients.
+    pub tracks: AtomicU64,
+    /// Tracks of WebRTC clients that have been opened.
+    pub opened_tracks: AtomicU64,
     /// How often a media thread was more than 20 ms late.
     pub stalls: AtomicU64,
     /// Microseconds that the media threads have worked.

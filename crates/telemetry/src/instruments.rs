@@ -18,6 +18,7 @@ mod phones;
 mod process;
 mod recordings;
 mod records;
+mod threads;
 mod trunks;
 mod webhook;
 
@@ -37,6 +38,7 @@ pub use limits::{api_limited, call_limited, connection_limited, new_destination}
 pub use phones::{phone_bindings, phone_registration, phone_subscriptions};
 pub use recordings::{recording_fault, recordings_active};
 pub use records::{records, records_failing, records_waiting};
+pub use threads::thread_load;
 pub use trunks::{DEFAULT_MAX_TRUNKS, TrunkCall, TrunkSeries, limit_trunks};
 pub use webhook::{
     WebhookOutcome, webhook_backlog, webhook_copies, webhook_storage_failed, webhooks,
@@ -163,6 +165,7 @@ fn describe() {
     records::describe();
     api::describe();
     process::describe();
+    threads::describe();
     trunks::describe();
     describe_gauge!(TASKS, Unit::Count, "Asynchronous tasks in this process");
 }

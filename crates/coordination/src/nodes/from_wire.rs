@@ -64,6 +64,7 @@ fn pulse(pulse: &wire::PulseReply) -> Option<Pulse> {
             calls: pulse.calls,
             most_calls: facts.most_calls,
             cpu_permille: pulse.cpu_permille,
+            is_overloaded: pulse.is_overloaded,
         },
         facts,
         is_ready: pulse.is_ready,

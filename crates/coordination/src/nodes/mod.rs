@@ -1,5 +1,6 @@
 //! The state of the cluster's nodes, from their heartbeats.
 
+mod capacity;
 mod close_watch;
 mod detector;
 mod from_wire;
@@ -25,6 +26,7 @@ use tokio::sync::watch;
 
 use crate::lock;
 
+pub use capacity::Capacity;
 pub use close_watch::CloseWatch;
 use close_watch::CloseWatches;
 pub use links::{Link, Links};
@@ -57,6 +59,7 @@ pub struct Nodes {
     process: Process,
     facts: Mutex<NodeFacts>,
     cpu_permille: AtomicU32,
+    capacity: Capacity,
     disk: Mutex<Option<DiskUsage>>,
     is_ready: AtomicBool,
     admission: watch::Sender<Admission>,
@@ -88,6 +91,7 @@ impl Nodes {
             process,
             facts: Mutex::default(),
             cpu_permille: AtomicU32::new(0),
+            capacity: Capacity::default(),
             disk: Mutex::default(),
             is_ready: AtomicBool::new(false),
             admission: watch::Sender::default(),
@@ -142,6 +146,12 @@ impl Nodes {
     /// Sets this node's processor use, in thousandths of the machine's capacity.
     pub fn set_cpu(&self, permille: u32) {
         self.cpu_permille.store(permille, Ordering::Relaxed);
+    }
+
+    /// The room for new calls on this node's media threads.
+    #[must_use]
+    pub fn capacity(&self) -> &Capacity {
+        &self.capacity
     }
 
     /// Sets the disk usage that this node reports.
@@ -218,6 +228,7 @@ impl Nodes {
             calls: u32::try_from(self.plane.calls().live()).unwrap_or(u32::MAX),
             most_calls: facts.most_calls,
             cpu_permille: self.cpu_permille.load(Ordering::Relaxed),
+            is_overloaded: self.capacity.is_exhausted(),
         };
         Pulse {
             version: env!("CARGO_PKG_VERSION").to_owned(),

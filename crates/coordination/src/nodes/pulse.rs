@@ -90,6 +90,7 @@ pub(super) mod tests {
                 calls: 1,
                 most_calls: 2,
                 cpu_permille: 3,
+                is_overloaded: true,
             },
             is_ready: true,
             is_draining: false,

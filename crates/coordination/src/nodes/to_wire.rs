@@ -52,6 +52,7 @@ fn report(report: &Report) -> wire::PulseReply {
         calls: pulse.load.calls,
         most_calls: facts.most_calls,
         cpu_permille: pulse.load.cpu_permille,
+        is_overloaded: pulse.load.is_overloaded,
         is_ready: pulse.is_ready,
         is_draining: pulse.is_draining,
         revision: pulse.revision.0,

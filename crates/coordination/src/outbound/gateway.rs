@@ -224,7 +224,7 @@ impl LocalGateway {
             }
             GatewayState::Ready(load) if load.is_full() => no(
                 ReasonCode::GatewaysFull,
-                "the gateway has reached its limit of calls",
+                "the gateway has reached its limit of calls or of load",
             ),
             GatewayState::Ready(_) if self.originate.get().is_some() => Ok(()),
             GatewayState::Ready(_) | GatewayState::Starting | GatewayState::Away => {

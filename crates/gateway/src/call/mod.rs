@@ -347,6 +347,15 @@ impl<'a> CallContext<'a> {
         self.shared.calls() >= self.config.max_calls
     }
 
+    /// Why this gateway has no room for a new call. The load does not count for a call that it takes over, which would be lost.
+    fn overload(&self) -> Option<ReasonCode> {
+        if self.is_full() {
+            return Some(ReasonCode::Overloaded);
+        }
+        let is_exhausted = self.services.capacity().is_exhausted();
+        is_exhausted.then_some(ReasonCode::MediaOverloaded)
+    }
+
     fn location(&self) -> Location<'a> {
         self.node().location()
     }

@@ -3,10 +3,11 @@
 use std::fs;
 use std::time::Duration;
 
+use serde_json::json;
 use tandem_test_kit::{talk, until};
 
 use crate::sip_threads::{await_metric, node, phone};
-use crate::support::Node;
+use crate::support::{Node, reserve_rtp_ports, write_node_config};
 
 /// A field of each thread's `stat`, counted from its state, for threads whose name begins with `prefix`.
 fn thread_stat(node: &Node, prefix: &str, field: usize) -> Vec<String> {
@@ -60,4 +61,43 @@ fn late_invites_get_503_and_calls_go_on() {
     anna.answered(2);
     phone(&node, "carl").call();
     await_metric(&node, "tandem_sip_messages_total{kind=\"overloaded\"} 20");
+}
+
+#[test]
+fn calls_that_wait_for_agents_use_up_the_capacity() {
+    let data = tempfile::tempdir().expect("a folder");
+    reserve_rtp_ports(data.path(), 200);
+    let limits = "[limits]\nthread_load = 1\n";
+    let node = Node::serve(&write_node_config(data.path(), "", limits));
+    let trunk = json!({"trunk": {"name": "in", "allowed_addresses": ["127.0.0.1"]}});
+    node.sip_api("CreateSIPInboundTrunk", &trunk);
+    let rule = json!({"dispatch_rule": {
+        "rule": {"dispatchRuleIndividual": {"roomPrefix": "call-"}},
+        "room_config": {"agents": [{"agent_name": "late"}]},
+    }});
+    node.sip_api("CreateSIPDispatchRule", &rule);
+    until("the threads are measured", || {
+        let (_, page) = node.get_as("", "/metrics");
+        let metric = "tandem_thread_load{thread=\"rtp-0\"}";
+        page.as_str()?.contains(metric).then_some(())
+    });
+
+    // A node always admits 32 calls, and a load of 1 % leaves room for no more. A call may begin during a measurement.
+    let mut callers: Vec<_> = (0..31).map(|_| phone(&node, "anna")).collect();
+    for caller in &mut callers {
+        caller.call();
+    }
+    let late: Vec<_> = (0..3).map(|_| phone(&node, "bert")).collect();
+    let mut responses = late.iter().map(|phone| {
+        phone.invite(1, "");
+        phone.expect("a final response", |message| message.status() >= 200)
+    });
+    let refusal = responses
+        .find(|response| response.status() == 503)
+        .expect("a refusal");
+    assert!(refusal.header_by_text(b"Retry-After").is_some());
+    let reason = refusal.header_by_text(b"Reason").expect("a reason");
+    assert!(String::from_utf8_lossy(reason).contains("media-overloaded"));
+    callers[0].invite(2, "");
+    callers[0].answered(2);
 }

@@ -1,6 +1,7 @@
 //! The tracks of WebRTC participants, as legs that are only heard.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Instant;
 
 use tandem_rtp_proto::Codec;
@@ -50,6 +51,7 @@ impl TrackInput {
 impl Drop for TrackInput {
     fn drop(&mut self) {
         self.media.close(self.leg);
+        self.media.counters().tracks.fetch_sub(1, Ordering::Relaxed);
     }
 }
 
@@ -65,6 +67,9 @@ impl Media {
             events: Arc::new(Ignored),
         };
         self.open_relayed(leg, Box::new(opened));
+        let counters = self.counters();
+        counters.tracks.fetch_add(1, Ordering::Relaxed);
+        counters.opened_tracks.fetch_add(1, Ordering::Relaxed);
         TrackInput {
             media: self.clone(),
             leg,

@@ -7391,6 +7391,9 @@ pub struct PulseReply {
     /// The cursor for the next request.
     #[prost(message, optional, tag = "22")]
     pub news_until: ::core::option::Option<NewsCursor>,
+    /// Whether the node refuses new calls because of the load of its media threads.
+    #[prost(bool, tag = "23")]
+    pub is_overloaded: bool,
 }
 /// Generated client implementations.
 pub mod nodes_client {

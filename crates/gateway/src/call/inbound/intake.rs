@@ -62,8 +62,7 @@ struct Prepared {
 pub(crate) fn handle_invite(invite: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
     let mut intake = Intake::new(invite, cx);
     intake.spans = CallSpans::new(&intake.id, "inbound", &Span::none());
-    let overloaded = || cx.is_full().then_some(ReasonCode::Overloaded);
-    if let Some(reason) = cx.unavailable().or_else(overloaded) {
+    if let Some(reason) = cx.unavailable().or_else(|| cx.overload()) {
         return intake.refuse(None, &try_later(reason, cx.config), cx);
     }
     let decision = intake.decide(None, cx.services);
@@ -340,8 +339,12 @@ impl Intake<'_> {
             cx.edge
                 .shares()
                 .insert(call.slot, peer.into(), standing, is_flood, cx.now);
-            // Until its ACK, a call of a flood has only the trace of a refused INVITE.
+            // Until its ACK, a call of a flood has only the trace of a refused INVITE. It reserves no capacity either, or
+            // forged INVITEs could keep real callers out.
             if !is_flood {
+                let room = rule.spec.room.config.as_deref();
+                let names_agent = room.is_some_and(|room| !room.agents.is_empty());
+                cx.services.capacity().add_call(names_agent);
                 trace::begun(call.profile(), &call.media, cx.services);
             }
             call.profile()

@@ -53,10 +53,10 @@ pub(crate) fn begin(order: CallOrder, cx: &mut CallContext<'_>) {
         return requester
             .report_refused(ReasonCode::GatewaysDraining, "the gateway is shutting down");
     }
-    if cx.is_full() {
+    if cx.overload().is_some() {
         return requester.report_refused(
             ReasonCode::GatewaysFull,
-            "the gateway has reached its limit of calls",
+            "the gateway has reached its limit of calls or of load",
         );
     }
     request.residency = match cx.location().admit_outbound(&request) {
@@ -195,6 +195,7 @@ fn add_call(mut outbound: Outbound, media: CallMedia, flow: Flow, cx: &mut CallC
         session: SessionRefresh::default(),
         began: cx.now,
     };
+    cx.services.capacity().add_call(false);
     cx.add_call(call, |call, cx| {
         trace::begun(call.profile(), &call.media, cx.services);
         call.profile()

@@ -15,6 +15,9 @@ pub struct Limits {
     /// Maximum concurrent calls; further ones get 503 with `Retry-After`. By default as many as `rtp.ports` can carry.
     #[schemars(range(min = 1, max = 10_000_000))]
     pub calls: usize,
+    /// Load of the media and WebRTC threads, in percent, at which new calls get 503 with `Retry-After`; 100 refuses none.
+    #[schemars(range(min = 1, max = 100))]
+    pub thread_load: u8,
     /// Number of ended calls, the latest ones, that are kept in memory as well as in the database. Each takes about 1 kB.
     #[schemars(range(min = 0, max = 10_000_000))]
     pub ended_calls: usize,
@@ -31,6 +34,7 @@ impl Default for Limits {
     fn default() -> Self {
         Self {
             calls: Rtp::default().ports.pairs(),
+            thread_load: 70,
             ended_calls: tandem_call_log::ENDED_CALLS,
             refused_calls: tandem_call_log::REFUSED_CALLS,
             call_retention: tandem_call_store::Retention::default().calls,

@@ -1,0 +1,51 @@
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+
+/// The room for new calls on a node's media threads. The node's measurement sets it, and the SIP threads use it up between
+/// two measurements. Without a measurement it has no end.
+#[derive(Debug)]
+pub struct Capacity {
+    agent_calls: AtomicU64,
+    max_agent_calls: AtomicU64,
+    expects_agents: AtomicBool,
+}
+
+impl Default for Capacity {
+    fn default() -> Self {
+        Self {
+            agent_calls: AtomicU64::new(0),
+            max_agent_calls: AtomicU64::new(u64::MAX),
+            expects_agents: AtomicBool::new(false),
+        }
+    }
+}
+
+impl Capacity {
+    /// Whether new calls must be refused, also those without an agent.
+    #[must_use]
+    pub fn is_exhausted(&self) -> bool {
+        self.agent_calls() >= self.max_agent_calls.load(Ordering::Relaxed)
+    }
+
+    /// Counts a call that begins, if it will probably get an agent.
+    pub fn add_call(&self, names_agent: bool) {
+        if names_agent || self.expects_agents.load(Ordering::Relaxed) {
+            self.agent_calls.fetch_add(1, Ordering::Relaxed);
+        }
+    }
+
+    /// The calls that have been counted since the start.
+    #[must_use]
+    pub fn agent_calls(&self) -> u64 {
+        self.agent_calls.load(Ordering::Relaxed)
+    }
+
+    /// Sets the value of [`Self::agent_calls`] at which the capacity is exhausted.
+    pub fn set_max_agent_calls(&self, most: u64) {
+        self.max_agent_calls.store(most, Ordering::Relaxed);
+    }
+
+    /// Sets whether calls count even if their rule names no agent.
+    pub fn set_expects_agents(&self, expects_agents: bool) {
+        self.expects_agents.store(expects_agents, Ordering::Relaxed);
+    }
+}

@@ -1,0 +1,128 @@
+//! The load of the threads that carry audio, from the statistics of Linux's scheduler.
+
+use std::fs::{self, File};
+use std::os::unix::fs::FileExt as _;
+use std::time::{Duration, Instant};
+
+use tandem_limits::{ThreadLoad, ThreadTimes};
+use tandem_telemetry::instruments;
+
+/// The beginning of a thread's name, and the share of a core that a call with an agent is expected to take on threads of that
+/// kind. The shares are well above the measured ones, for slower machines and for recordings.
+const CALL_COSTS: [(&str, f64); 2] = [("rtp-", 0.0045), ("rtc-", 0.0025)];
+
+/// The media and WebRTC threads of this process.
+pub(super) struct AudioThreads {
+    threads: Vec<Thread>,
+    cores: u32,
+    /// All threads together, for each core. Three threads on two cores can fill these without any of them being full.
+    total: ThreadLoad,
+}
+
+struct Thread {
+    name: String,
+    schedstat: File,
+    load: ThreadLoad,
+}
+
+impl AudioThreads {
+    /// Finds the threads that have been started. None is found on a system without `schedstat`.
+    pub(super) fn find(cores: usize) -> Self {
+        let tasks = fs::read_dir("/proc/self/task").into_iter().flatten();
+        let threads = tasks.flatten().filter_map(|task| {
+            let name = fs::read_to_string(task.path().join("comm")).ok()?;
+            let name = name.trim_end();
+            let is_audio = CALL_COSTS.iter().any(|(kind, _)| is_of_kind(name, kind));
+            Some(Thread {
+                name: is_audio.then(|| name.to_owned())?,
+                schedstat: File::open(task.path().join("schedstat")).ok()?,
+                load: ThreadLoad::default(),
+            })
+        });
+        Self {
+            threads: threads.collect(),
+            cores: u32::try_from(cores).unwrap_or(u32::MAX),
+            total: ThreadLoad::default(),
+        }
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.threads.len()
+    }
+
+    /// Ends an interval of all threads, and updates their metric.
+    pub(super) fn measure(&mut self, now: Instant) {
+        let mut total = ThreadTimes::default();
+        for thread in &mut self.threads {
+            let times = thread.times().unwrap_or_default();
+            total.running += times.running / self.cores;
+            thread.load.measure(times, now);
+            instruments::thread_load(&thread.name, thread.load.get());
+        }
+        self.total.measure(total, now);
+        instruments::thread_load("all", self.total.get());
+    }
+
+    /// The number of calls with agents that would bring the first thread, or all together, to `max_load`.
+    pub(super) fn room(&self, max_load: f64) -> u64 {
+        let call_cost: f64 = CALL_COSTS.iter().map(|(_, cost)| cost).sum();
+        let mut room = (max_load - self.total.get()) * f64::from(self.cores) / call_cost;
+        for (kind, cost) in CALL_COSTS {
+            let threads = self.threads.iter();
+            let threads = threads.filter(|thread| is_of_kind(&thread.name, kind));
+            // New rooms spread evenly, so the busiest thread gets its part of them, too.
+            let cost = cost / threads.clone().count() as f64;
+            for thread in threads {
+                room = room.min((max_load - thread.load.get()) / cost);
+            }
+        }
+        // The conversion turns a negative number into 0.
+        room as u64
+    }
+}
+
+impl Thread {
+    /// The file begins with the nanoseconds on a processor and those in a run queue.
+    fn times(&self) -> Option<ThreadTimes> {
+        let mut text = [0; 64];
+        let length = self.schedstat.read_at(&mut text, 0).ok()?;
+        let mut fields = str::from_utf8(&text[..length]).ok()?.split(' ');
+        let mut next = || fields.next()?.parse().ok().map(Duration::from_nanos);
+        Some(ThreadTimes {
+            running: next()?,
+            waiting: next()?,
+        })
+    }
+}
+
+/// A number follows the kind, unlike in `rtp-relay`.
+fn is_of_kind(name: &str, kind: &str) -> bool {
+    let number = name.strip_prefix(kind);
+    number.is_some_and(|number| number.parse::<usize>().is_ok())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::atomic::{AtomicBool, Ordering};
+
+    use tandem_test_kit::until;
+
+    use super::*;
+
+    #[test]
+    fn busy_thread_leaves_no_room() {
+        static IS_DONE: AtomicBool = AtomicBool::new(false);
+        let busy = std::thread::Builder::new().name("rtc-0".to_owned());
+        let busy = busy.spawn(|| while !IS_DONE.load(Ordering::Relaxed) {});
+        let mut threads = until("the thread has its name", || {
+            Some(AudioThreads::find(64)).filter(|threads| threads.len() == 1)
+        });
+        assert!(threads.room(0.1) > 0);
+        until("the load is measured", || {
+            threads.measure(Instant::now());
+            (threads.room(0.1) == 0).then_some(())
+        });
+        IS_DONE.store(true, Ordering::Relaxed);
+        busy.expect("a thread").join().expect("no panic");
+    }
+}
