@@ -30,7 +30,7 @@ use tokio::task::JoinHandle;
 
 use self::media::MediaEngine;
 use self::own_ports::refused_networks;
-use self::rooms::RoomHost;
+use self::rooms::{RoomHost, WebRtc};
 use self::signalling::{LastCalls, Signalling};
 use self::signals::{Request, Signals, StartSignals};
 use self::state::State;
@@ -185,7 +185,7 @@ impl Node {
             coordination: coordination.clone(),
             media: media.handle().clone(),
             cores: threads.cores,
-            threads: threads.media + rooms.webrtc().map_or(0, |_| 1),
+            threads: threads.media + rooms.webrtc().map_or(0, WebRtc::threads),
             max_percent: config.limits.thread_load,
         };
         let periodic = run_periodic_tasks(parts, signalling.io().watcher());

@@ -35,7 +35,7 @@ pub use recordings::RecordingRequest;
 pub use registry::moves::JobsUpdate;
 pub use registry::recording::NewSubjects;
 pub use registry::{NoSuchRoom, RoomDefaults, Rooms};
-pub use router::{Bridge, Engines};
+pub use router::{Bridge, Engines, RoomEngines};
 pub use rpc::{RpcError, RpcRequest};
 pub use sink::{Data, NotEntered, ParticipantSink, RoomEvent, RoomUpdate, Sender};
 pub use tandem_room::{
@@ -48,7 +48,7 @@ pub use tandem_room::{
 pub use tandem_rtc_io::{
     Answer, Budget, Channel, Description, MediaKind, Offer, OfferedTrack, Offerer, Outbox,
     PROBE_TIMEOUT, PeerCommand, PeerEvent, PeerEvents, PeerId, Quality, ReceiverReport,
-    RelayedEvent, Rtc, RtcConfig, RtcOwner, Speaker, TrackHeader, start as start_rtc,
+    RelayedEvent, RoomKey, Rtc, RtcConfig, RtcOwner, Speaker, TrackHeader, start as start_rtc,
 };
 pub use tandem_rtp_io::{NoSession, Relay, RelayKeys, RelaySession};
 

@@ -20,7 +20,6 @@ use tandem_room::{
     Audience, Departure, JoinError, ParticipantInfo, Permissions, PublishError, Room, RoomInfo,
     SubscribeError, Timeouts, TrackInfo, UnknownParticipant, UnknownTrack,
 };
-use tandem_rtp_io::MixId;
 
 use crate::hosted_room::HostedRoom;
 use crate::join::{Join, Joined, ParticipantHandle};
@@ -482,8 +481,8 @@ room.show_to(&handle.participant, &moved)
     }
 
     fn host(&self, state: Room) -> Box<HostedRoom> {
-        let mix = MixId(self.shared.next_mix.fetch_add(1, Ordering::Relaxed));
-        let router = MediaRouter::new(Arc::clone(&self.shared.bridge), mix);
+        let number = self.shared.next_mix.fetch_add(1, Ordering::Relaxed);
+        let router = MediaRouter::new(&self.shared.bridge, state.name(), number);
         Box::new(HostedRoom::new(
             state,
             router,

@@ -7,7 +7,7 @@ use std::collections::HashMap;
 use std::hash::BuildHasherDefault;
 use std::sync::{Arc, Weak};
 
-use tandem_model::{ParticipantSid, TrackId};
+use tandem_model::{ParticipantSid, RoomName, TrackId};
 use tandem_room::MediaPath;
 use tandem_rtc_io::{PeerCommand, PeerId, Rtc};
 use tandem_rtp_io::{LegId, Media, MixId, TrackInput, VoiceSink};
@@ -18,6 +18,12 @@ pub(crate) type IdMap<K, V> = HashMap<K, V, BuildHasherDefault<ahash::AHasher>>;
 /// The operations of the media engines that rooms need. Called while the room is locked: they must not call back into
 /// [`Rooms`](crate::Rooms). Those of WebRTC do nothing by default.
 pub trait Bridge: Send + Sync + 'static {
+    /// Chooses the threads of a new room, which has a `number` of its own. With `None`, the room uses this bridge, and the mix
+    /// with that number.
+    fn place(&self, _room: &RoomName, _number: u64) -> Option<RoomEngines> {
+        None
+    }
+
     /// Adds a leg to a mix: it hears, and is heard by, all other legs in it.
     fn join(&self, leg: LegId, mix: MixId);
     /// Removes a leg from its mix.
@@ -48,6 +54,12 @@ pub trait Bridge: Send + Sync + 'static {
     fn set_muted(&self, _track: &TrackId, _is_muted: bool) {}
     /// Forgets a track that has ended.
     fn end_track(&self, _track: &TrackId) {}
+}
+
+/// The bridge and the mix of one room.
+pub struct RoomEngines {
+    bridge: Arc<dyn Bridge>,
+    mix: MixId,
 }
 
 /// An engine for calls alone.
@@ -89,6 +101,15 @@ pub struct Engines {
 }
 
 impl Bridge for Engines {
+    fn place(&self, room: &RoomName, number: u64) -> Option<RoomEngines> {
+        let rtc = self.rtc.for_room(room);
+        // One key chooses both threads, so that a media thread exchanges its batches with few WebRTC threads.
+        let mix = self.media.mix_id(number, rtc.room_key().0);
+        let media = self.media.clone();
+        let bridge = Arc::new(Self { media, rtc });
+        Some(RoomEngines { bridge, mix })
+    }
+
     fn join(&self, leg: LegId, mix: MixId) {
         self.media.join(leg, mix);
     }
@@ -181,7 +202,13 @@ struct RoutedLeg {
 }
 
 impl MediaRouter {
-    pub(crate) fn new(bridge: Arc<dyn Bridge>, mix: MixId) -> Self {
+    /// `number` must differ from that of every other room.
+    pub(crate) fn new(bridge: &Arc<dyn Bridge>, room: &RoomName, number: u64) -> Self {
+        let RoomEngines { bridge, mix } =
+            bridge.place(room, number).unwrap_or_else(|| RoomEngines {
+                bridge: Arc::clone(bridge),
+                mix: MixId(number),
+            });
         Self {
             bridge,
             mix,

@@ -13,7 +13,7 @@ use crate::{PeerCommand, ReceiverReport};
 /// Commands that may wait for the thread, which takes them every 5 ms. When the queue is full, the sender blocks.
 pub const COMMAND_BOUND: usize = 65_536;
 
-/// A message to the thread of the port.
+/// A message to a WebRTC thread.
 pub(crate) enum Command {
     Open {
         peer: PeerId,
@@ -34,6 +34,8 @@ pub(crate) enum Command {
     /// The track has ended.
     End(TrackId),
     Close(PeerId),
+    /// The reader has passed datagrams on. This only wakes the thread.
+    Read,
     Stop,
 }
 

@@ -13,9 +13,10 @@ use crate::command::Command;
 use crate::local_description::Candidates;
 use crate::media::MediaKind;
 use crate::peer::{Peer, Received};
+use crate::peer_count::PeerCounts;
 use crate::peers::Peers;
 use crate::playout::EndedInputs;
-use crate::port::{Port, Readable};
+use crate::port::{Listing, Port, Readable, TICK};
 use crate::relay::{End, Link, Links};
 use crate::track::{MediaPacket, Track};
 use crate::{
@@ -23,10 +24,6 @@ use crate::{
     RelayedEvent, Speaker, TrackHeader,
 };
 
-/// With more than this many connections, the thread collects their datagrams for a tick, as waking for each costs more.
-const FEW_PEERS: usize = 2;
-/// The shortest interval between two rounds of a thread with more connections.
-const TICK: Duration = Duration::from_millis(5);
 /// The longest wait of a thread with links. Commands that do not wake it may be meant for another node.
 const LINK_WAIT: Duration = Duration::from_millis(20);
 /// The interval of speaker updates, of bitrate limits and of the keep-alives of links.
@@ -39,12 +36,13 @@ const COMMAND_TIME: Duration = Duration::from_millis(10);
 /// overloaded thread does not read packets only to drop them.
 const FORWARD_TIME: Duration = Duration::from_millis(3);
 
-/// The thread of the port.
+/// A WebRTC thread, with the connections and tracks of its rooms.
 pub(crate) struct Engine {
     port: Port,
     commands: Receiver<Command>,
     peers: Peers,
     links: Links,
+    counts: PeerCounts,
     tracks: HashMap<TrackId, Track, RandomState>,
     backlog: Backlog,
     ended_inputs: EndedInputs,
@@ -54,13 +52,19 @@ pub(crate) struct Engine {
 }
 
 impl Engine {
-    pub(crate) fn new(port: Port, commands: Receiver<Command>) -> Self {
+    pub(crate) fn new(
+        port: Port,
+        listing: Listing,
+        commands: Receiver<Command>,
+        counts: PeerCounts,
+    ) -> Self {
         let now = Instant::now();
         Self {
             port,
             commands,
-            peers: Peers::default(),
+            peers: Peers::new(listing),
             links: Links::default(),
+            counts,
             tracks: HashMap::default(),
             backlog: Backlog::new(),
             ended_inputs: EndedInputs::default(),
@@ -101,17 +105,15 @@ impl Engine {
         {
             self.take_commands(Instant::now());
             let now = Instant::now();
+            self.receive(Readable::NONE, now);
             self.forward_backlog(now);
             self.peers.flush(&mut self.port, now);
         }
     }
 
-    /// Whether to collect datagrams for the rest of a tick. A flood would fill the socket's buffer meanwhile, and displace
-    /// those of other clients.
     fn may_rest(&self) -> bool {
-        let has_many = self.peers.len().max(self.links.by_peer.len()) > FEW_PEERS;
-        let is_behind = !self.backlog.is_empty() || self.port.is_flooded(self.peers.len());
-        (has_many || self.port.is_stalled()) && !is_behind
+        let connections = self.peers.len().max(self.links.by_peer.len());
+        self.backlog.is_empty() && self.port.may_rest(connections)
     }
 
     /// Returns once there is work.
@@ -137,11 +139,29 @@ impl Engine {
     }
 
     fn tick(&mut self, readable: Readable, now: Instant) {
+        self.receive(readable, now);
+        self.peers.handle_timeouts(now);
+        self.ended_inputs.handle_timeout(now);
+        self.forward_backlog(now);
+        if now >= self.speakers_due {
+            self.speakers_due = now + SPEAKER_INTERVAL;
+            self.report_speakers();
+            self.limit_bitrates(now);
+            self.maintain_links(now);
+        }
+        if now >= self.quality_due {
+            self.quality_due = now + QUALITY_INTERVAL;
+            self.report_quality();
+            self.port.close_idle(now);
+        }
+        // Last, so that the output of all steps above leaves in this round.
+        self.peers.flush(&mut self.port, now);
+    }
+
+    fn receive(&mut self, readable: Readable, now: Instant) {
         self.port.read(readable, now, |datagram, route| {
             self.peers.receive(datagram, route, now)
         });
-        self.peers.handle_timeouts(now);
-        self.ended_inputs.handle_timeout(now);
         for (id, received) in self.peers.take_received() {
             match received {
                 Received::Media(track, media) => self.backlog.push(
@@ -157,20 +177,6 @@ impl Engine {
                 }
             }
         }
-        self.forward_backlog(now);
-        if now >= self.speakers_due {
-            self.speakers_due = now + SPEAKER_INTERVAL;
-            self.report_speakers();
-            self.limit_bitrates(now);
-            self.maintain_links(now);
-        }
-        if now >= self.quality_due {
-            self.quality_due = now + QUALITY_INTERVAL;
-            self.report_quality();
-            self.port.close_idle(now);
-        }
-        // Last, so that the output of all steps above leaves in this round.
-        self.peers.flush(&mut self.port, now);
     }
 
     fn forward_backlog(&mut self, now: Instant) {
@@ -218,6 +224,7 @@ impl Engine {
             Command::Packet(track, packet) => self.forward(&track, &packet.into(), false, now),
             Command::End(track) => self.end_track(&track, now),
             Command::Close(id) => self.close(id, now),
+            Command::Read => {}
             Command::Stop => self.is_stopped = true,
         }
     }
@@ -230,7 +237,7 @@ impl Engine {
         offerer: Offerer,
         now: Instant,
     ) {
-        if self.peers.len() >= MAX_PEERS {
+        if !self.counts.connections.try_add() {
             return reject(id, &*events);
         }
         tracing::debug!(peer = id.0, ?offerer, "a WebRTC connection was opened");
@@ -242,7 +249,7 @@ impl Engine {
     }
 
     fn link(&mut self, id: PeerId, link: Link) {
-        if self.links.by_peer.len() >= MAX_PEERS {
+        if !self.counts.links.try_add() {
             return reject(id, &*link.end.events());
         }
         tracing::debug!(peer = id.0, "a WebRTC connection is linked to another node");
@@ -505,7 +512,14 @@ impl Engine {
 
     fn close(&mut self, peer: PeerId, now: Instant) {
         tracing::debug!(peer = peer.0, "a WebRTC connection is closed");
-        let tracks = match self.links.by_peer.remove(&peer).map(|link| link.end) {
+        if self.peers.get(peer).is_some() {
+            self.counts.connections.remove();
+        }
+        let link = self.links.by_peer.remove(&peer);
+        if link.is_some() {
+            self.counts.links.remove();
+        }
+        let tracks = match link.map(|link| link.end) {
             Some(End::Room { .. }) => {
                 let tracks = self.tracks.iter();
                 let own = tracks.filter(|(_, track)| {

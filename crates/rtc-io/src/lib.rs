@@ -1,6 +1,6 @@
 //! WebRTC connections of participants, on one UDP port and one TCP port.
 //!
-//! A thread owns the port and all connections. It answers offers, forwards each published track to its subscribers, and
+//! All connections of a room are on one thread. It answers offers, forwards each published track to its subscribers, and
 //! gives audio tracks to the room's mix. DTLS, SCTP and the repair of losses come from the `rtc` crate. Signalling
 //! happens elsewhere: this crate gets session descriptions and returns them. Read [`Rtc`] and [`PeerEvent`] first.
 //! In a cluster, a connection may be on another node than its room: see [`Rtc::open_remote`].
@@ -24,6 +24,7 @@ mod local_description;
 mod media;
 mod peer;
 mod peer_command;
+mod peer_count;
 mod peer_event;
 mod peer_id;
 mod peers;
@@ -37,6 +38,7 @@ mod sctp;
 mod speaker;
 mod stun;
 mod subscription;
+mod threads;
 mod track;
 mod track_rate;
 mod transport;
@@ -51,6 +53,7 @@ pub use peer_event::{Answer, Offer, OfferedTrack, PeerEvent, PeerEvents};
 pub use peer_id::{MAX_PEERS, PeerId};
 pub use quality::Quality;
 pub use relay::{Outbox, ReceiverReport, RelayedEvent};
-pub use rtc_handle::{Rtc, RtcConfig, RtcOwner, start};
+pub use rtc_handle::{RoomKey, Rtc, RtcConfig, start};
 pub use speaker::Speaker;
+pub use threads::RtcOwner;
 pub use transport::PROBE_TIMEOUT;

@@ -342,4 +342,6 @@ impl Peer {
 #[cfg(test)]
 mod pair;
 #[cfg(test)]
+mod socket_tests;
+#[cfg(test)]
 mod tests;

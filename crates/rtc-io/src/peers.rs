@@ -1,7 +1,7 @@
 use std::collections::{BTreeSet, HashMap};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use ahash::RandomState;
 use tandem_model::TrackId;
@@ -9,17 +9,14 @@ use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
 use crate::dropped::DropReason;
 use crate::peer::{Peer, Received};
-use crate::port::{Port, Route};
+use crate::port::{Listing, Port, ROUTE_HOLD, Route};
 use crate::stun::{is_media, is_response, is_rtcp, is_stun, receiver_ufrag};
 use crate::{PeerEvent, PeerEvents, PeerId};
 
 /// The most routes of one client. It has one for each of its addresses and transports.
 const MAX_ROUTES: usize = 16;
-/// How long a route must be unused before another connection may have it. A program that restarts may get its old
-/// port, but a forged source address must not take the route of a speaker.
-const ROUTE_HOLD: Duration = Duration::from_secs(1);
 
-/// All connections, and how their datagrams are recognised.
+/// The connections of a thread, and how their datagrams are recognised.
 #[derive(Default)]
 pub(crate) struct Peers {
     entries: HashMap<PeerId, Entry, RandomState>,
@@ -28,6 +25,8 @@ pub(crate) struct Peers {
     id_by_route: HashMap<Route, (PeerId, Instant), RandomState>,
     /// The `wakes_at` of all entries, so that a round takes no time for connections that have nothing to do.
     timers: BTreeSet<(Instant, PeerId)>,
+    /// The same fragments and routes, for the reader of several threads.
+    listing: Listing,
     /// Connections that may have something to send or report.
     busy: Vec<PeerId>,
     /// Media and feedback that wait to be forwarded.
@@ -47,6 +46,13 @@ struct Entry {
 }
 
 impl Peers {
+    pub(crate) fn new(listing: Listing) -> Self {
+        Self {
+            listing,
+            ..Self::default()
+        }
+    }
+
     pub(crate) fn len(&self) -> usize {
         self.entries.len()
     }
@@ -62,6 +68,7 @@ impl Peers {
     pub(crate) fn insert(&mut self, id: PeerId, peer: Peer, events: Arc<dyn PeerEvents>) {
         let ufrag = peer.transport.local.ufrag.clone();
         self.id_by_ufrag.insert(ufrag.clone(), id);
+        self.listing.add_ufrag(&ufrag);
         let entry = Entry {
             peer: Box::new(peer),
             events,
@@ -127,7 +134,9 @@ impl Peers {
             .and_then(|ufrag| self.id_by_ufrag.get(ufrag))
             .ok_or(DropReason::UnknownConnection)?;
         let holder = self.id_by_route.get(&route).copied();
-        if holder.is_some_and(|(holder, used_at)| holder != id && now < used_at + ROUTE_HOLD) {
+        let is_taken =
+            holder.is_some_and(|(holder, used_at)| holder != id && now < used_at + ROUTE_HOLD);
+        if is_taken || self.listing.is_taken(route, now) {
             return Err(DropReason::RouteTaken);
         }
         self.with(id, |peer| peer.receive_check(datagram, route, now))
@@ -145,6 +154,7 @@ impl Peers {
             );
         }
         self.id_by_route.insert(route, (id, now));
+        self.listing.add_route(route, now);
         let routes = &mut self
             .entries
             .get_mut(&id)
@@ -152,7 +162,9 @@ impl Peers {
             .routes;
         routes.push(route);
         if routes.len() > MAX_ROUTES {
-            self.id_by_route.remove(&routes.remove(0));
+            let oldest = routes.remove(0);
+            self.id_by_route.remove(&oldest);
+            self.listing.remove_route(oldest);
         }
         Ok(())
     }
@@ -215,6 +227,8 @@ impl Peers {
             if entry.ufrag != *ufrag {
                 self.id_by_ufrag.remove(&entry.ufrag);
                 self.id_by_ufrag.insert(ufrag.clone(), id);
+                self.listing.remove_ufrag(&entry.ufrag);
+                self.listing.add_ufrag(ufrag);
                 entry.ufrag.clone_from(ufrag);
             }
         }
@@ -233,7 +247,9 @@ impl Peers {
             self.timers.remove(&(wakes_at, id));
         }
         self.id_by_ufrag.remove(&entry.ufrag);
+        self.listing.remove_ufrag(&entry.ufrag);
         for route in &entry.routes {
+            self.listing.remove_route(*route);
             self.id_by_route.remove(route);
         }
         entry.peer.tracks().cloned().collect()

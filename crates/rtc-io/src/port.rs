@@ -1,147 +1,79 @@
+//! The way of datagrams between the sockets and a WebRTC thread.
+//!
+//! A single thread reads the [`Sockets`] itself. With several, the [`Reader`] does that, finds the thread of each datagram in the
+//! [`Directory`], and passes it to that thread's [`SharedPort`].
+
+mod directory;
+mod inbox;
+mod reader;
+mod route;
+mod shared;
+mod sockets;
 mod tcp;
 
-use std::io;
-use std::net::{SocketAddr, TcpListener, UdpSocket};
 use std::time::{Duration, Instant};
 
-use nix::sys::epoll::{Epoll, EpollCreateFlags, EpollEvent, EpollFlags, EpollTimeout};
-use nix::sys::socket::{setsockopt, sockopt};
 use tandem_rtp_io::queue::Receiver;
 
-use self::tcp::TcpPort;
+pub(crate) use self::directory::{Directory, Listing, ROUTE_HOLD};
+pub(crate) use self::reader::Reader;
+pub(crate) use self::route::Route;
+pub(crate) use self::shared::{ReaderCommand, SharedPort};
+use self::sockets::FEW_PEERS;
+pub(crate) use self::sockets::{Readable, Sockets, TICK};
 
-/// Datagrams read in one tick at most, so that timers and commands are never delayed for long.
-const MAX_DATAGRAMS: usize = 4096;
-/// More datagrams than this in one round, beyond two for each connection, are a flood. The smallest buffer of a socket holds
-/// about 100.
-const FLOOD_DATAGRAMS: usize = 32;
-/// The longest datagram in octets, over UDP and TCP.
-pub(crate) const MAX_DATAGRAM_LEN: usize = 2048;
-/// Octets of each buffer of the UDP socket, if the system allows them. Its default holds one tick of 1,000 clients.
-const SOCKET_BUFFER: usize = 4 << 20;
-/// The epoll tokens.
-const UDP: u64 = 0;
-const TCP: u64 = 1;
-const COMMANDS: u64 = 2;
-
-/// A transport address of a client.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(crate) enum Route {
-    Udp(SocketAddr),
-    Tcp(SocketAddr),
-}
-
-impl Route {
-    pub(crate) fn address(self) -> SocketAddr {
-        match self {
-            Self::Udp(address) | Self::Tcp(address) => address,
-        }
-    }
-}
-
-/// The sockets that all connections share. None of them blocks.
-pub(crate) struct Port {
-    udp: UdpSocket,
-    tcp: TcpPort,
-    epoll: Epoll,
-    /// The datagrams of the last round.
-    last_read: usize,
-}
-
-/// The sockets that may have input.
-#[derive(Clone, Copy)]
-pub(crate) struct Readable {
-    udp: bool,
-    tcp: bool,
+/// The port as one WebRTC thread sees it.
+pub(crate) enum Port {
+    Own(Box<Sockets>),
+    Shared(SharedPort),
 }
 
 impl Port {
-    /// `commands` end a [`Self::wait`], too.
-    pub(crate) fn new<T>(
-        udp: UdpSocket,
-        tcp: TcpListener,
-        commands: &Receiver<T>,
-    ) -> io::Result<Self> {
-        let tcp = TcpPort::new(tcp)?;
-        udp.set_nonblocking(true)?;
-        setsockopt(&udp, sockopt::RcvBuf, &SOCKET_BUFFER)?;
-        setsockopt(&udp, sockopt::SndBuf, &SOCKET_BUFFER)?;
-        let epoll = Epoll::new(EpollCreateFlags::EPOLL_CLOEXEC)?;
-        epoll.add(&udp, EpollEvent::new(EpollFlags::EPOLLIN, UDP))?;
-        epoll.add(tcp.descriptor(), EpollEvent::new(EpollFlags::EPOLLIN, TCP))?;
-        commands.register(&epoll, COMMANDS)?;
-        Ok(Self {
-            udp,
-            tcp,
-            epoll,
-            last_read: 0,
-        })
-    }
-
-    /// Waits until there is a command, a socket is readable or the timeout has passed. May return earlier.
+    /// Waits until there is a command or a datagram, or the timeout has passed. May return earlier.
     pub(crate) fn wait<T>(&self, commands: &Receiver<T>, timeout: Duration) -> Readable {
-        // Rounded up, so that the timer is due afterwards.
-        let timeout =
-            EpollTimeout::try_from(timeout.as_micros().div_ceil(1000)).unwrap_or(EpollTimeout::MAX);
-        let mut events = [EpollEvent::empty(); 3];
-        let waited = commands.wait_with(|| self.epoll.wait(&mut events, timeout));
-        let may_read = |token| match waited {
-            Some(Ok(count)) => events[..count].iter().any(|event| event.data() == token),
-            Some(Err(_)) | None => true,
-        };
-        Readable {
-            udp: may_read(UDP),
-            tcp: may_read(TCP),
+        match self {
+            Self::Own(sockets) => sockets.wait(commands, timeout),
+            Self::Shared(port) => {
+                port.wait(commands, timeout);
+                Readable::NONE
+            }
         }
     }
 
-    /// Gives waiting datagrams to `receive`, which returns whether one belongs to a connection.
+    /// Gives waiting datagrams to `receive`, which returns whether one belongs to a connection. Those that the reader has
+    /// passed on are always taken, because that costs no system call.
     pub(crate) fn read(
         &mut self,
-        Readable { udp, tcp }: Readable,
+        readable: Readable,
         now: Instant,
-        mut receive: impl FnMut(&[u8], Route) -> bool,
+        receive: impl FnMut(&[u8], Route) -> bool,
     ) {
-        self.last_read = 0;
-        if udp {
-            self.read_udp(&mut receive);
-        }
-        if tcp {
-            self.tcp.read(now, receive);
+        match self {
+            Self::Own(sockets) => sockets.read(readable, now, receive),
+            Self::Shared(port) => port.read(receive),
         }
     }
 
-    pub(crate) fn is_flooded(&self, connections: usize) -> bool {
-        self.last_read > FLOOD_DATAGRAMS + 2 * connections
-    }
-
-    /// Whether TCP streams cannot be accepted, so that [`Self::wait`] returns at once.
-    pub(crate) fn is_stalled(&self) -> bool {
-        self.tcp.is_stalled
+    /// Whether a thread with this many connections should begin no round for the rest of a [`TICK`].
+    pub(crate) fn may_rest(&self, connections: usize) -> bool {
+        match self {
+            Self::Own(sockets) => sockets.may_rest(connections),
+            Self::Shared(_) => connections > FEW_PEERS,
+        }
     }
 
     /// Closes the TCP streams that no connection uses.
     pub(crate) fn close_idle(&mut self, now: Instant) {
-        self.tcp.close_idle(now);
-    }
-
-    fn read_udp(&mut self, mut receive: impl FnMut(&[u8], Route) -> bool) {
-        let mut buffer = [0; MAX_DATAGRAM_LEN];
-        for _ in 0..MAX_DATAGRAMS {
-            // Nothing is left to read, or an earlier datagram did not arrive at a client.
-            let Ok((length, source)) = self.udp.recv_from(&mut buffer) else {
-                break;
-            };
-            self.last_read += 1;
-            receive(&buffer[..length], Route::Udp(source));
+        if let Self::Own(sockets) = self {
+            sockets.close_idle(now);
         }
     }
 
     /// Sends a datagram. If the kernel does not take it, it is lost like one on the way.
     pub(crate) fn send(&mut self, datagram: &[u8], route: Route) {
-        match route {
-            Route::Udp(address) => drop(self.udp.send_to(datagram, address)),
-            Route::Tcp(address) => self.tcp.send(datagram, address),
+        match self {
+            Self::Own(sockets) => sockets.send(datagram, route),
+            Self::Shared(port) => port.send(datagram, route),
         }
     }
 }

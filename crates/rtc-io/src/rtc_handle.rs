@@ -1,24 +1,24 @@
 use std::io;
 use std::net::{IpAddr, SocketAddr, TcpListener, UdpSocket};
+use std::num::NonZero;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::thread::JoinHandle;
 
+use ahash::RandomState;
 use bytes::Bytes;
-use tandem_model::{ParticipantSid, TrackId};
-use tandem_rtp_io::queue::{Sender, bounded};
+use tandem_model::{ParticipantSid, RoomName, TrackId};
+use tandem_rtp_io::queue::Sender;
 use tandem_rtp_io::{
     Codec, DatagramSink, NoSession, Relay, RelaySession, RelaySide, TrackInput, TrackPacket,
     TrackSink,
 };
 
-use crate::command::{COMMAND_BOUND, Command, Offerer};
-use crate::engine::Engine;
+use crate::command::{Command, Offerer};
 use crate::local_description::Candidates;
 use crate::peer_event::PeerEvents;
 use crate::peer_id::PeerId;
-use crate::port::Port;
 use crate::relay::{End, Link};
+use crate::threads::RtcOwner;
 use crate::{MediaKind, Outbox, PeerCommand, ReceiverReport, RelayedEvent, TrackHeader};
 
 /// The sockets for WebRTC, which are bound to the same IP address.
@@ -30,54 +30,92 @@ pub struct RtcConfig {
     pub tcp: TcpListener,
     /// The address that clients get. Default: the one that is bound, or the one that reaches the client.
     pub advertised_ip: Option<IpAddr>,
+    /// The threads that share the rooms. From two on, one more reads the sockets.
+    pub threads: NonZero<usize>,
 }
 
-/// A handle to the WebRTC port. A clone is another handle to the same port.
+/// A handle to the WebRTC port, for the connections and tracks of one room. A clone is another handle for the same room.
+///
+/// Each room is on one thread. So a connection or track must always be used with a handle that [`Self::for_room`] has
+/// returned for its room.
 #[derive(Clone)]
 pub struct Rtc {
+    node: Arc<Node>,
+    room: RoomKey,
+    /// The thread of `room`.
     shared: Arc<Shared>,
+}
+
+/// Chooses the threads of a room. Rooms that are equal modulo the number of threads share one.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub struct RoomKey(pub u64);
+
+struct Node {
+    threads: Vec<Arc<Shared>>,
+    /// Seeded at random, so that nobody can choose names that all meet on one thread.
+    hasher: RandomState,
+    next_peer: AtomicU64,
 }
 
 struct Shared {
     commands: Sender<Command>,
-    next_peer: AtomicU64,
     address: SocketAddr,
     tcp_port: u16,
     advertised_ip: Option<IpAddr>,
 }
 
-/// Owns the thread of the port.
-pub struct RtcOwner {
-    rtc: Rtc,
-    thread: JoinHandle<()>,
-}
-
-/// Starts the thread of the sockets.
+/// Starts the threads. The handle is that for the default [`RoomKey`].
 ///
 /// # Errors
 /// The system cannot configure the sockets or start a thread.
 pub fn start(config: RtcConfig) -> io::Result<(Rtc, RtcOwner)> {
     let address = config.udp.local_addr()?;
     let tcp_port = config.tcp.local_addr()?.port();
-    let (commands, inbox) = bounded(COMMAND_BOUND)?;
-    let port = Port::new(config.udp, config.tcp, &inbox)?;
-    let engine = Engine::new(port, inbox);
-    let thread = std::thread::Builder::new().name("rtc-0".to_owned());
-    let thread = thread.spawn(|| engine.run())?;
-    let shared = Shared {
+    let owner = RtcOwner::start(config.udp, config.tcp, config.threads)?;
+    let threads = owner.senders().map(|commands| Shared {
         commands,
-        next_peer: AtomicU64::new(1),
         address,
         tcp_port,
         advertised_ip: config.advertised_ip,
+    });
+    let node = Node {
+        threads: threads.map(Arc::new).collect(),
+        hasher: RandomState::new(),
+        next_peer: AtomicU64::new(1),
     };
     let rtc = Rtc {
-        shared: Arc::new(shared),
+        shared: Arc::clone(&node.threads[0]),
+        node: Arc::new(node),
+        room: RoomKey::default(),
     };
-    Ok((rtc.clone(), RtcOwner { rtc, thread }))
+    Ok((rtc, owner))
 }
 
 impl Rtc {
+    /// The handle for a room of this node.
+    #[must_use]
+    pub fn for_room(&self, name: &RoomName) -> Self {
+        self.for_key(RoomKey(self.node.hasher.hash_one(name)))
+    }
+
+    /// The handle for a room of another node, whose handle there has this [`Self::room_key`].
+    #[must_use]
+    pub fn for_key(&self, room: RoomKey) -> Self {
+        let threads = &self.node.threads;
+        let thread = room.0 % threads.len() as u64;
+        Self {
+            node: Arc::clone(&self.node),
+            room,
+            shared: Arc::clone(&threads[thread as usize]),
+        }
+    }
+
+    /// The key of this handle's room.
+    #[must_use]
+    pub fn room_key(&self) -> RoomKey {
+        self.room
+    }
+
     /// The address at which a client reaches this node.
     #[must_use]
     pub fn ip_for(&self, client: IpAddr) -> IpAddr {
@@ -135,7 +173,7 @@ impl Rtc {
     }
 
     fn next_peer(&self) -> PeerId {
-        PeerId(self.shared.next_peer.fetch_add(1, Ordering::Relaxed))
+        PeerId(self.node.next_peer.fetch_add(1, Ordering::Relaxed))
     }
 
     fn open_as(&self, peer: PeerId, client: IpAddr, offerer: Offerer, events: Arc<dyn PeerEvents>) {
@@ -252,22 +290,6 @@ impl Shared {
             socket.local_addr()
         });
         route.map_or(client, |address| address.ip())
-    }
-}
-
-impl RtcOwner {
-    /// Whether the thread is running. If it has ended before [`Self::shutdown`], it has panicked.
-    #[must_use]
-    pub fn is_running(&self) -> bool {
-        !self.thread.is_finished()
-    }
-
-    /// Closes all connections and joins the thread.
-    pub fn shutdown(self) {
-        self.rtc.send_command(Command::Stop);
-        if self.thread.join().is_err() {
-            tracing::error!("the WebRTC thread panicked");
-        }
     }
 }
 

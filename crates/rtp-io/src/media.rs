@@ -244,6 +244,14 @@ impl Media {
         self.shared.router.join(leg, mix);
     }
 
+    /// The id of a new mix. `number` must differ from that of every other mix, and `key` modulo the number of threads chooses
+    /// the thread.
+    #[must_use]
+    pub fn mix_id(&self, number: u64, key: u64) -> MixId {
+        let shards = self.shared.router.shards() as u64;
+        MixId(number * shards + key % shards)
+    }
+
     /// Removes a leg from its mix.
     pub fn leave(&self, leg: LegId) {
         self.send_lazily(leg, Command::Leave(leg));

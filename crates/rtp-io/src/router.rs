@@ -130,6 +130,10 @@ impl Router {
         self.shards.iter().any(Sender::is_congested)
     }
 
+    pub(crate) fn shards(&self) -> usize {
+        self.shards.len()
+    }
+
     fn shard_by(&self, number: u64) -> usize {
         let shard = number % self.shards.len() as u64;
         usize::try_from(shard).expect("below the number of shards")

@@ -7,9 +7,11 @@ use std::time::{Duration, Instant};
 use tandem_limits::{ThreadLoad, ThreadTimes};
 use tandem_telemetry::instruments;
 
-/// The beginning of a thread's name, and the share of a core that a call with an agent is expected to take on threads of that
-/// kind. The shares are well above the measured ones, for slower machines and for recordings.
-const CALL_COSTS: [(&str, f64); 2] = [("rtp-", 0.0045), ("rtc-", 0.0025)];
+/// The share of a core that a call with an agent is expected to take. It is well above the measured one, for slower machines
+/// and for recordings.
+const CALL_COST: f64 = 0.007;
+/// The name of each kind of thread without its number, and its part of [`CALL_COST`].
+const KINDS: [(&str, f64); 3] = [("rtp-", 0.65), ("rtc-", 0.35), ("rtc-port", 0.03)];
 
 /// The media and WebRTC threads of this process.
 pub(super) struct AudioThreads {
@@ -32,7 +34,7 @@ impl AudioThreads {
         let threads = tasks.flatten().filter_map(|task| {
             let name = fs::read_to_string(task.path().join("comm")).ok()?;
             let name = name.trim_end();
-            let is_audio = CALL_COSTS.iter().any(|(kind, _)| is_of_kind(name, kind));
+            let is_audio = KINDS.iter().any(|(kind, _)| is_of_kind(name, kind));
             Some(Thread {
                 name: is_audio.then(|| name.to_owned())?,
                 schedstat: File::open(task.path().join("schedstat")).ok()?,
@@ -65,13 +67,12 @@ impl AudioThreads {
 
     /// The number of calls with agents that would bring the first thread, or all together, to `max_load`.
     pub(super) fn room(&self, max_load: f64) -> u64 {
-        let call_cost: f64 = CALL_COSTS.iter().map(|(_, cost)| cost).sum();
-        let mut room = (max_load - self.total.get()) * f64::from(self.cores) / call_cost;
-        for (kind, cost) in CALL_COSTS {
+        let mut room = (max_load - self.total.get()) * f64::from(self.cores) / CALL_COST;
+        for (kind, part) in KINDS {
             let threads = self.threads.iter();
             let threads = threads.filter(|thread| is_of_kind(&thread.name, kind));
             // New rooms spread evenly, so the busiest thread gets its part of them, too.
-            let cost = cost / threads.clone().count() as f64;
+            let cost = CALL_COST * part / threads.clone().count() as f64;
             for thread in threads {
                 room = room.min((max_load - thread.load.get()) / cost);
             }
@@ -95,10 +96,8 @@ impl Thread {
     }
 }
 
-/// A number follows the kind, unlike in `rtp-relay`.
 fn is_of_kind(name: &str, kind: &str) -> bool {
-    let number = name.strip_prefix(kind);
-    number.is_some_and(|number| number.parse::<usize>().is_ok())
+    name.trim_end_matches(char::is_numeric) == kind
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ use anyhow::{Context as _, Result};
 use tandem_api::IceServers;
 use tandem_control_plane::ControlPlane;
 use tandem_node::config::sections::Role;
-use tandem_node::config::{Config, DEV_KEY};
+use tandem_node::config::{Config, DEV_KEY, Threads};
 use tandem_rooms::{Bridge, Cluster, Engines, RoomDefaults, Rooms, Rtc, RtcConfig, RtcOwner};
 use tandem_rtp_io::{Media, Relay, RelayOwner};
 use tandem_sip_io::Tls;
@@ -122,8 +122,9 @@ impl WebRtc {
             udp: bind(config, "webrtc.listen", webrtc.listen, UdpSocket::bind)?,
             tcp: bind(config, "webrtc.tcp_port", tcp, TcpListener::bind)?,
             advertised_ip: webrtc.advertised_ip,
+            threads: Threads::of(config).webrtc,
         };
-        let (rtc, owner) = tandem_rooms::start_rtc(sockets).context("the WebRTC thread")?;
+        let (rtc, owner) = tandem_rooms::start_rtc(sockets).context("the WebRTC threads")?;
         let turn = start_turn(config, tls, rtc.address())
             .await
             .context("webrtc.turn")?;
@@ -132,6 +133,10 @@ impl WebRtc {
 
     pub(super) fn rtc(&self) -> &Rtc {
         &self.rtc
+    }
+
+    pub(super) fn threads(&self) -> usize {
+        self.owner.threads()
     }
 
     pub(super) fn is_running(&self) -> bool {

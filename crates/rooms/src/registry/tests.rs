@@ -1,4 +1,4 @@
-use tandem_rtp_io::LegId;
+use tandem_rtp_io::{LegId, MixId};
 
 use super::*;
 use crate::{ParticipantKind, ParticipantSink, Replaces, RoomEvent};

@@ -34,7 +34,7 @@ pub(super) const NODE: Candidates = Candidates {
     udp_port: 7885,
     tcp_port: 7881,
 };
-const CLIENT: SocketAddr = SocketAddr::new(IP, 40_000);
+pub(super) const CLIENT: SocketAddr = SocketAddr::new(IP, 40_000);
 const STEP: Duration = Duration::from_millis(20);
 const MICROPHONE: &str = "microphone";
 

@@ -13,7 +13,7 @@ use nix::sys::socket::{Backlog, listen};
 use tandem_limits::Shares;
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
-use super::{MAX_DATAGRAM_LEN, Route};
+use super::route::{MAX_DATAGRAM_LEN, Route};
 use crate::MAX_PEERS;
 
 /// How long a stream stays open without a datagram of a connection. Clients check a pair in reserve every 25 s.

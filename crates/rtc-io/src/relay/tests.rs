@@ -1,6 +1,7 @@
 //! The engine of a room's node. The tests play the nodes of its clients.
 
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, UdpSocket};
+use std::num::NonZero;
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::time::Duration;
@@ -87,6 +88,7 @@ impl Nodes {
             udp: UdpSocket::bind(ANY_PORT).expect("a port"),
             tcp: TcpListener::bind(ANY_PORT).expect("a port"),
             advertised_ip: None,
+            threads: NonZero::new(2).expect("positive"),
         };
         let (rtc, owner) = crate::start(config).expect("a thread");
         Self {

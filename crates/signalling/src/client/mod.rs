@@ -267,7 +267,7 @@ impl Signal {
             allowance,
         } = admitted;
         let room_config = claims.room_config(self.plane.vault())?;
-        let Some(rtc) = self.rtc.clone() else {
+        let Some(rtc) = self.rtc.as_ref().map(|rtc| rtc.for_room(&joiner.room)) else {
             let text = "this node has no rooms, and no other node answers";
             return Err((StatusCode::SERVICE_UNAVAILABLE, text.to_owned()));
         };

@@ -766,6 +766,9 @@ pub mod peer_command {
         /// `MediaNode.turn_lease`, which the client's node keeps while it has this connection.
         #[prost(string, tag = "8")]
         pub turn_lease: ::prost::alloc::string::String,
+        /// The same for all connections of a room, which the client's node keeps on one thread. 0 from earlier releases.
+        #[prost(fixed64, tag = "9")]
+        pub room_key: u64,
     }
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Track {

@@ -1,6 +1,7 @@
 //! The section `[webrtc]`.
 
 use std::net::{IpAddr, SocketAddr};
+use std::num::NonZero;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize};
@@ -22,6 +23,9 @@ pub struct WebRtc {
     /// Address that clients send to, if it differs from `listen`, as behind NAT.
     #[serde(deserialize_with = "ip_address")]
     pub advertised_ip: Option<IpAddr>,
+    /// Number of threads that share the rooms. By default one for every two cores that the process may use, and 8 at most.
+    #[schemars(range(min = 1, max = 32))]
+    pub threads: Option<NonZero<usize>>,
     /// Whether this node carries the media of its clients whose room is on another node. Otherwise they send it there.
     pub relay_clients: bool,
     /// The same as `relay_clients` for agents. While it is off, agents keep talking when the node of their worker
@@ -37,6 +41,7 @@ impl Default for WebRtc {
             listen: loopback(7885),
             tcp_port: 7881,
             advertised_ip: None,
+            threads: None,
             relay_clients: true,
             relay_agents: false,
             turn: Turn::default(),

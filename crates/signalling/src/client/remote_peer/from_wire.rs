@@ -8,7 +8,8 @@ use std::time::Duration;
 use tandem_model::{ParticipantSid, TrackId};
 use tandem_rooms::{
     Answer, Channel, Description, MediaKind, Offer, OfferedTrack, Offerer, PeerCommand, PeerEvent,
-    PeerId, Quality, ReceiverReport, RelayKeys, RelaySession, RelayedEvent, Speaker, TrackHeader,
+    PeerId, Quality, ReceiverReport, RelayKeys, RelaySession, RelayedEvent, RoomKey, Speaker,
+    TrackHeader,
 };
 use tandem_wire::internal as wire;
 use tandem_wire::internal::peer_command::{self, Command};
@@ -22,6 +23,7 @@ pub(super) struct Open {
     pub(super) offerer: Offerer,
     pub(super) session: RelaySession,
     pub(super) turn_lease: String,
+    pub(super) room: RoomKey,
 }
 
 pub(super) fn open(first: wire::PeerCommand) -> Option<Open> {
@@ -35,6 +37,7 @@ pub(super) fn open(first: wire::PeerCommand) -> Option<Open> {
     Some(Open {
         cluster: open.cluster,
         turn_lease: open.turn_lease,
+        room: RoomKey(open.room_key),
         client: open.client.parse().ok()?,
         offerer: if open.is_offering {
             Offerer::Server

@@ -123,7 +123,14 @@ impl Signal {
         };
         let (outbox, commands) = outbox();
         let peer = rtc.open_remote(&node.relay, &session, Box::new(outbox), Arc::clone(&events))?;
-        let open = to_wire::open(self.cluster_name(), client, offerer, &session, node);
+        let open = to_wire::open(
+            self.cluster_name(),
+            client,
+            offerer,
+            &session,
+            node,
+            rtc.room_key(),
+        );
         let commands = futures::stream::iter([open]).chain(commands.map(to_wire::command));
         let rtc = rtc.clone();
         let channel = node.channel.clone();
@@ -155,7 +162,9 @@ impl Signal {
             .and_then(from_wire::open)
             .ok_or_else(|| Status::invalid_argument("the first command must be a valid `open`"))?;
         self.check_cluster(&open.cluster)?;
-        let ports = self.rtc.clone().zip(self.rooms.relay());
+        // The room's node sends each track once, so all clients of a room must be on one thread here, too.
+        let rtc = self.rtc.as_ref().map(|rtc| rtc.for_key(open.room));
+        let ports = rtc.zip(self.rooms.relay());
         let (rtc, relay) =
             ports.ok_or_else(|| Status::unavailable("this node has no WebRTC port"))?;
         let (outbox, events) = outbox();

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use tandem_model::TrackId;
 use tandem_rooms::{
     Channel, Description, MediaKind, OfferedTrack, Offerer, PeerCommand, PeerEvent, PeerId,
-    Quality, ReceiverReport, RelaySession, RelayedEvent, Speaker, TrackHeader,
+    Quality, ReceiverReport, RelaySession, RelayedEvent, RoomKey, Speaker, TrackHeader,
 };
 use tandem_wire::internal as wire;
 use tandem_wire::internal::peer_command::{self, Command};
@@ -23,6 +23,7 @@ pub(super) fn open(
     offerer: Offerer,
     session: &RelaySession,
     node: &MediaNode,
+    room: RoomKey,
 ) -> wire::PeerCommand {
     let open = peer_command::Open {
         cluster: cluster.to_owned(),
@@ -31,6 +32,7 @@ pub(super) fn open(
         session: session.id,
         relay_address: node.relay.address().to_string(),
         turn_lease: node.turn_lease.clone(),
+        room_key: room.0,
         key_up: session.keys.up.to_vec().into(),
         key_down: session.keys.down.to_vec().into(),
     };
