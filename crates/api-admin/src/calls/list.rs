@@ -24,6 +24,8 @@ const PAGE_SIZE: PageSize = PageSize {
     default: 100,
     max: 10_000,
 };
+/// The most calls of a page for which other nodes get only the short timeout, because a person waits for it.
+const MAX_QUICK_PAGE: usize = 500;
 /// The most bytes that the tag and the length of a call add to a page.
 const CALL_OVERHEAD: usize = 6;
 
@@ -70,10 +72,14 @@ impl CallLogService {
         // Other nodes have only copies of this one's calls.
         if request.node_id != self.plane.node_id() {
             let asked = Call::protobuf(context, &request);
-            let replies = self
-                .forwarder
-                .ask_other_nodes((ADMIN_SERVICE, "ListCalls"), &asked)
-                .await;
+            let method = (ADMIN_SERVICE, "ListCalls");
+            // A busy node needs seconds for a page of an export, which would otherwise go on without its records.
+            let replies = if has_ended_calls && limit > MAX_QUICK_PAGE {
+                let replies = self.forwarder.ask_all_nodes(method, &asked).await;
+                replies.into_iter().flatten().collect()
+            } else {
+                self.forwarder.ask_other_nodes(method, &asked).await
+            };
             let lists = replies
                 .into_iter()
                 .flat_map(Reply::read::<wire::ListCallsResponse>);

@@ -1,4 +1,4 @@
-//! The entries that a former holder of copies must still get.
+//! The entries that a former or an absent holder of copies must still get.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -8,6 +8,8 @@ use tandem_wire::internal::record_entry::Change;
 
 /// The most entries that wait for one node. Beyond that, its stale calls are dropped when this process has ended.
 const MAX_OWED: usize = 20_000;
+/// The most of them in one request, apart from withdrawals. A request that is too long for its timeout would fail for ever.
+const MAX_REPAID: usize = 1_000;
 
 /// Entries for PostgreSQL never cause a debt, because all nodes write them to the same rows.
 #[derive(Default)]
@@ -38,10 +40,16 @@ impl Debts {
                     .for_each(|owed| owed.push(entry.clone()));
                 None
             }
+            Some(Change::DeletedRecording(id)) => {
+                for owed in self.owed.values_mut() {
+                    owed.retain(|owed| !matches!(&owed.change, Some(Change::Recording(one)) if one.id == *id));
+                }
+                None
+            }
             Some(_) | None => None,
         };
         if let Some((former, withdrawal)) = former.filter(|(former, _)| Some(*former) != holder) {
-            self.owe(former, [withdrawal]);
+            self.owe(former, withdrawal);
         }
     }
 
@@ -56,23 +64,41 @@ impl Debts {
                 .as_ref()
                 .is_some_and(|writer| writer.origin != UNCOUNTED_ORIGIN);
             if is_record && is_counted {
-                self.owe(node, [entry.clone()]);
+                self.owe(node, entry.clone());
                 entry.writer.get_or_insert_default().origin = UNCOUNTED_ORIGIN;
             }
         }
     }
 
-    pub(super) fn owe(&mut self, node: u64, entries: impl IntoIterator<Item = wire::RecordEntry>) {
-        for entry in entries {
-            let owed = self.owed.entry(node).or_default();
-            if owed.len() < MAX_OWED {
-                owed.push(entry);
-            }
+    /// Returns whether there was room for the entry.
+    pub(super) fn owe(&mut self, node: u64, entry: wire::RecordEntry) -> bool {
+        let owed = self.owed.entry(node).or_default();
+        let has_room = owed.len() < MAX_OWED;
+        if has_room {
+            owed.push(entry);
         }
+        has_room
     }
 
+    /// The oldest entries, and all withdrawals. Those must precede the new entries, which may open their calls again.
     pub(super) fn take(&mut self, node: u64) -> Vec<wire::RecordEntry> {
-        self.owed.remove(&node).unwrap_or_default()
+        let mut taken = self.owed.remove(&node).unwrap_or_default();
+        let mut rest = taken.split_off(MAX_REPAID.min(taken.len()));
+        taken.extend(rest.extract_if(.., |entry| {
+            matches!(entry.change, Some(Change::HandedOver(_)))
+        }));
+        if !rest.is_empty() {
+            self.owed.insert(node, rest);
+        }
+        taken
+    }
+
+    /// Undoes [`Self::take`]. The entries stay ahead of later erasures.
+    pub(super) fn put_back(&mut self, node: u64, mut taken: Vec<wire::RecordEntry>) {
+        taken.extend(self.owed.remove(&node).unwrap_or_default());
+        if !taken.is_empty() {
+            self.owed.insert(node, taken);
+        }
     }
 
     /// Forgets the nodes that have left the cluster.
@@ -125,6 +151,21 @@ mod tests {
         assert!(
             matches!(&owed[..], [wire::RecordEntry { change: Some(Change::HandedOver(key)), .. }] if key.call_id == "SCL_1")
         );
+        assert!(debts.is_empty());
+    }
+
+    #[test]
+    fn long_debt_is_repaid_in_parts_and_keeps_its_erasure() {
+        let mut debts = Debts::default();
+        while debts.owe(2, entry(Change::Ended)) {}
+        let erasure = entry(|_| Change::ErasedNumber("4930".to_owned()));
+        debts.note(Some(3), &erasure);
+        let failed = debts.take(2);
+        debts.put_back(2, failed);
+        for _ in 0..MAX_OWED / MAX_REPAID {
+            assert_eq!(debts.take(2), vec![entry(Change::Ended); MAX_REPAID]);
+        }
+        assert_eq!(debts.take(2), [erasure]);
         assert!(debts.is_empty());
     }
 

@@ -106,7 +106,10 @@ impl Sender {
             tracing::debug!("the copies of call records have another holder");
             self.copies.reopen_calls();
         }
-        let mut by_holder = self.holders.distribute(entries, others, &mut self.debts);
+        let members = self.others.all();
+        let mut by_holder = self
+            .holders
+            .distribute(entries, others, &members, &mut self.debts);
         let mut requests = Vec::new();
         for other in others {
             let owed = self.debts.take(other.id);
@@ -124,7 +127,7 @@ impl Sender {
             let Err(status) = outcome else { continue };
             tracing::debug!(node, code = ?status.code(), "copies of call records were not taken");
             self.penalties.insert(node, Instant::now() + PENALTY);
-            self.debts.owe(node, owed);
+            self.debts.put_back(node, owed);
             if may_be_stored(&status) {
                 self.debts.doubt(node, &mut new);
             }
@@ -154,10 +157,12 @@ impl Holders {
         has_changed
     }
 
+    /// `others` are those of the `members` that can be asked now.
     fn distribute(
         &mut self,
         entries: Vec<wire::RecordEntry>,
         others: &[OtherNode],
+        members: &[OtherNode],
         debts: &mut Debts,
     ) -> BTreeMap<u64, Vec<wire::RecordEntry>> {
         let mut by_holder = BTreeMap::<u64, Vec<_>>::new();
@@ -173,11 +178,25 @@ impl Holders {
                 }
             } else if let Some(holder) = holder {
                 by_holder.entry(holder).or_default().push(entry);
-            } else if matches!(entry.change, Some(Change::Ended(_))) {
-                instruments::records("without-copy", 1);
+            } else {
+                defer(entry, members, debts);
             }
         }
         by_holder
+    }
+}
+
+/// Keeps a record or the entry of a recording for a member within its regions that is away.
+///
+/// The outbox cannot wait for that member, because the entries of other regions would wait too.
+fn defer(entry: wire::RecordEntry, members: &[OtherNode], debts: &mut Debts) {
+    let is_record = matches!(entry.change, Some(Change::Ended(_)));
+    if !is_record && !matches!(entry.change, Some(Change::Recording(_))) {
+        return;
+    }
+    let is_owed = choose(&entry.residency, members).is_some_and(|member| debts.owe(member, entry));
+    if is_record && !is_owed {
+        instruments::records("without-copy", 1);
     }
 }
 
@@ -220,10 +239,16 @@ mod tests {
             (3, vec![ended(&["eu", "uk"]), sign_of_life]),
         ];
         assert_eq!(
-            holders.distribute(entries, &others, &mut Debts::default()),
+            holders.distribute(entries, &others, &others, &mut Debts::default()),
             expected.into()
         );
         assert!(!holders.update(&others));
         assert!(holders.update(&others[1..]));
+
+        // The only node of a region is away, and gets that region's record later.
+        let mut debts = Debts::default();
+        let sent = holders.distribute(vec![ended(&["us"])], &others[1..], &others, &mut debts);
+        assert_eq!(sent, BTreeMap::new());
+        assert_eq!(debts.take(2), [ended(&["us"])]);
     }
 }
