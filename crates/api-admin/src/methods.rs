@@ -6,6 +6,7 @@ use tandem_call_store::CallStore;
 use tandem_sip_trace::Capture;
 use tandem_webhooks::Webhooks;
 
+use crate::CallStreams;
 use crate::apply::DraftService;
 use crate::calls::CallLogService;
 use crate::cluster::ClusterService;
@@ -43,6 +44,7 @@ impl AdminMethods {
         store: CallStore,
         recordings: CallRecordings,
         webhooks: Webhooks,
+        call_streams: CallStreams,
     ) -> Self {
         let records = Records::new(handles, store.clone(), capture, recordings);
         let explain = ExplainService::new(handles, records.clone());
@@ -50,7 +52,7 @@ impl AdminMethods {
             calls: CallLogService::new(handles, records.clone(), explain.clone()),
             cluster: ClusterService::new(handles),
             drafts: DraftService::new(handles),
-            erasure: ErasureService::new(handles, records),
+            erasure: ErasureService::new(handles, records, call_streams),
             explain,
             export: ExportService::new(handles),
             history: HistoryService::new(handles),

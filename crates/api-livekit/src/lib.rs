@@ -18,5 +18,5 @@ mod sip;
 pub use calls::CallService;
 pub use egress::EgressService;
 pub use egress::config::{CallLayout, RecordingsConfig};
-pub use egress::index::{CallRecordings, ClusterIndex, ErasedRecordings, RecordedCall};
+pub use egress::index::{CallRecordings, ClusterIndex, ErasedRecordings, recorded_call};
 pub use methods::LiveKitMethods;

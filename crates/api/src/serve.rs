@@ -200,6 +200,7 @@ async fn start(
                 records.store().clone(),
                 CallRecordings::new(egress.clone()),
                 notifier.webhooks.clone(),
+                call_streams.clone(),
             )),
         ],
     ));

@@ -51,7 +51,9 @@ pub(crate) struct Pending {
 pub fn is_for_all_databases(entry: &wire::RecordEntry) -> bool {
     matches!(
         entry.change,
-        None | Some(Change::ErasedNumber(_) | Change::DeletedRecording(_))
+        None | Some(
+            Change::ErasedNumber(_) | Change::DeletedRecording(_) | Change::DeletedOrphan(_)
+        )
     )
 }
 

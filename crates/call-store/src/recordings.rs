@@ -8,6 +8,8 @@ use crate::sql::{Row, Sql, Value};
 use crate::{CallStore, Scope, StoreError};
 
 const SELECT: &str = "SELECT node_id, origin, entry FROM recordings";
+/// The most deleted orphans that each database lists, the latest ones.
+const MAX_DELETED_ORPHANS: usize = 10_000;
 
 /// Writes and reads the index of recordings.
 #[derive(Clone)]
@@ -47,6 +49,8 @@ pub enum RecordingSearch {
         /// The names.
         rooms: Vec<String>,
     },
+    /// The recordings of calls with one of these parties, as in [`wire::StoredRecording::party`].
+    Parties(Vec<String>),
 }
 
 impl RecordingIndex {
@@ -76,6 +80,28 @@ impl RecordingIndex {
         self.store.append(entries, false).await.map(drop)
     }
 
+    /// Notes that a recording was deleted in the absence of its node. It stays in [`Self::deleted_orphans`] for 90 days.
+    ///
+    /// # Errors
+    /// If the outbox cannot be written.
+    pub async fn note_deleted_orphan(&self, id: String) -> Result<(), StoreError> {
+        let entry = self
+            .store
+            .entry(Change::DeletedOrphan(id), &Residency::ANYWHERE);
+        self.store.append(vec![entry], false).await.map(drop)
+    }
+
+    /// The ids of [`Self::note_deleted_orphan`] in this node's databases. A database that fails gives none.
+    pub async fn deleted_orphans(&self) -> Vec<String> {
+        let select = format!(
+            "SELECT id FROM deleted_orphans ORDER BY deleted_ns DESC LIMIT {MAX_DELETED_ORPHANS}"
+        );
+        let mut reader = self.store.reader(Scope::All).await;
+        let read = move |sql: &mut dyn Sql| sql.query(&select, &[]);
+        let rows = reader.gather(read).await;
+        rows.iter().map(|row| row.text(0).to_owned()).collect()
+    }
+
     /// The matching entries of this node's databases, in no order, and why some may be missing. It includes the copies of
     /// other nodes, and may list an entry twice.
     pub async fn search(&self, search: RecordingSearch) -> (Vec<IndexedRecording>, Vec<String>) {
@@ -102,6 +128,7 @@ impl RecordingSearch {
                 rows.extend(select_each(sql, of_room, rooms)?);
                 rows
             }
+            Self::Parties(parties) => select_each(sql, "party = $1", parties)?,
         };
         let read = |row: &Row| IndexedRecording {
             node_id: row.number(0),

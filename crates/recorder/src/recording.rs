@@ -32,6 +32,8 @@ pub struct Labels {
     pub identity: String,
     pub track: String,
     pub call: String,
+    /// The phone number of the call's peer, unless it is hidden.
+    pub number: String,
     /// The ways in which the recording differs from its request.
     pub notices: Vec<String>,
 }

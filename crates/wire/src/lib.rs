@@ -10,6 +10,7 @@ pub mod document;
 mod dtmf;
 mod json;
 pub mod well_known;
+mod without_json;
 
 pub use bounded::{Bounded, Undecoded};
 pub use canonical::canonical_json;

@@ -1,5 +1,6 @@
 //! Collects the call events of this node, and gives them to readers here and at other nodes.
 
+use std::collections::HashSet;
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
@@ -75,6 +76,28 @@ impl LocalEvents {
         Ok(self.batch(start))
     }
 
+    /// Strips the events of the ended calls from or to a whole number without its leading `+`. They keep their places,
+    /// because readers count them.
+    pub(super) fn erase(&self, number: &str) {
+        let Some(ring) = self.ring.get() else { return };
+        let mut ids = HashSet::new();
+        for call in ring.borrow().events().filter_map(|event| event.call()) {
+            if has_number(call, number) {
+                ids.insert(call.id.clone());
+            }
+        }
+        // Outside the lock of the ring, which SIP threads take while they hold that of a live call.
+        ids.retain(|id| !self.calls.has_live(id));
+        ring.send_if_modified(|ring| {
+            for event in ring.events_mut() {
+                if let Some(id) = event.call().and_then(|call| ids.get(&call.id)) {
+                    *event = Arc::new(event.erased(id.clone()));
+                }
+            }
+            false
+        });
+    }
+
     fn ring(&self) -> &SharedRing {
         self.ring.get_or_init(|| {
             tracing::debug!("call events have a reader, and are kept from now on");
@@ -123,6 +146,13 @@ impl CallObserver for Collector {
                 .send_modify(|ring| ring.push(recorded, Instant::now()));
         }
     }
+}
+
+fn has_number(call: &CallRecord, number: &str) -> bool {
+    let parties = [&call.parties.from, &call.parties.to];
+    parties
+        .iter()
+        .any(|party| party.as_str().trim_start_matches('+') == number)
 }
 
 /// Whether an inbound call matched no trunk, rule or account. Anybody can cause such calls, so they must not push the

@@ -73,6 +73,11 @@ impl CallStreams {
         Ok(responses.boxed())
     }
 
+    /// Removes all but the ids from this node's events of the ended calls of a whole number without its leading `+`.
+    pub(crate) fn erase(&self, number: &str) {
+        self.local.erase(number);
+    }
+
     async fn read_call_events(
         &self,
         context: &Context,

@@ -42,6 +42,14 @@ impl<T> Ring<T> {
         }
     }
 
+    pub(super) fn events(&self) -> impl Iterator<Item = &T> {
+        self.events.iter().map(|(_, event)| event)
+    }
+
+    pub(super) fn events_mut(&mut self) -> impl Iterator<Item = &mut T> {
+        self.events.iter_mut().map(|(_, event)| event)
+    }
+
     fn drop_oldest(&mut self) {
         if self.events.pop_front().is_some() {
             self.first += 1;

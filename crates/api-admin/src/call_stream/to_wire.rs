@@ -2,7 +2,7 @@
 
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_call_log::{CallEvent, CallRecord, MoveStep, TransferStep};
-use tandem_model::Timestamp;
+use tandem_model::{CallId, Timestamp};
 use tandem_wire::admin as wire;
 
 use crate::call_to_wire::call_to_wire;
@@ -12,7 +12,12 @@ pub(super) struct Recorded {
     kind: &'static str,
     step: &'static str,
     time: Timestamp,
-    call: CallRecord,
+    call: RecordedCall,
+}
+
+enum RecordedCall {
+    Whole(Box<CallRecord>),
+    Erased(CallId),
 }
 
 impl Recorded {
@@ -37,19 +42,39 @@ impl Recorded {
             kind,
             step,
             time,
-            call: call.clone(),
+            call: RecordedCall::Whole(Box::new(call.clone())),
         })
     }
 
+    /// `None` after an erasure.
+    pub(super) fn call(&self) -> Option<&CallRecord> {
+        match &self.call {
+            RecordedCall::Whole(call) => Some(call),
+            RecordedCall::Erased(_) => None,
+        }
+    }
+
+    /// The same event with nothing of its call but the id.
+    pub(super) fn erased(&self, id: CallId) -> Self {
+        Self {
+            call: RecordedCall::Erased(id),
+            ..*self
+        }
+    }
+
     pub(super) fn to_wire(&self, node_id: u64) -> wire::CallEvent {
+        let call = match &self.call {
+            RecordedCall::Whole(call) => call_to_wire(call),
+            RecordedCall::Erased(id) => wire::Call {
+                call_id: id.to_string(),
+                ..Default::default()
+            },
+        };
         wire::CallEvent {
             kind: self.kind.to_owned(),
             step: self.step.to_owned(),
             event_time: Some(timestamp(self.time)),
-            call: Some(wire::Call {
-                node_id,
-                ..call_to_wire(&self.call)
-            }),
+            call: Some(wire::Call { node_id, ..call }),
         }
     }
 }

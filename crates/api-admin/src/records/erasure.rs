@@ -14,6 +14,7 @@ use tandem_wire::admin as wire;
 
 use super::Records;
 use super::recordings::RecordingErasure;
+use crate::CallStreams;
 
 /// The most ids in an answer.
 const MAX_LISTED: usize = 10_000;
@@ -26,17 +27,19 @@ pub(crate) struct ErasureService {
     commands: Commands,
     forwarder: Forwarder,
     records: Records,
+    call_streams: CallStreams,
     pub(crate) recordings: RecordingErasure,
 }
 
 impl ErasureService {
-    pub(crate) fn new(handles: &Handles, records: Records) -> Self {
+    pub(crate) fn new(handles: &Handles, records: Records, call_streams: CallStreams) -> Self {
         Self {
             plane: handles.plane.clone(),
             commands: handles.commands.clone(),
             forwarder: handles.forwarder.clone(),
             recordings: RecordingErasure::new(handles, records.clone()),
             records,
+            call_streams,
         }
     }
 
@@ -58,7 +61,7 @@ impl ErasureService {
         {
             merge(&mut answer, found);
         }
-        // Recordings come first, because only the records lead to them.
+        // Recordings come first, because only the records lead to those of whole rooms.
         let recordings = self.recordings.erase(context, &number).await;
         answer.recording_ids = recordings.ids;
         if recordings.problems.is_empty() {
@@ -125,6 +128,7 @@ impl ErasureService {
             }
             answer.call_ids.push(record.id.to_string());
         }
+        self.call_streams.erase(&number);
         if let Err(error) = self.records.store().erase(number).await {
             let node = self.plane.node_id();
             answer.problems.push(format!(

@@ -1,25 +1,14 @@
 //! Erases the recordings of one person's calls.
 
-use prost::Message;
-use serde::Serialize;
 use tandem_api_base::call::{ADMIN_SERVICE, Call, Reply};
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::{Handles, Outcome};
-use tandem_api_livekit::{ErasedRecordings, RecordedCall};
+use tandem_api_livekit::{ErasedRecordings, recorded_call};
 use tandem_wire::admin as wire;
+use tandem_wire::internal::RecordedCalls;
 
 use super::Records;
-
-/// The reply of `FindRecordedCalls`, which only nodes send. Never change the tag or type of a field.
-#[derive(Clone, PartialEq, Message, Serialize)]
-pub(crate) struct RecordedCalls {
-    #[prost(message, repeated, tag = "1")]
-    calls: Vec<RecordedCall>,
-    /// Why calls may be missing.
-    #[prost(string, repeated, tag = "2")]
-    problems: Vec<String>,
-}
 
 #[derive(Clone)]
 pub(crate) struct RecordingErasure {
@@ -51,7 +40,7 @@ impl RecordingErasure {
             found.calls.extend(part.calls);
             found.problems.extend(part.problems);
         }
-        let mut erased = self.records.recordings().erase(&found.calls).await;
+        let mut erased = self.records.recordings().erase(&found.calls, number).await;
         erased.problems.extend(found.problems);
         // The answer counts the nodes that are away. One that was only slow now must not go unnoticed either.
         if erased.missing_nodes > context.missing_nodes.count() {
@@ -75,7 +64,7 @@ impl RecordingErasure {
         let stored = reader.records_of_number(number.to_owned()).await;
         let records = stored.iter().map(|call| &call.record);
         RecordedCalls {
-            calls: records.filter_map(RecordedCall::of).collect(),
+            calls: records.filter_map(recorded_call).collect(),
             problems: reader.problems().to_vec(),
         }
     }

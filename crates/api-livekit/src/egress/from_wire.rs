@@ -54,6 +54,8 @@ impl Plan {
             .filter(|_| participant.kind == ParticipantKind::Sip);
         self.request.labels.identity = participant.identity.to_string();
         self.request.labels.call = call.map(ToString::to_string).unwrap_or_default();
+        let number = call.and(participant.attributes.get("sip.phoneNumber"));
+        self.request.labels.number = number.map(ToString::to_string).unwrap_or_default();
         self
     }
 

@@ -105,6 +105,7 @@ impl EgressService {
             tokio::select! {
                 () = owner.run(automatic.run(until(stopped))) => {}
                 () = orphans.expire(retention) => {}
+                () = orphans.follow_deletions() => {}
             }
         };
         (service, Box::pin(task))

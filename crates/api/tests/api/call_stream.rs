@@ -120,6 +120,29 @@ async fn resume_continues_after_the_last_response() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn erasure_strips_the_events_of_ended_calls() {
+    let servers = Servers::start().await;
+    let token = Reader::open(&servers, "").await.token;
+    begin(&servers, 1);
+    end(&servers, 1);
+    begin(&servers, 2);
+    let erase = "tandem.admin.v1.Admin/EraseCalls";
+    servers.post(erase, r#"{"number": "+15550100"}"#).await;
+
+    let mut reader = Reader::open(&servers, &token).await;
+    let mut calls = Vec::new();
+    while calls.len() < 3 {
+        let events = reader.next().await.expect("a response").events;
+        calls.extend(events.into_iter().filter_map(|event| event.call));
+    }
+    let callers: Vec<_> = calls.iter().map(|call| call.from.as_str()).collect();
+    assert_eq!(callers, ["", "", "+15550100"]);
+    assert_eq!(calls[1].call_id, CallId::from_random(1).as_str());
+    assert_eq!(reader.gaps, []);
+    servers.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn overrun_counts_the_lost_events() {
     let servers = with_bounds(WatchBounds {
         call_events: 2,

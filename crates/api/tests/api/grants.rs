@@ -148,6 +148,7 @@ const ROWS: [(Needs, &[&str]); 11] = [
             "FindRecordedCalls",
             "FindRecordings",
             "ForgetRecordings",
+            "ListDeletedOrphans",
             "ReadCallEvents",
         ],
     ),

@@ -13,9 +13,11 @@ use super::traces::NewTraces;
 use crate::StoreError;
 use crate::sql::{Sql, Value};
 
-const PUT_RECORDING: &str = "INSERT INTO recordings (id, room, call_id, started_ns, node_id, origin, entry) \
-    VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT (id) DO UPDATE \
-    SET node_id = excluded.node_id, origin = excluded.origin, entry = excluded.entry";
+const PUT_RECORDING: &str = "INSERT INTO recordings (id, room, call_id, started_ns, node_id, origin, entry, party) \
+    VALUES ($1, $2, $3, $4, $5, $6, $7, $8) ON CONFLICT (id) DO UPDATE \
+    SET node_id = excluded.node_id, origin = excluded.origin, entry = excluded.entry, party = excluded.party";
+const PUT_DELETED_ORPHAN: &str =
+    "INSERT INTO deleted_orphans VALUES ($1, $2) ON CONFLICT DO NOTHING";
 
 /// The changes of consecutive entries.
 pub(super) struct Batch<'a> {
@@ -26,6 +28,7 @@ pub(super) struct Batch<'a> {
     figures: FigureChanges,
     /// By id; `None` for a deleted one.
     recordings: BTreeMap<&'a str, Option<Vec<Value>>>,
+    deleted_orphans: Vec<Vec<Value>>,
 }
 
 impl<'a> Batch<'a> {
@@ -37,6 +40,7 @@ impl<'a> Batch<'a> {
             traces: NewTraces::default(),
             figures: FigureChanges::default(),
             recordings: BTreeMap::new(),
+            deleted_orphans: Vec::new(),
         };
         for entry in entries {
             if let Some(writer) = &entry.writer {
@@ -68,6 +72,10 @@ impl<'a> Batch<'a> {
             Some(Change::DeletedRecording(id)) => {
                 self.recordings.insert(id, None);
             }
+            Some(Change::DeletedOrphan(id)) => {
+                let values = vec![id.as_str().into(), entry.unix_nanos.into()];
+                self.deleted_orphans.push(values);
+            }
             Some(Change::ErasedNumber(_)) | None => {}
         }
     }
@@ -86,6 +94,7 @@ impl<'a> Batch<'a> {
         sql.execute_each("DELETE FROM recordings WHERE id = $1", &deleted)?;
         let kept: Vec<_> = self.recordings.into_values().flatten().collect();
         sql.execute_each(PUT_RECORDING, &kept)?;
+        sql.execute_each(PUT_DELETED_ORPHAN, &self.deleted_orphans)?;
         Ok(())
     }
 }
@@ -99,5 +108,6 @@ fn recording_values(writer: &wire::RecordWriter, recording: &wire::StoredRecordi
         writer.node_id.into(),
         writer.origin.into(),
         recording.json.as_str().into(),
+        Value::key(&recording.party),
     ]
 }

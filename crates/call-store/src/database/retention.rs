@@ -22,6 +22,8 @@ const MAX_STRANGERS: u64 = 20_000;
 const STRANGERS: &str = "trunk_id IS NULL AND account_id IS NULL";
 /// The least time for which the figures of hours are kept: a year and the month to compare with.
 pub(super) const HOURS_KEPT: Duration = DAY.saturating_mul(400);
+/// The longest absence of a node after which it still learns which of its recordings were deleted.
+const DELETED_ORPHANS_KEPT: Duration = DAY.saturating_mul(90);
 /// The percentage of `max_bytes` for each table, and an estimate of the octets of one row with its indexes.
 const SHARES: [(&str, u64, &str); 3] = [
     ("calls", 70, "2 * length(record) + 400"),
@@ -74,6 +76,8 @@ impl Sweep {
         if size(sql)? > retention.max_bytes {
             deletions.extend(beyond_shares(sql, retention.max_bytes)?);
         }
+        let forget = "DELETE FROM deleted_orphans WHERE deleted_ns < $1";
+        sql.execute(forget, vec![before(DELETED_ORPHANS_KEPT).into()])?;
         let minutes_kept = Duration::from_secs(MINUTES_KEPT + HOUR);
         delete_figures(sql, MINUTE, before(minutes_kept))?;
         delete_figures(sql, HOUR, before(HOURS_KEPT.max(retention.calls)))?;

@@ -24,7 +24,13 @@ pub(crate) fn salvage(damaged: &mut dyn Sql, new: &mut dyn Sql) -> Result<(), St
             super::apply(new, &entries)?;
         }
     }
-    for table in ["erased_calls", "open_calls", "recordings", "traces"] {
+    for table in [
+        "deleted_orphans",
+        "erased_calls",
+        "open_calls",
+        "recordings",
+        "traces",
+    ] {
         copy_table(damaged, new, table)?;
     }
     // The ids of these rows are random, so they cannot be read in steps. There is one for each start of a node.

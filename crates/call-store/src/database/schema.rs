@@ -4,8 +4,14 @@ use crate::StoreError;
 use crate::sql::{Dialect, Sql};
 
 /// A migration only adds tables, indexes and columns with a default, because older nodes go on using the database.
-const SQLITE: [&str; 1] = [include_str!("../../migrations/sqlite/1.sql")];
-const POSTGRES: [&str; 1] = [include_str!("../../migrations/postgres/1.sql")];
+const SQLITE: [&str; 2] = [
+    include_str!("../../migrations/sqlite/1.sql"),
+    include_str!("../../migrations/sqlite/2.sql"),
+];
+const POSTGRES: [&str; 2] = [
+    include_str!("../../migrations/postgres/1.sql"),
+    include_str!("../../migrations/postgres/2.sql"),
+];
 
 /// The key of the advisory lock under which nodes migrate one at a time: "tandem" in ASCII.
 const MIGRATION_LOCK: u64 = 0x7461_6e64_656d;

@@ -94,9 +94,14 @@ pub(crate) fn replace_rows(
     let Some(first) = rows.first() else {
         return Ok(());
     };
+    // A file of an earlier release lacks the last columns.
+    let names = "SELECT name FROM pragma_table_info($1) ORDER BY cid LIMIT $2";
+    let names = new.query(names, &[table.into(), (first.len() as u64).into()])?;
+    let names: Vec<_> = names.iter().map(|name| name.text(0)).collect();
     // The damage may have changed a row so that it violates a constraint. Only that row is left out.
     let replace = format!(
-        "REPLACE INTO {table} VALUES ({})",
+        "REPLACE INTO {table} ({}) VALUES ({})",
+        names.join(", "),
         placeholders(first.len())
     );
     new.script("BEGIN IMMEDIATE")?;

@@ -503,6 +503,7 @@ async fn index_of_recordings(node: Node) {
         call_id: call.to_owned(),
         started_unix_nanos: 1,
         json: id.to_owned(),
+        party: call.replace("two", "4930"),
     };
     let entries = [
         ("a", "desk", "one"),
@@ -531,12 +532,17 @@ async fn index_of_recordings(node: Node) {
         (page(Some("desk"), None), "cb"),
         (page(Some("desk"), Some("b")), "a"),
         (of_call, "ab"),
+        (RecordingSearch::Parties(vec!["4930".into()]), "c"),
     ] {
         let (found, problems) = index.search(search).await;
         assert_eq!(problems, [""; 0]);
         let ids: String = found.into_iter().map(|one| one.json).collect();
         assert_eq!(ids, expected);
     }
+
+    index.note_deleted_orphan("f".into()).await.unwrap();
+    node.store().settle(Scope::All, TIMEOUT).await.unwrap();
+    assert!(index.deleted_orphans().await.contains(&"f".to_owned()));
 }
 
 async fn retention_by_age_and_size(node: Node) {

@@ -300,6 +300,28 @@ fn erasure_keeps_records_until_their_recordings_are_gone() {
 }
 
 #[test]
+fn erasure_finds_a_recording_whose_record_is_gone() {
+    let dir = tempdir().expect("a folder");
+    let config = write_node_config(dir.path(), "", "");
+    let node = Node::serve(&config);
+    node.sip_api("CreateSIPDispatchRule", &recorded_rule());
+    for from in ["+15550111", "+15550122"] {
+        call(node.http, node.sip, from).bye();
+    }
+    let ids = complete(node.http, 2);
+    drop(node);
+    // The index of recordings comes back from the recorder's own, and the records do not.
+    std::fs::remove_dir_all(dir.path().join("data/records")).expect("removed");
+
+    let node = Node::serve(&config);
+    assert!(calls(node.http, "+15550111").is_empty());
+    until("the recording is erased", || {
+        (erase(node.http, "+15550111")["recording_ids"] == json!([ids[0]])).then_some(())
+    });
+    assert_eq!(complete(node.http, 1), ids[1..]);
+}
+
+#[test]
 fn recordings_in_a_bucket_outlive_their_node() {
     let store = Store::start();
     let mut cluster = Cluster::start();
@@ -347,6 +369,14 @@ fn recordings_in_a_bucket_outlive_their_node() {
         "{refused}"
     );
     assert_eq!(calls(third, "+15550111").len(), 1);
+
+    // The node returns with its own recording, and learns that one of the others is gone.
+    cluster.restart(0);
+    let remaining = [ids[0].clone(), ids[2].clone(), ids[3].clone()];
+    until("the deleted recording is not listed again", || {
+        (complete(first, 3) == remaining).then_some(())
+    });
+    cluster.stop(0);
 
     for folder in ["records", "recording-index"] {
         std::fs::remove_dir_all(cluster.folder(0).join(folder)).expect("removed");

@@ -1754,7 +1754,7 @@ pub struct RecordEntry {
     #[prost(bool, tag = "13")]
     pub is_for_postgres: bool,
     /// An entry without a change is only a sign of life.
-    #[prost(oneof = "record_entry::Change", tags = "4, 5, 6, 7, 8, 9, 10, 11, 12")]
+    #[prost(oneof = "record_entry::Change", tags = "4, 5, 6, 7, 8, 9, 10, 11, 12, 14")]
     pub change: ::core::option::Option<record_entry::Change>,
 }
 /// Nested message and enum types in `RecordEntry`.
@@ -1785,6 +1785,9 @@ pub mod record_entry {
         /// The id of a recording that was deleted.
         #[prost(string, tag = "12")]
         DeletedRecording(::prost::alloc::string::String),
+        /// The id of a recording that another node than its own has deleted. Its own node must learn that when it returns.
+        #[prost(string, tag = "14")]
+        DeletedOrphan(::prost::alloc::string::String),
     }
 }
 /// The process that wrote an entry.
@@ -2044,6 +2047,9 @@ pub struct StoredRecording {
     /// The entry in the recorder's own form.
     #[prost(string, tag = "5")]
     pub json: ::prost::alloc::string::String,
+    /// For the recording of a call, the peer's number without a leading "+", or the pseudonym of a hidden number.
+    #[prost(string, tag = "6")]
+    pub party: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct FiguresRequest {
@@ -2087,6 +2093,73 @@ pub struct FiguresRow {
     /// The peak in each minute or hour, by its beginning in Unix seconds.
     #[prost(btree_map = "uint64, uint32", tag = "5")]
     pub peaks: ::prost::alloc::collections::BTreeMap<u64, u32>,
+}
+/// The request of FindRecordings. It selects by `id`, or else by `calls` or `parties`, or else one page.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct FindRecordingsRequest {
+    #[prost(string, optional, tag = "1")]
+    pub id: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(message, repeated, tag = "2")]
+    pub calls: ::prost::alloc::vec::Vec<RecordedCall>,
+    #[prost(string, optional, tag = "3")]
+    pub room: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(string, optional, tag = "4")]
+    pub before: ::core::option::Option<::prost::alloc::string::String>,
+    /// As `party` of StoredRecording. Release 0.1.0 ignores this field, and answers with a page.
+    #[prost(string, repeated, tag = "5")]
+    pub parties: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct FindRecordingsReply {
+    #[prost(uint64, tag = "1")]
+    pub node_id: u64,
+    #[prost(uint64, tag = "2")]
+    pub origin: u64,
+    /// The node's own entries and its copies.
+    #[prost(message, repeated, tag = "3")]
+    pub rows: ::prost::alloc::vec::Vec<RecordingRow>,
+    /// Why rows may be missing.
+    #[prost(string, repeated, tag = "4")]
+    pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// An entry of the index of recordings, with the node and the database that have written it.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RecordingRow {
+    #[prost(uint64, tag = "1")]
+    pub node_id: u64,
+    #[prost(uint64, tag = "2")]
+    pub origin: u64,
+    #[prost(string, tag = "3")]
+    pub json: ::prost::alloc::string::String,
+}
+/// The request and the reply of ForgetRecordings and ListDeletedOrphans.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RecordingIds {
+    #[prost(string, repeated, tag = "1")]
+    pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// The facts of a call that decide which recordings have it.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RecordedCall {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub room: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub identity: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "4")]
+    pub started_unix_nanos: u64,
+    #[prost(uint64, optional, tag = "5")]
+    pub ended_unix_nanos: ::core::option::Option<u64>,
+}
+/// The reply of FindRecordedCalls.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RecordedCalls {
+    #[prost(message, repeated, tag = "1")]
+    pub calls: ::prost::alloc::vec::Vec<RecordedCall>,
+    /// Why calls may be missing.
+    #[prost(string, repeated, tag = "2")]
+    pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Generated client implementations.
 pub mod records_client {

@@ -1,5 +1,6 @@
 //! Finds and erases the recordings that have certain calls.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use futures::{StreamExt as _, stream};
@@ -7,11 +8,11 @@ use tandem_api_base::auth::Caller;
 use tandem_api_base::context::Context;
 use tandem_api_base::{ApiError, Code};
 use tandem_call_log::CallRecord;
+use tandem_wire::internal::{FindRecordingsRequest, RecordedCall};
 use tandem_wire::livekit::DeleteEgressRequest;
 
 use super::found::{Entry, Owner};
-use super::messages::FindRequest;
-use super::{RecordedCall, SEARCH_TIMEOUT};
+use super::{SEARCH_TIMEOUT, recorded_call};
 use crate::EgressService;
 
 /// The longest delay of a request for a call. It allows for one round trip to another continent.
@@ -47,7 +48,7 @@ impl CallRecordings {
 
     /// The ids of the recordings that have a call, the oldest first. Those of a slow or failing node may be missing.
     pub async fn ids(&self, record: &CallRecord) -> Vec<String> {
-        let Some(call) = RecordedCall::of(record) else {
+        let Some(call) = recorded_call(record) else {
             return Vec::new();
         };
         let request = request(&[call]);
@@ -56,17 +57,23 @@ impl CallRecordings {
         available.map(|entry| entry.recording.id.into()).collect()
     }
 
-    /// Deletes the files and entries of all recordings that have one of these calls.
-    pub async fn erase(&self, calls: &[RecordedCall]) -> ErasedRecordings {
+    /// Deletes the files and entries of all recordings that have one of these calls, and of all ended recordings of calls
+    /// with this whole number, which has no leading `+`. The records of those may have expired.
+    pub async fn erase(&self, calls: &[RecordedCall], number: &str) -> ErasedRecordings {
         let mut erased = ErasedRecordings::default();
-        for calls in calls.chunks(MAX_CALLS) {
-            let request = request(calls);
+        let mut requests: Vec<_> = calls.chunks(MAX_CALLS).map(request).collect();
+        requests.push(self.request_for_number(number));
+        // Both searches find a recording that could not be deleted.
+        let mut tried = BTreeSet::new();
+        for request in requests {
             let found = self.egress.index.find(&request, SEARCH_TIMEOUT).await;
             erased.problems.extend(found.problems);
             erased.missing_nodes = erased.missing_nodes.max(found.missing_nodes);
             let mut deletions = Vec::new();
             for entry in &found.entries {
-                deletions.push(async move { (entry.recording.id, self.delete(entry).await) });
+                if tried.insert(entry.recording.id) {
+                    deletions.push(async move { (entry.recording.id, self.delete(entry).await) });
+                }
             }
             let mut outcomes = stream::iter(deletions).buffered(MAX_DELETIONS);
             while let Some((id, outcome)) = outcomes.next().await {
@@ -80,6 +87,18 @@ impl CallRecordings {
             }
         }
         erased
+    }
+
+    fn request_for_number(&self, number: &str) -> FindRecordingsRequest {
+        let key = self.egress.index.plane.vault().pseudonym_key();
+        FindRecordingsRequest {
+            parties: vec![
+                number.to_owned(),
+                key.pseudonym(number),
+                key.pseudonym(&format!("+{number}")),
+            ],
+            ..FindRecordingsRequest::default()
+        }
     }
 
     async fn delete(&self, entry: &Entry) -> Result<(), ApiError> {
@@ -114,10 +133,10 @@ impl CallRecordings {
     }
 }
 
-fn request(calls: &[RecordedCall]) -> FindRequest {
-    FindRequest {
+fn request(calls: &[RecordedCall]) -> FindRecordingsRequest {
+    FindRecordingsRequest {
         calls: calls.to_vec(),
-        ..FindRequest::default()
+        ..FindRecordingsRequest::default()
     }
 }
 

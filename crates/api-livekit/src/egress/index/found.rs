@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 
 use tandem_recorder::{Recording, RecordingId};
-
-use super::messages::{FindReply, Row};
+use tandem_wire::internal::{FindRecordingsReply, RecordingRow};
 
 /// The state of the node that has written an entry.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -44,7 +43,10 @@ impl Entry {
 }
 
 /// One entry for each recording, the latest first.
-pub(super) fn merge(replies: &[FindReply], is_member: impl Fn(u64) -> bool) -> Vec<Entry> {
+pub(super) fn merge(
+    replies: &[FindRecordingsReply],
+    is_member: impl Fn(u64) -> bool,
+) -> Vec<Entry> {
     let mut entries = BTreeMap::<RecordingId, Entry>::new();
     for reply in replies {
         for row in &reply.rows {
@@ -67,9 +69,9 @@ pub(super) fn merge(replies: &[FindReply], is_member: impl Fn(u64) -> bool) -> V
 
 /// A copy counts as deleted if its origin has answered. Otherwise the origin's own row outranks it.
 fn owner(
-    row: &Row,
-    holder: &FindReply,
-    replies: &[FindReply],
+    row: &RecordingRow,
+    holder: &FindRecordingsReply,
+    replies: &[FindRecordingsReply],
     is_member: impl Fn(u64) -> bool,
 ) -> Owner {
     if row.origin == holder.origin {
@@ -92,13 +94,13 @@ mod tests {
         "started_at": 1, "ended_at": 2, "format": "wav", "stem": "a", "is_encrypted": false, "store": "NodeBucket",
         "location": "", "size": 1, "error": null}"#;
 
-    fn reply(node_id: u64, origin: u64, has_row: bool) -> FindReply {
-        let row = Row {
+    fn reply(node_id: u64, origin: u64, has_row: bool) -> FindRecordingsReply {
+        let row = RecordingRow {
             node_id: 1,
             origin: 10,
             json: JSON.to_owned(),
         };
-        FindReply {
+        FindRecordingsReply {
             node_id,
             origin,
             rows: Vec::from_iter(has_row.then_some(row)),

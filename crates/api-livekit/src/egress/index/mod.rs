@@ -6,10 +6,11 @@
 mod backup;
 mod calls;
 mod found;
-mod messages;
 mod orphans;
+mod selection;
 mod stored;
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use tandem_api_base::call::{ADMIN_SERVICE, Call, Reply};
@@ -19,13 +20,16 @@ use tandem_api_base::{ApiError, Code, Handles, Outcome};
 use tandem_call_store::{CallStore, RecordingIndex};
 use tandem_control_plane::ControlPlane;
 use tandem_recorder::{Recorder, RecordingId};
+use tandem_wire::internal::{
+    FindRecordingsReply, FindRecordingsRequest, RecordingIds, RecordingRow,
+};
 use tokio::time::timeout;
 
 pub use self::calls::{CallRecordings, ErasedRecordings};
 use self::found::{Entry, merge};
-pub use self::messages::RecordedCall;
-use self::messages::{FindReply, FindRequest, Ids, Row};
 pub(super) use self::orphans::Orphans;
+pub use self::selection::recorded_call;
+use self::selection::{selects, to_search};
 pub(super) use self::stored::StoredIndex;
 use super::PAGE_LENGTH;
 
@@ -75,22 +79,48 @@ impl ClusterIndex {
     pub(crate) async fn find_recordings(
         &self,
         _: &Context,
-        request: FindRequest,
-    ) -> Outcome<FindReply> {
+        request: FindRecordingsRequest,
+    ) -> Outcome<FindRecordingsReply> {
         Ok(self.find_here(&request).await.into())
     }
 
     /// Removes entries from this node's databases. Only other nodes ask for it.
-    pub(crate) async fn forget_recordings(&self, _: &Context, request: Ids) -> Outcome<Ids> {
+    pub(crate) async fn forget_recordings(
+        &self,
+        _: &Context,
+        request: RecordingIds,
+    ) -> Outcome<RecordingIds> {
         self.forget_here(&request).await?;
         Ok(request.into())
     }
 
+    /// The recordings that this node knows to have been deleted in the absence of their own. Only other nodes ask for them.
+    pub(crate) async fn list_deleted_orphans(
+        &self,
+        _: &Context,
+        _: RecordingIds,
+    ) -> Outcome<RecordingIds> {
+        let ids = self.index.deleted_orphans().await;
+        Ok(RecordingIds { ids }.into())
+    }
+
+    /// [`Self::list_deleted_orphans`] of all nodes that answer.
+    async fn deleted_orphans(&self) -> BTreeSet<String> {
+        let call = Call::protobuf(&Context::default(), &RecordingIds::default());
+        let method = (ADMIN_SERVICE, "ListDeletedOrphans");
+        let (here, others) = tokio::join!(
+            self.index.deleted_orphans(),
+            self.forwarder.ask_other_nodes(method, &call)
+        );
+        let others = others.into_iter().flat_map(Reply::read::<RecordingIds>);
+        others.flat_map(|reply| reply.ids).chain(here).collect()
+    }
+
     async fn page(&self, room: Option<String>, before: Option<RecordingId>) -> Found {
-        let request = FindRequest {
+        let request = FindRecordingsRequest {
             room,
             before: before.map(String::from),
-            ..FindRequest::default()
+            ..FindRecordingsRequest::default()
         };
         let mut found = self.find(&request, SEARCH_TIMEOUT).await;
         // Beyond that, the page of some node has ended, and its entries would seem to be deleted.
@@ -98,7 +128,7 @@ impl ClusterIndex {
         found
     }
 
-    async fn find(&self, request: &FindRequest, limit: Duration) -> Found {
+    async fn find(&self, request: &FindRecordingsRequest, limit: Duration) -> Found {
         // Not the client's context: a forwarded request must reach all nodes too, and one of an earlier release, which
         // lacks the method, must not make the client's answer partial.
         let call = Call::protobuf(&Context::default(), request);
@@ -110,21 +140,28 @@ impl ClusterIndex {
         let too_slow = |_| self.reply(Vec::new(), vec![self.problem("the database is too slow")]);
         let mut replies = vec![here.unwrap_or_else(too_slow)];
         let others = others.unwrap_or_default().into_iter();
-        replies.extend(others.flat_map(Reply::read::<FindReply>));
+        replies.extend(others.flat_map(Reply::read::<FindRecordingsReply>));
         let members = self.plane.status().members;
+        let mut entries = merge(&replies, |node| members.contains_key(&node));
+        // A node of an earlier release answers a search for parties with the recordings of everybody.
+        entries.retain(|entry| selects(request, &entry.recording));
         Found {
-            entries: merge(&replies, |node| members.contains_key(&node)),
+            entries,
             problems: replies.into_iter().flat_map(|one| one.problems).collect(),
             missing_nodes: call.context.missing_nodes.count(),
         }
     }
 
-    async fn find_here(&self, request: &FindRequest) -> FindReply {
+    async fn find_here(&self, request: &FindRecordingsRequest) -> FindRecordingsReply {
         let published = self.recorder.publish().await;
-        let (found, mut problems) = self.index.search(request.to_search()).await;
+        let (found, mut problems) = self.index.search(to_search(request)).await;
         problems.extend(published.err().map(|error| self.problem(error)));
-        let selected = found.into_iter().filter(|one| request.selects(&one.json));
-        let rows = selected.map(|one| Row {
+        let is_selected = |json: &str| {
+            request.calls.is_empty()
+                || serde_json::from_str(json).is_ok_and(|one| selects(request, &one))
+        };
+        let selected = found.into_iter().filter(|one| is_selected(&one.json));
+        let rows = selected.map(|one| RecordingRow {
             node_id: one.node_id,
             origin: one.origin,
             json: one.json,
@@ -132,8 +169,8 @@ impl ClusterIndex {
         self.reply(rows.collect(), problems)
     }
 
-    fn reply(&self, rows: Vec<Row>, problems: Vec<String>) -> FindReply {
-        FindReply {
+    fn reply(&self, rows: Vec<RecordingRow>, problems: Vec<String>) -> FindRecordingsReply {
+        FindRecordingsReply {
             node_id: self.plane.node_id(),
             origin: self.origin,
             rows,
@@ -152,14 +189,14 @@ impl ClusterIndex {
             return Ok(());
         }
         let ids = ids.into_iter().map(String::from).collect();
-        let request = Ids { ids };
+        let request = RecordingIds { ids };
         let call = Call::protobuf(&Context::default(), &request);
         let method = (ADMIN_SERVICE, "ForgetRecordings");
         let others = self.forwarder.ask_other_nodes(method, &call);
         tokio::join!(self.forget_here(&request), others).0
     }
 
-    async fn forget_here(&self, request: &Ids) -> Result<(), ApiError> {
+    async fn forget_here(&self, request: &RecordingIds) -> Result<(), ApiError> {
         let updated = self.index.update(Vec::new(), request.ids.clone()).await;
         updated.map_err(|error| ApiError::new(Code::Unavailable, error.to_string()))
     }

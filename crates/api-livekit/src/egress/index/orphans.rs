@@ -2,18 +2,21 @@
 
 use std::time::Duration;
 
-use tandem_api_base::ApiError;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::other_nodes::is_unknown_call;
+use tandem_api_base::{ApiError, Code};
 use tandem_recorder::{FilePart, Filter, ForeignFiles, Recording, RecordingError, RecordingId};
+use tandem_wire::internal::FindRecordingsRequest;
 
 use super::found::{Entry, Owner};
-use super::messages::FindRequest;
 use super::{ClusterIndex, SEARCH_TIMEOUT};
 use crate::egress::to_wire::recording_failed;
 
 /// The pause between two searches for expired orphans, each of which asks all nodes.
 const EXPIRY_INTERVAL: Duration = Duration::from_secs(300);
+/// The first pause between two searches for deleted orphans. It doubles up to [`EXPIRY_INTERVAL`], because other nodes
+/// may not answer yet just after a start.
+const FIRST_PAUSE: Duration = Duration::from_secs(1);
 
 #[derive(Clone)]
 pub(in crate::egress) struct Orphans {
@@ -56,9 +59,9 @@ impl Orphans {
         if context.is_forwarded || !is_unknown_call(&error) {
             return Err(error);
         }
-        let request = FindRequest {
+        let request = FindRecordingsRequest {
             id: Some(id.into()),
-            ..FindRequest::default()
+            ..FindRecordingsRequest::default()
         };
         let found = self.index.find(&request, SEARCH_TIMEOUT).await;
         let orphan = found.entries.into_iter().find(Entry::is_orphan);
@@ -78,7 +81,23 @@ impl Orphans {
     pub(in crate::egress) async fn delete(&self, orphan: &Recording) -> Result<(), ApiError> {
         self.files.delete(orphan).await.map_err(recording_failed)?;
         tracing::debug!(recording = %orphan.id, "the recording of an absent node was deleted");
+        let noted = self.index.index.note_deleted_orphan(orphan.id.into()).await;
+        noted.map_err(|error| ApiError::new(Code::Unavailable, error.to_string()))?;
         self.index.forget(vec![orphan.id]).await
+    }
+
+    /// Removes this node's entries of the recordings that others have deleted while it was away or cut off. Never returns.
+    pub(in crate::egress) async fn follow_deletions(&self) {
+        let mut pause = FIRST_PAUSE;
+        loop {
+            let deleted = self.index.deleted_orphans().await;
+            for id in deleted.iter().filter_map(|id| RecordingId::parse(id)) {
+                // Most are of other nodes. After a fault, the next round tries again.
+                let _ = self.index.recorder.delete(id).await;
+            }
+            tokio::time::sleep(pause).await;
+            pause = EXPIRY_INTERVAL.min(2 * pause);
+        }
     }
 
     /// Deletes orphans this long after their end. Never returns.

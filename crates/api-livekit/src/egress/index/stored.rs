@@ -8,6 +8,8 @@ use tandem_model::{Region, Residency};
 use tandem_recorder::{Recording, RecordingId, SharedIndex};
 use tandem_wire::internal::StoredRecording;
 
+use super::selection::party;
+
 pub(in crate::egress) struct StoredIndex(pub(in crate::egress) CallStore);
 
 impl StoredIndex {
@@ -20,6 +22,7 @@ impl StoredIndex {
             room: recording.room.clone(),
             call_id: recording.labels.call.clone(),
             started_unix_nanos: recording.started_at,
+            party: party(&recording).unwrap_or_default().to_owned(),
             json: serde_json::to_string(&recording).expect("an entry has a form in JSON"),
         };
         (stored, recording.residency())

@@ -1,0 +1,83 @@
+//! Decides which recordings a request of `FindRecordings` means.
+
+use tandem_call_log::CallRecord;
+use tandem_call_store::RecordingSearch;
+use tandem_recorder::Recording;
+use tandem_wire::internal::{FindRecordingsRequest, RecordedCall};
+
+use crate::egress::PAGE_LENGTH;
+
+/// The facts of a call that decide which recordings have it. `None` for a call without a room, which no recording can have.
+#[must_use]
+pub fn recorded_call(record: &CallRecord) -> Option<RecordedCall> {
+    Some(RecordedCall {
+        id: record.id.to_string(),
+        room: record.room.as_ref()?.to_string(),
+        identity: record.identity.as_deref().unwrap_or_default().to_owned(),
+        started_unix_nanos: record.times.started.unix_nanos,
+        ended_unix_nanos: record.times.ended.map(|ended| ended.unix_nanos),
+    })
+}
+
+/// The number of a recorded call's peer without its leading `+`, or the pseudonym of a hidden one.
+pub(super) fn party(recording: &Recording) -> Option<&str> {
+    let labels = &recording.labels;
+    if labels.call.is_empty() {
+        return None;
+    }
+    // Hidden numbers, and the entries of earlier releases, have no label.
+    let number = match labels.number.as_str() {
+        "" => labels.identity.strip_prefix("sip_")?,
+        number => number,
+    };
+    Some(number.trim_start_matches('+'))
+}
+
+pub(super) fn to_search(request: &FindRecordingsRequest) -> RecordingSearch {
+    if let Some(id) = &request.id {
+        return RecordingSearch::Id(id.clone());
+    }
+    if !request.parties.is_empty() {
+        return RecordingSearch::Parties(request.parties.clone());
+    }
+    if request.calls.is_empty() {
+        return RecordingSearch::Page {
+            room: request.room.clone(),
+            before: request.before.clone(),
+            limit: PAGE_LENGTH,
+        };
+    }
+    let mut rooms: Vec<_> = request.calls.iter().map(|call| call.room.clone()).collect();
+    rooms.sort();
+    rooms.dedup();
+    RecordingSearch::Of {
+        calls: request.calls.iter().map(|call| call.id.clone()).collect(),
+        rooms,
+    }
+}
+
+/// The database selects the recordings of a room without regard to time and participant.
+pub(super) fn selects(request: &FindRecordingsRequest, recording: &Recording) -> bool {
+    if !request.parties.is_empty() {
+        let is_wanted = |party: &str| request.parties.iter().any(|wanted| wanted == party);
+        // An erasure leaves live calls alone.
+        return recording.ended_at.is_some() && party(recording).is_some_and(is_wanted);
+    }
+    request.calls.is_empty() || request.calls.iter().any(|call| has_call(recording, call))
+}
+
+/// Whether the recording is of this call, or of its participant or its whole room during the call.
+fn has_call(recording: &Recording, call: &RecordedCall) -> bool {
+    let labels = &recording.labels;
+    if !labels.call.is_empty() {
+        return labels.call == call.id;
+    }
+    recording.room == call.room
+        && (labels.identity.is_empty() || labels.identity == call.identity)
+        && call
+            .ended_unix_nanos
+            .is_none_or(|end| recording.started_at <= end)
+        && recording
+            .ended_at
+            .is_none_or(|end| call.started_unix_nanos <= end)
+}
