@@ -17,6 +17,9 @@ use crate::progress::{Place, Progress};
 
 /// The longest time for which a record is only in memory.
 const FLUSH_INTERVAL: Duration = Duration::from_millis(200);
+/// The niceness of the thread, just below the priority of SIP. Otherwise a saturated node would go on answering calls, and
+/// not write their records.
+const NICENESS: i32 = -10;
 /// The most entries that wait in memory while the outbox cannot be written. They take about 1 kB each.
 const MAX_UNSAVED: usize = 200_000;
 /// The size of the outbox above which refused calls and traces are left out, and the second node is not waited for.
@@ -73,6 +76,8 @@ impl Writer {
     }
 
     pub(crate) fn run(mut self, commands: &Receiver<Command>) {
+        // On Linux this changes only the calling thread. Without the privilege, no other thread has a higher priority either.
+        let _ = rustix::process::setpriority_process(None, NICENESS);
         let mut due = Instant::now() + FLUSH_INTERVAL;
         loop {
             match commands.recv_deadline(due) {
