@@ -46,9 +46,11 @@ impl Backlog {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::encoding::Encoding;
 
     fn packet(sequence: u16) -> WaitingPacket {
         let media = MediaPacket {
+            encoding: Encoding::Common,
             sequence,
             timestamp: 0,
             is_marked: false,

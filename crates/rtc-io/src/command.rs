@@ -4,6 +4,7 @@ use bytes::Bytes;
 use tandem_model::TrackId;
 use tandem_rtp_io::{TrackInput, TrackPacket};
 
+use crate::caller_track::CallerTrack;
 use crate::local_description::Candidates;
 use crate::peer_event::PeerEvents;
 use crate::peer_id::PeerId;
@@ -29,8 +30,8 @@ pub(crate) enum Command {
     Datagram(PeerId, Bytes),
     SetMix(TrackId, Option<TrackInput>),
     SetMuted(TrackId, bool),
-    /// The next 20 ms of a caller's track.
-    Packet(TrackId, TrackPacket),
+    /// A packet of a caller, or its Opus copy.
+    Packet(Arc<CallerTrack>, TrackPacket),
     /// The track has ended.
     End(TrackId),
     Close(PeerId),

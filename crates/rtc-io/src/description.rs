@@ -1,9 +1,12 @@
 mod section;
 
+use tandem_rtp_proto::Codec;
 use tandem_rtp_proto::sdp::{DtlsParameters, DtlsRole, Fingerprint, IceCredentials, WebRtcPeer};
 
 pub(crate) use self::section::{Content, Section};
+use crate::encoding::PHONE_CODECS;
 use crate::lines::{Lines, token};
+use crate::media::parse_rtpmap;
 
 /// The longest description in octets. A browser needs 1 kB for each audio track and 5 kB for each video.
 pub const MAX_DESCRIPTION_LEN: usize = 1 << 20;
@@ -88,6 +91,25 @@ impl Description {
                 requests_dtx: false,
             },
         })
+    }
+
+    /// Like [`Self::parse`], for a client that lists G.711 and G.722 and cannot decode them. It gets all callers as Opus.
+    ///
+    /// # Errors
+    /// [`DescriptionError`].
+    pub fn parse_opus_only(sdp: &str) -> Result<Self, DescriptionError> {
+        let names_phone_codec = |line: &str| {
+            let map = line.strip_prefix("a=rtpmap:").and_then(parse_rtpmap);
+            let codec = map.and_then(|(_, name)| Codec::by_name(name));
+            codec.is_some_and(|codec| PHONE_CODECS.contains(&codec))
+        };
+        // The text itself is changed, because the node that has the connection may read it again.
+        let lines = sdp.split_inclusive('\n');
+        Self::parse(
+            &lines
+                .filter(|line| !names_phone_codec(line))
+                .collect::<String>(),
+        )
     }
 
     /// Sets whether the answer asks the client to send hardly any audio packets during silence (`usedtx`, RFC 7587 §6.1).

@@ -18,7 +18,7 @@ use crate::peers::Peers;
 use crate::playout::EndedInputs;
 use crate::port::{Listing, Port, Readable, TICK};
 use crate::relay::{End, Link, Links};
-use crate::track::{MediaPacket, Track};
+use crate::track::{Forwarded, MediaPacket, Track};
 use crate::{
     MAX_PEERS, Offerer, PeerCommand, PeerEvent, PeerEvents, PeerId, Quality, ReceiverReport,
     RelayedEvent, Speaker, TrackHeader,
@@ -221,7 +221,11 @@ impl Engine {
                     of_caller.is_muted = is_muted;
                 }
             }
-            Command::Packet(track, packet) => self.forward(&track, &packet.into(), false, now),
+            Command::Packet(track, packet) => {
+                if self.forward(&track.id, &packet.into(), false, now) == Forwarded::NeedsCopy {
+                    track.request_copies();
+                }
+            }
             Command::End(track) => self.end_track(&track, now),
             Command::Close(id) => self.close(id, now),
             Command::Read => {}
@@ -369,25 +373,40 @@ impl Engine {
     }
 
     /// Gives a packet of a track to the mix, and to its subscribers on all nodes.
-    fn forward(&mut self, id: &TrackId, packet: &MediaPacket, is_muted: bool, now: Instant) {
-        self.forward_here(id, packet, is_muted, now);
-        if let Some(track) = self.tracks.get(id) {
-            self.links
-                .forward(id, track, packet, is_muted || track.is_muted, now);
-        }
+    fn forward(
+        &mut self,
+        id: &TrackId,
+        packet: &MediaPacket,
+        is_muted: bool,
+        now: Instant,
+    ) -> Forwarded {
+        let here = self.forward_here(id, packet, is_muted, now);
+        let Some(track) = self.tracks.get(id) else {
+            return here;
+        };
+        let is_muted = is_muted || track.is_muted;
+        here.max(self.links.forward(id, track, packet, is_muted, now))
     }
 
-    fn forward_here(&mut self, id: &TrackId, packet: &MediaPacket, is_muted: bool, now: Instant) {
+    fn forward_here(
+        &mut self,
+        id: &TrackId,
+        packet: &MediaPacket,
+        is_muted: bool,
+        now: Instant,
+    ) -> Forwarded {
+        let mut forwarded = Forwarded::Done;
         let Some(track) = self.tracks.get_mut(id) else {
-            return;
+            return forwarded;
         };
         let is_muted = is_muted || track.is_muted;
         track.receive(packet, is_muted);
         for subscriber in &track.subscribers {
             self.peers.send_media(*subscriber, &mut self.port, |peer| {
-                peer.send_media(id, packet, is_muted, now)
+                forwarded = forwarded.max(peer.send_media(id, packet, is_muted, now));
             });
         }
+        forwarded
     }
 
     /// Takes a datagram from the other end of a client's link.
@@ -400,7 +419,9 @@ impl Engine {
         let media = &packet.media;
         match self.links.to_room(id) {
             // Packets from a room's node go to no further node, so that none can circle while a room moves.
-            Some(_) => self.forward_here(track, media, packet.is_muted, now),
+            Some(_) => {
+                self.forward_here(track, media, packet.is_muted, now);
+            }
             // A link may only feed the tracks that its own client publishes.
             None if self.publisher(track) == Some(id) => {
                 let packet = WaitingPacket {
@@ -417,7 +438,8 @@ impl Engine {
     /// Keeps all links alive, and reports the state of this node's connections to their rooms.
     fn maintain_links(&mut self, now: Instant) {
         for (id, link) in &mut self.links.by_peer {
-            link.keep_alive(now);
+            let codecs = self.peers.get(*id).map(|peer| peer.kept_codecs(now));
+            link.keep_alive(codecs.unwrap_or_default(), now);
             let End::Connection(room) = &link.end else {
                 continue;
             };

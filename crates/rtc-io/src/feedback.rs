@@ -7,6 +7,9 @@ use bytes::Bytes;
 use rtc::rtcp::payload_feedbacks::full_intra_request::FullIntraRequest;
 use rtc::rtcp::payload_feedbacks::picture_loss_indication::PictureLossIndication;
 use rtc::rtcp::payload_feedbacks::receiver_estimated_maximum_bitrate::ReceiverEstimatedMaximumBitrate;
+use rtc::rtcp::receiver_report::ReceiverReport;
+use rtc::rtcp::reception_report::ReceptionReport;
+use rtc::rtcp::sender_report::SenderReport;
 
 /// The lowest limit in bit/s, so that one slow subscriber cannot ruin a video for all others.
 const MIN_BITRATE: u32 = 300_000;
@@ -91,6 +94,20 @@ pub(crate) fn requested_pictures(packets: &[Box<dyn rtc::rtcp::Packet>]) -> Vec<
     requests
         .flat_map(|packet| packet.destination_ssrc())
         .collect()
+}
+
+/// The reception reports in sender and receiver reports (RFC 3550 §6.4).
+pub(crate) fn reception_reports(
+    packets: &[Box<dyn rtc::rtcp::Packet>],
+) -> impl Iterator<Item = &ReceptionReport> {
+    let lists = packets.iter().filter_map(|packet| {
+        let packet = packet.as_any();
+        let of_sender = packet
+            .downcast_ref::<SenderReport>()
+            .map(|one| &one.reports);
+        of_sender.or_else(|| Some(&packet.downcast_ref::<ReceiverReport>()?.reports))
+    });
+    lists.flatten()
 }
 
 /// The bit/s of a REMB message.

@@ -2,6 +2,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
+use crate::encoding::Encoding;
 use crate::media::MediaKind;
 use crate::track::MediaPacket;
 
@@ -55,7 +56,8 @@ impl Filler {
             return None;
         }
         let packet = MediaPacket {
-            sequence: self.next_sequence(),
+            encoding: Encoding::Common,
+            sequence: self.first_sequence + self.sent,
             timestamp: self.timestamp_at(now),
             is_marked: false,
             level_below: 127,
@@ -69,16 +71,6 @@ impl Filler {
     pub(crate) fn poll_timeout(&self) -> Option<Instant> {
         let since = self.last_at.or(self.began)?;
         (self.sent < MAX_PACKETS).then(|| since + FIRST_WAIT * (1 << self.sent))
-    }
-
-    /// The sequence number and the timestamp with which the track's own packets go on. `None` if nothing was sent.
-    pub(crate) fn continuation(&self, now: Instant) -> Option<(u16, u32)> {
-        let at = now.max(self.last_at? + FRAME);
-        Some((self.next_sequence(), self.timestamp_at(at)))
-    }
-
-    fn next_sequence(&self) -> u16 {
-        self.first_sequence + self.sent
     }
 
     /// Counts whole frames, as the track's own timestamps do.

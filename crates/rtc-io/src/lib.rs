@@ -8,12 +8,15 @@
 
 mod backlog;
 mod budget;
+mod caller_track;
 mod channels;
 mod chunk_limits;
 pub mod client_settings;
+mod codec_choice;
 mod command;
 mod description;
 mod dropped;
+mod encoding;
 mod engine;
 mod feedback;
 mod filler;
@@ -22,6 +25,7 @@ mod interceptors;
 mod lines;
 mod local_description;
 mod media;
+mod numbering;
 mod peer;
 mod peer_command;
 mod peer_count;

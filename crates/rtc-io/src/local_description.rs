@@ -82,10 +82,15 @@ impl LocalDescription<'_> {
         // Port 0 declines a section (RFC 3264 §6). Port 9 is a placeholder, because ICE finds the real one (RFC 8829
         // §5.2.1).
         let port = if *content == Content::Declined { 0 } else { 9 };
-        write!(
-            f,
-            "m={name} {port} {profile} {format}\r\nc=IN IP4 0.0.0.0\r\n"
-        )?;
+        write!(f, "m={name} {port} {profile} {format}")?;
+        for codec in section
+            .media()
+            .iter()
+            .flat_map(|one| one.phone_codecs.iter())
+        {
+            write!(f, " {}", codec.payload_type())?;
+        }
+        f.write_str("\r\nc=IN IP4 0.0.0.0\r\n")?;
         if !mid.is_empty() {
             write!(f, "a=mid:{mid}\r\n")?;
         }
@@ -168,6 +173,15 @@ fn write_codec(f: &mut Formatter<'_>, media: &Media, options: AnswerOptions) -> 
         let has_dtx = options.requests_dtx && media.kind == MediaKind::Audio;
         let dtx = if has_dtx { ";usedtx=1" } else { "" };
         write!(f, "a=fmtp:{format} {}{dtx}\r\n", codec.parameters)?;
+    }
+    for codec in media.phone_codecs.iter() {
+        let number = codec.payload_type();
+        write!(
+            f,
+            "a=rtpmap:{number} {}/{}\r\n",
+            codec.name(),
+            codec.clock()
+        )?;
     }
     for feedback in &media.feedback {
         write!(f, "a=rtcp-fb:{format} {feedback}\r\n")?;

@@ -1,6 +1,7 @@
 use rtc::interceptor::{RTCPFeedback, RTPHeaderExtension, StreamInfo};
 use rtc::sdp::extmap::{AUDIO_LEVEL_URI, SDES_MID_URI, SDES_RTP_STREAM_ID_URI, TRANSPORT_CC_URI};
 
+use crate::encoding::{Encoding, PhoneCodecs};
 use crate::lines::{Lines, token};
 
 /// The layers of LiveKit's clients from the largest to the smallest: full, half, quarter. Their order in an offer varies.
@@ -62,6 +63,9 @@ pub(crate) struct Media {
     pub(crate) receives: bool,
     /// The offerer chooses it (RFC 3264 §6.1).
     pub(crate) payload_type: u8,
+    /// The further codecs of a section in which the client only receives audio. Where it sends there are none: LiveKit's
+    /// Python SDK stays silent if its `max_bitrate` does not suit the answer.
+    pub(crate) phone_codecs: PhoneCodecs,
     pub(crate) feedback: Vec<&'static str>,
     /// The number and the URI of each header extension (RFC 8285).
     pub(crate) extensions: Vec<(u8, &'static str)>,
@@ -84,6 +88,14 @@ impl MediaKind {
         }
     }
 
+    /// The RTP clock of a packet, in Hz.
+    pub(crate) fn clock_rate(self, encoding: Encoding) -> u32 {
+        match encoding {
+            Encoding::Phone(codec) => codec.clock(),
+            Encoding::Common | Encoding::OpusCopy(_) => self.codec().clock_rate,
+        }
+    }
+
     pub(crate) const fn codec(self) -> &'static Codec {
         match self {
             Self::Audio => &OPUS,
@@ -101,10 +113,8 @@ impl Media {
                 .values(prefix)
                 .filter_map(|value| value.split_once(' '))
         };
-        let (format, _) = pairs("a=rtpmap:").find(|(_, encoding)| {
-            let name = encoding.split_once('/');
-            name.is_some_and(|(name, _)| name.eq_ignore_ascii_case(codec.name))
-        })?;
+        let mut maps = lines.values("a=rtpmap:").filter_map(parse_rtpmap);
+        let (format, _) = maps.find(|(_, name)| name.eq_ignore_ascii_case(codec.name))?;
         let is_offered = |feedback: &&str| {
             pairs("a=rtcp-fb:")
                 .any(|(of, offered)| offered == *feedback && [format, "*"].contains(&of))
@@ -122,11 +132,18 @@ impl Media {
         // Further SSRCs are those of retransmissions, which are not negotiated.
         let ssrc = pairs("a=ssrc:").next().filter(|_| layers.is_empty());
         let is_active = !lines.has("a=inactive");
+        let sends = is_active && !lines.has("a=recvonly");
+        let payload_type = format.parse().ok().filter(|number| *number < 128)?;
+        let phone_codecs = PhoneCodecs::matching(|codec| {
+            let is_usable = kind == MediaKind::Audio && !sends;
+            is_usable && codec.payload_type() != payload_type && lists(lines, codec)
+        });
         Some(Self {
             kind,
-            sends: is_active && !lines.has("a=recvonly"),
+            sends,
             receives: is_active && !lines.has("a=sendonly"),
-            payload_type: format.parse().ok().filter(|number| *number < 128)?,
+            payload_type,
+            phone_codecs,
             feedback: codec.feedback.iter().copied().filter(is_offered).collect(),
             extensions: extensions.collect(),
             has_reduced_rtcp: lines.has("a=rtcp-rsize"),
@@ -144,6 +161,7 @@ impl Media {
             sends: false,
             receives: true,
             payload_type: kind.codec().payload_type,
+            phone_codecs: PhoneCodecs::matching(|_| kind == MediaKind::Audio),
             feedback: feedback.filter(|name| *name != "transport-cc").collect(),
             extensions: Vec::new(),
             has_reduced_rtcp: true,
@@ -201,6 +219,23 @@ impl Media {
             ..StreamInfo::default()
         }
     }
+}
+
+/// Whether a section has a codec under its static payload type (RFC 3551 §6), the only one that clients use for it.
+fn lists(lines: Lines<'_>, codec: tandem_rtp_proto::Codec) -> bool {
+    let is_its_number = |format: &str| format.parse() == Ok(codec.payload_type());
+    let words = lines.values("m=").flat_map(str::split_ascii_whitespace);
+    let mut maps = lines.values("a=rtpmap:").filter_map(parse_rtpmap);
+    words.skip(3).any(is_its_number)
+        && maps
+            .any(|(format, name)| is_its_number(format) && name.eq_ignore_ascii_case(codec.name()))
+}
+
+/// The format and the codec's name in the value of `a=rtpmap`.
+pub(crate) fn parse_rtpmap(value: &str) -> Option<(&str, &str)> {
+    let (format, encoding) = value.split_once(' ')?;
+    let (name, _) = encoding.split_once('/')?;
+    Some((format, name))
 }
 
 #[cfg(test)]

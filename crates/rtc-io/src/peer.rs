@@ -4,6 +4,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use rtc::interceptor::Packet;
+use rtc::rtcp::reception_report::ReceptionReport;
 use rtc::sdp::extmap::AUDIO_LEVEL_URI;
 use rtc::shared::marshal::Unmarshal as _;
 use tandem_model::TrackId;
@@ -11,15 +12,19 @@ use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
 use self::negotiation::Negotiation;
 use crate::channels::Channels;
+use crate::codec_choice::CodecChoice;
 use crate::dropped::DropReason;
-use crate::feedback::{Bandwidth, Feedback, estimated_bitrate, requested_pictures, used_packets};
+use crate::encoding::PhoneCodecs;
+use crate::feedback::{
+    Bandwidth, Feedback, estimated_bitrate, reception_reports, requested_pictures, used_packets,
+};
 use crate::local_description::Candidates;
 use crate::media::{Media, MediaKind};
 use crate::port::Route;
 use crate::rtp_session::RtpSession;
 use crate::stun::{is_media, is_rtcp, is_stun};
 use crate::subscription::Subscription;
-use crate::track::MediaPacket;
+use crate::track::{Forwarded, MediaPacket};
 use crate::track_rate::TrackRate;
 use crate::transport::Transport;
 use crate::{Budget, PeerCommand, PeerEvent, TrackHeader};
@@ -29,6 +34,8 @@ const OCTETS_PER_SECOND: u32 = 8 << 20;
 const BURST: Duration = Duration::from_millis(250);
 /// A shorter datagram counts as this many octets, which allows 8,000 datagrams a second.
 const MIN_COST: usize = 1 << 10;
+/// The reception reports that are read of one datagram, as many as one RTCP packet can have. Each causes a search.
+const MAX_REPORTS: usize = 31;
 
 /// The connection of one client. Performs no I/O.
 pub(crate) struct Peer {
@@ -40,6 +47,7 @@ pub(crate) struct Peer {
     publications: Vec<Publication>,
     subscriptions: Vec<Subscription>,
     bandwidth: Bandwidth,
+    codecs: CodecChoice,
 }
 
 /// A track that the client sends.
@@ -68,6 +76,7 @@ impl Peer {
             publications: Vec::new(),
             subscriptions: Vec::new(),
             bandwidth: Bandwidth::default(),
+            codecs: CodecChoice::default(),
         }
     }
 
@@ -226,7 +235,32 @@ impl Peer {
         if let Some(bitrate) = estimated_bitrate(&packets) {
             self.bandwidth.update(bitrate, now);
         }
+        for report in reception_reports(&packets).take(MAX_REPORTS) {
+            self.receive_report(report, now);
+        }
         self.rtp.receive_rtcp(packets, now);
+    }
+
+    fn receive_report(&mut self, report: &ReceptionReport, now: Instant) {
+        let subscriptions = self.subscriptions.iter_mut();
+        let audio = subscriptions.filter(|one| one.kind == MediaKind::Audio);
+        let mut sent = audio.filter_map(|one| one.sent.as_mut());
+        let ssrc = report.ssrc;
+        if let Some(sent) = sent.find(|sent| sent.ssrc == ssrc)
+            && let Some(percent) = sent.loss_percent(report)
+            && self.codecs.add_loss(percent, now)
+        {
+            tracing::debug!(
+                ssrc,
+                percent,
+                "a WebRTC client loses audio, so it gets callers as Opus"
+            );
+        }
+    }
+
+    /// The codecs in which the client gets callers unchanged.
+    pub(crate) fn kept_codecs(&self, now: Instant) -> PhoneCodecs {
+        self.codecs.kept(now)
     }
 
     /// Sends a packet of a track that the client has subscribed to, unless the track is muted or paused.
@@ -236,18 +270,33 @@ impl Peer {
         packet: &MediaPacket,
         is_muted: bool,
         now: Instant,
-    ) {
-        // The publisher chooses the sequence numbers. Encrypting two packets under one index would repeat the key
-        // stream of SRTP.
-        if self.transport.protector().is_some()
-            && let Some(subscription) = self.subscription(track)
-            && let Some(packet) = subscription.rewrite(packet, is_muted, now)
-            && let Some(protector) = self.transport.protector()
-            && protector.is_unused(packet.header.ssrc, packet.header.sequence_number)
-        {
-            self.rtp.send(Packet::Rtp(packet), now);
-            self.rtp.transmit(&mut self.transport);
+    ) -> Forwarded {
+        let mut subscriptions = self.subscriptions.iter_mut();
+        let Some(subscription) = subscriptions.find(|one| one.track == *track && !one.is_ended)
+        else {
+            return Forwarded::Done;
+        };
+        let Some(protector) = self
+            .transport
+            .protector()
+            .filter(|_| subscription.is_negotiated())
+        else {
+            return Forwarded::Done;
+        };
+        let former_rate = subscription.clock_rate();
+        if let Some(sent) = subscription.rewrite(packet, is_muted, &self.codecs, now) {
+            let ssrc = sent.header.ssrc;
+            if subscription.clock_rate() != former_rate {
+                self.rtp.set_clock_rate(ssrc, subscription.clock_rate());
+            }
+            // The publisher chooses the sequence numbers. Encrypting two packets under one index would repeat the key
+            // stream of SRTP.
+            if protector.is_unused(ssrc, sent.header.sequence_number) {
+                self.rtp.send(Packet::Rtp(sent), now);
+                self.rtp.transmit(&mut self.transport);
+            }
         }
+        Forwarded::to(self.codecs.kept(now), packet)
     }
 
     /// The bit/s that the client can receive of each of its videos; `None` if no limit is known.
@@ -339,6 +388,8 @@ impl Peer {
     }
 }
 
+#[cfg(test)]
+mod codec_tests;
 #[cfg(test)]
 mod pair;
 #[cfg(test)]

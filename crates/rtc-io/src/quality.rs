@@ -32,6 +32,11 @@ impl LossMeter {
         }
     }
 
+    /// Expects packets with unrelated numbers.
+    pub(crate) fn restart(&mut self) {
+        self.highest = None;
+    }
+
     /// Ends a window. One without packets is excellent, because muted tracks send none.
     pub(crate) fn end_window(&mut self) -> Quality {
         let expected = std::mem::take(&mut self.expected);

@@ -13,6 +13,7 @@ use tandem_rtp_io::{
     TrackSink,
 };
 
+use crate::caller_track::CallerTrack;
 use crate::command::{Command, Offerer};
 use crate::local_description::Candidates;
 use crate::peer_event::PeerEvents;
@@ -245,9 +246,9 @@ impl Rtc {
     /// Returns where the audio of a caller goes, to be sent as this track.
     #[must_use]
     pub fn track_sink(&self, track: TrackId) -> Arc<dyn TrackSink> {
-        Arc::new(CallerTrack {
+        Arc::new(CallerInput {
             shared: Arc::clone(&self.shared),
-            track,
+            track: CallerTrack::new(track),
         })
     }
 
@@ -293,23 +294,23 @@ impl Shared {
     }
 }
 
-struct CallerTrack {
+struct CallerInput {
     shared: Arc<Shared>,
-    track: TrackId,
+    track: Arc<CallerTrack>,
 }
 
-impl TrackSink for CallerTrack {
+impl TrackSink for CallerInput {
     fn track_packet(&self, packet: TrackPacket) {
-        if packet.codec != Codec::Opus {
-            return;
+        if packet.codec == packet.original {
+            self.track.count_original();
         }
-        let command = Command::Packet(self.track.clone(), packet);
+        let command = Command::Packet(Arc::clone(&self.track), packet);
         // A packet that the thread cannot take is lost: a media thread must not wait.
         let _ = self.shared.commands.try_send_lazily(command);
     }
 
-    fn needs_opus(&self, _original: Codec) -> bool {
-        true
+    fn needs_opus(&self, original: Codec) -> bool {
+        self.track.needs_opus(original)
     }
 
     fn flush(&self) {

@@ -118,6 +118,14 @@ impl RtpSession {
             .bind_local_stream(&media.stream_info(ssrc));
     }
 
+    /// Changes the RTP clock that the sender reports of a stream assume, in Hz. Their counts begin again.
+    pub(crate) fn set_clock_rate(&mut self, ssrc: u32, clock_rate: u32) {
+        self.interceptors.bind_local_stream(&StreamInfo {
+            clock_rate,
+            ..stream(ssrc)
+        });
+    }
+
     pub(crate) fn remove_sent(&mut self, ssrc: u32, transport: &mut Transport) {
         self.repairable.remove(&ssrc);
         self.interceptors.unbind_local_stream(&stream(ssrc));
@@ -282,7 +290,7 @@ fn send_rtp(packet: &rtc::rtp::Packet, transport: &mut Transport) {
         .unwrap_or_else(DropReason::log);
 }
 
-/// Names a stream to end.
+/// Names a stream.
 fn stream(ssrc: u32) -> StreamInfo {
     StreamInfo {
         ssrc,

@@ -4,8 +4,8 @@ use tandem_model::ParticipantSid;
 const SPEECH_BELOW: u8 = 35;
 /// The share of a window that must be speech, in percent.
 const SPEECH_PERCENT: u32 = 40;
-/// Packets of 20 ms in a window.
-const WINDOW_PACKETS: u32 = 20;
+/// The length of a window.
+const WINDOW_MS: u32 = 400;
 /// Levels are rounded to this fraction, so that small changes are not reported.
 const STEPS: f32 = 8.0;
 
@@ -21,27 +21,32 @@ pub struct Speaker {
 /// Decides whether a track has speech, from the levels of its packets (RFC 6464).
 #[derive(Default)]
 pub(crate) struct SpeakerMeter {
-    packets: u32,
+    speech_ms: u32,
+    /// The sum of the levels of all milliseconds of speech.
     below: u32,
     /// The last reported level in steps; 0 while silent.
     reported: u8,
 }
 
 impl SpeakerMeter {
-    /// Counts 20 ms.
-    pub(crate) fn add(&mut self, level_below: u8) {
+    /// Counts a packet with this much audio.
+    pub(crate) fn add(&mut self, level_below: u8, ms: u16) {
         if level_below < SPEECH_BELOW {
-            self.packets += 1;
-            self.below += u32::from(level_below);
+            self.speech_ms += u32::from(ms);
+            self.below += u32::from(level_below) * u32::from(ms);
         }
     }
 
     /// Ends a window. Returns the speaker if its level has changed.
     pub(crate) fn end_window(&mut self, participant: &ParticipantSid) -> Option<Speaker> {
-        let packets = std::mem::take(&mut self.packets);
+        let speech_ms = std::mem::take(&mut self.speech_ms);
         let below = std::mem::take(&mut self.below);
-        let is_active = packets * 100 >= WINDOW_PACKETS * SPEECH_PERCENT;
-        let steps = if is_active { steps(below / packets) } else { 0 };
+        let is_active = speech_ms * 100 >= WINDOW_MS * SPEECH_PERCENT;
+        let steps = if is_active {
+            steps(below / speech_ms)
+        } else {
+            0
+        };
         let has_changed = std::mem::replace(&mut self.reported, steps) != steps;
         has_changed.then(|| Speaker {
             participant: participant.clone(),
@@ -72,7 +77,7 @@ mod tests {
         let sid = ParticipantSid::from_random(rand::random());
         let mut meter = SpeakerMeter::default();
         let mut window = |level: u8, packets: usize| {
-            (0..packets).for_each(|_| meter.add(level));
+            (0..packets).for_each(|_| meter.add(level, 20));
             meter
                 .end_window(&sid)
                 .map(|speaker| (speaker.is_active, speaker.level))

@@ -1,12 +1,16 @@
 use std::time::Instant;
 
 use bytes::Bytes;
+use rtc::rtcp::reception_report::ReceptionReport;
 use rtc::sdp::extmap::SDES_MID_URI;
 use tandem_model::{ParticipantSid, TrackId};
 
 use crate::TrackHeader;
+use crate::codec_choice::{CodecChoice, Reception};
+use crate::encoding::Encoding;
 use crate::filler::Filler;
 use crate::media::{Media, MediaKind};
+use crate::numbering::Numbering;
 use crate::track::MediaPacket;
 
 /// A track that the client receives, or will receive.
@@ -27,7 +31,8 @@ pub(crate) struct SentTrack {
     /// New for each subscription: clients that are built on libwebrtc stay silent if a section continues with the SSRC
     /// of an earlier track.
     pub(crate) ssrc: u32,
-    pub(crate) payload_type: u8,
+    /// That of Opus or VP8.
+    payload_type: u8,
     /// The client has not yet answered the offer of this section, so no packet is sent. libwebrtc would assign an unknown
     /// SSRC to another section with the same payload type, and might keep it there.
     pub(crate) awaits_answer: bool,
@@ -36,9 +41,11 @@ pub(crate) struct SentTrack {
     mid_extension: Option<(u8, Bytes)>,
     /// `None` from the track's first packet on.
     filler: Option<Filler>,
-    /// Added to the track's numbers. Withheld packets must leave no gap, or the client would request them again.
-    sequence_offset: u16,
-    timestamp_offset: u32,
+    /// The packets that the client gets; `None` before the track's first.
+    encoding: Option<Encoding>,
+    numbering: Numbering,
+    /// The report from which the next loss is computed.
+    reception: Option<Reception>,
 }
 
 impl SentTrack {
@@ -53,29 +60,51 @@ impl SentTrack {
             awaits_answer,
             mid_extension: number.map(|number| (number, mid.to_owned().into())),
             filler: Some(filler),
-            sequence_offset: 0,
-            timestamp_offset: 0,
+            encoding: None,
+            numbering: Numbering::default(),
+            reception: None,
         }
     }
 
-    /// Lets the track's first packet follow those of the filler.
-    fn end_filler(&mut self, first: &MediaPacket, now: Instant) {
-        if let Some((sequence, timestamp)) = self
-            .filler
-            .take()
-            .and_then(|filler| filler.continuation(now))
-        {
-            self.sequence_offset = sequence.wrapping_sub(first.sequence);
-            self.timestamp_offset = timestamp.wrapping_sub(first.timestamp);
-        }
+    /// Whether the client gets a packet. It keeps its present encoding until the chosen one arrives, so that a change
+    /// leaves no pause.
+    fn takes(&self, encoding: Encoding, choice: &CodecChoice, now: Instant) -> bool {
+        choice.kept(now).selects(encoding) || (self.continues(encoding) && choice.accepts(encoding))
     }
 
-    fn packet(&self, packet: MediaPacket) -> Option<rtc::rtp::Packet> {
+    fn continues(&self, encoding: Encoding) -> bool {
+        self.encoding.is_none_or(|present| present == encoding)
+    }
+
+    /// The percentage of packets that were lost on the way to the client; `None` while too few have been sent.
+    pub(crate) fn loss_percent(&mut self, report: &ReceptionReport) -> Option<u32> {
+        let reception = Reception {
+            highest: report.last_sequence_number,
+            // The client also misses the packets that were lost before this node, against which no FEC of ours helps.
+            lost: report.total_lost.wrapping_sub(self.numbering.missing()),
+        };
+        let percent = reception.loss_percent_since(*self.reception.get_or_insert(reception))?;
+        self.reception = Some(reception);
+        Some(percent)
+    }
+
+    fn packet(
+        &mut self,
+        packet: &MediaPacket,
+        kind: MediaKind,
+        now: Instant,
+    ) -> Option<rtc::rtp::Packet> {
+        let payload_type = match packet.encoding {
+            Encoding::Phone(codec) => codec.payload_type(),
+            Encoding::Common | Encoding::OpusCopy(_) => self.payload_type,
+        };
+        let clock_rate = kind.clock_rate(packet.encoding);
+        let packet = self.numbering.renumber(packet, clock_rate, now);
         let mut header = rtc::rtp::Header {
             version: 2,
             padding: packet.payload.is_empty(),
             marker: packet.is_marked,
-            payload_type: self.payload_type,
+            payload_type,
             sequence_number: packet.sequence,
             timestamp: packet.timestamp,
             ssrc: self.ssrc,
@@ -112,24 +141,42 @@ impl Subscription {
             .ssrc
     }
 
-    /// The packet for the client; `None` if it is withheld.
+    /// Whether packets may be sent, as far as the descriptions are concerned.
+    pub(crate) fn is_negotiated(&self) -> bool {
+        self.sent.as_ref().is_some_and(|sent| !sent.awaits_answer)
+    }
+
+    /// The RTP clock of the latest packet, in Hz.
+    pub(crate) fn clock_rate(&self) -> u32 {
+        let encoding = self.sent.as_ref().and_then(|sent| sent.encoding);
+        self.kind.clock_rate(encoding.unwrap_or(Encoding::Common))
+    }
+
+    /// The packet for the client; `None` if it is withheld, or if the client gets its audio in another codec.
     pub(crate) fn rewrite(
         &mut self,
         packet: &MediaPacket,
         is_muted: bool,
+        choice: &CodecChoice,
         now: Instant,
     ) -> Option<rtc::rtp::Packet> {
         let sent = self.sent.as_mut().filter(|sent| !sent.awaits_answer)?;
-        if is_muted || self.is_paused {
-            sent.sequence_offset = sent.sequence_offset.wrapping_sub(1);
+        let encoding = packet.encoding;
+        if !sent.takes(encoding, choice, now) {
             return None;
         }
-        sent.end_filler(packet, now);
-        sent.packet(MediaPacket {
-            sequence: packet.sequence.wrapping_add(sent.sequence_offset),
-            timestamp: packet.timestamp.wrapping_add(sent.timestamp_offset),
-            ..packet.clone()
-        })
+        if is_muted || self.is_paused {
+            if sent.continues(encoding) {
+                sent.numbering.skip();
+            }
+            return None;
+        }
+        if sent.encoding.replace(encoding) != Some(encoding) {
+            tracing::debug!(track = %self.track, ssrc = sent.ssrc, ?encoding, "a WebRTC client gets a codec");
+            sent.filler = None;
+            sent.numbering.continue_with(packet, now);
+        }
+        sent.packet(packet, self.kind, now)
     }
 
     /// The packet that is due because the track has sent none yet. Call it only while the client is connected.
@@ -139,7 +186,7 @@ impl Subscription {
             .as_mut()
             .filter(|sent| !sent.awaits_answer && !self.is_ended)?;
         let packet = sent.filler.as_mut()?.poll_packet(now)?;
-        sent.packet(packet)
+        sent.packet(&packet, self.kind, now)
     }
 
     /// The next instant at which [`Self::poll_filler`] must run.

@@ -11,6 +11,7 @@ use tandem_rtp_proto::sdp::DtlsRole;
 
 use super::Peer;
 use crate::description::{AnswerOptions, MAX_SECTIONS, Section};
+use crate::encoding::PhoneCodecs;
 use crate::local_description::{Candidates, LocalDescription};
 use crate::media::MediaKind;
 use crate::subscription::{SentTrack, Subscription};
@@ -75,6 +76,8 @@ impl Peer {
         self.negotiation.sections = offer.sections;
         self.negotiation.offer_state = OfferState::Client { audio: 0, video: 0 };
         self.place_tracks();
+        let accepted = self.accepted_codecs(&self.negotiation.sections);
+        self.codecs.set_accepted(accepted);
         let setup = match self.transport.role() {
             DtlsRole::Client => "active",
             DtlsRole::Server => "passive",
@@ -104,11 +107,26 @@ impl Peer {
             && (id == 0 || id == *last_id)
         {
             *is_pending = false;
+            self.codecs
+                .set_accepted(self.accepted_codecs(&answer.sections));
             self.transport.set_remote(answer.peer, now);
             for sent in self.subscriptions.iter_mut().flat_map(|one| &mut one.sent) {
                 sent.awaits_answer = false;
             }
         }
+    }
+
+    /// The codecs of callers that are in every section of the client's description that has an audio track, or waits for one.
+    fn accepted_codecs(&self, sections: &[Section]) -> PhoneCodecs {
+        let used: HashSet<&str> = self.used_mids().collect();
+        let receiving = sections.iter().filter_map(|section| {
+            let media = section.media().filter(|one| one.kind == MediaKind::Audio)?;
+            let receives = section.slot(MediaKind::Audio).is_some() || used.contains(&*section.mid);
+            receives.then_some(media.phone_codecs)
+        });
+        receiving
+            .reduce(PhoneCodecs::intersection)
+            .unwrap_or_default()
     }
 
     /// Lets the client repeat its connectivity checks, after its network has changed.

@@ -25,6 +25,7 @@ use tandem_model::ParticipantSid;
 
 use super::*;
 use crate::client_settings::{self, audio_track};
+use crate::encoding::Encoding;
 use crate::stun::is_response;
 use crate::{Answer, Channel, Description, Offer};
 
@@ -137,6 +138,11 @@ impl Pair {
             .set_remote_description(self.now, description)
             .expect("valid");
         answer
+    }
+
+    pub(super) fn last_offer(&self) -> Description {
+        let offer = self.client.local_description().expect("an offer");
+        Description::parse(&offer.sdp).expect("valid")
     }
 
     /// Lets the client answer the node's next offer, and returns that.
@@ -317,6 +323,7 @@ fn track() -> TrackId {
 
 pub(super) fn packet(sequence: u16) -> MediaPacket {
     MediaPacket {
+        encoding: Encoding::Common,
         sequence,
         timestamp: u32::from(sequence) * 960,
         is_marked: false,

@@ -384,7 +384,7 @@ fn packets_name_their_section_if_the_extension_fits() {
         let offer = Description::parse(&offer).expect("valid");
         pair.peer.answer(1, offer, pair.now);
         let named = pair.peer.subscriptions[0]
-            .rewrite(&packet(1), false, pair.now)
+            .rewrite(&packet(1), false, &CodecChoice::default(), pair.now)
             .expect("a packet")
             .header
             .get_extension(number);

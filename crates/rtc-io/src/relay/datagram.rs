@@ -1,16 +1,19 @@
 //! The datagrams of a link. Numbers are in network byte order.
 //!
 //! ```text
-//! keep-alive  | 0 |
+//! keep-alive  | 0 | codecs |
 //! packet      | 1 | number (8) | sequence (2) | timestamp (4) | flags | level | length | track id | payload |
 //! request     | 2 | first number (8) | end (8) |
 //! ```
+//!
+//! Former versions know only Opus. They send no codecs, and ignore them and the flags of an Opus copy.
 
 use std::ops::Range;
 
 use bytes::{Buf as _, BufMut as _, Bytes};
 use tandem_model::TrackId;
 
+use crate::encoding::{Encoding, PHONE_CODECS, PhoneCodecs};
 use crate::track::MediaPacket;
 
 const KEEP_ALIVE: u8 = 0;
@@ -18,12 +21,16 @@ const PACKET: u8 = 1;
 const REQUEST: u8 = 2;
 const MARKED: u8 = 1;
 const MUTED: u8 = 2;
+const OPUS_COPY: u8 = 4;
+/// The flags from this bit on have the position of a caller's codec in [`PHONE_CODECS`], counted from 1.
+const CODEC_SHIFT: u8 = 3;
 /// Octets of a packet before the track's id.
 const PACKET_HEADER: usize = 18;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum Datagram {
-    KeepAlive,
+    /// From the client's node, it has the codecs in which the client gets callers unchanged.
+    KeepAlive(PhoneCodecs),
     /// The number counts the packets of all tracks of the link, from 0.
     Packet(u64, RelayedPacket),
     /// Asks for lost packets.
@@ -42,7 +49,7 @@ pub(crate) struct RelayedPacket {
 impl Datagram {
     pub(super) fn encode(&self) -> Vec<u8> {
         match self {
-            Self::KeepAlive => vec![KEEP_ALIVE],
+            Self::KeepAlive(codecs) => vec![KEEP_ALIVE, codecs.bits()],
             Self::Packet(number, packet) => packet.encode(*number),
             Self::Request(numbers) => [
                 &[REQUEST][..],
@@ -56,7 +63,10 @@ impl Datagram {
     /// `None` if the datagram is truncated, or if only later versions know it.
     pub(super) fn decode(mut octets: Bytes) -> Option<Self> {
         match octets.try_get_u8().ok()? {
-            KEEP_ALIVE => Some(Self::KeepAlive),
+            KEEP_ALIVE => {
+                let bits = octets.try_get_u8().unwrap_or_default();
+                Some(Self::KeepAlive(PhoneCodecs::from_bits(bits)))
+            }
             PACKET => Some(Self::Packet(
                 octets.try_get_u64().ok()?,
                 RelayedPacket::decode(octets)?,
@@ -83,7 +93,8 @@ impl RelayedPacket {
         octets.put_u64(number);
         octets.put_u16(media.sequence);
         octets.put_u32(media.timestamp);
-        octets.put_u8(u8::from(media.is_marked) * MARKED + u8::from(self.is_muted) * MUTED);
+        let flags = u8::from(media.is_marked) * MARKED + u8::from(self.is_muted) * MUTED;
+        octets.put_u8(flags | flags_of(media.encoding));
         octets.put_u8(media.level_below);
         octets.put_u8(u8::try_from(id.len()).expect("ids are short"));
         octets.put_slice(id);
@@ -99,6 +110,7 @@ impl RelayedPacket {
         Some(Self {
             track: TrackId::try_new(std::str::from_utf8(id).ok()?).ok()?,
             media: MediaPacket {
+                encoding: encoding_of(flags)?,
                 sequence,
                 timestamp,
                 is_marked: flags & MARKED != 0,
@@ -108,6 +120,31 @@ impl RelayedPacket {
             is_muted: flags & MUTED != 0,
         })
     }
+}
+
+fn flags_of(encoding: Encoding) -> u8 {
+    let number = |codec| {
+        let found = (1_u8..).zip(PHONE_CODECS).find(|(_, one)| *one == codec);
+        found.map_or(0, |(number, _)| number << CODEC_SHIFT)
+    };
+    match encoding {
+        Encoding::Common => 0,
+        Encoding::Phone(codec) => number(codec),
+        Encoding::OpusCopy(original) => number(original) | OPUS_COPY,
+    }
+}
+
+/// `None` for a codec that only later versions know.
+fn encoding_of(flags: u8) -> Option<Encoding> {
+    let Some(index) = (flags >> CODEC_SHIFT).checked_sub(1) else {
+        return Some(Encoding::Common);
+    };
+    let codec = *PHONE_CODECS.get(usize::from(index))?;
+    Some(if flags & OPUS_COPY == 0 {
+        Encoding::Phone(codec)
+    } else {
+        Encoding::OpusCopy(codec)
+    })
 }
 
 #[cfg(test)]
@@ -120,6 +157,7 @@ pub(super) mod tests {
         RelayedPacket {
             track: TrackId::try_new("TR_0123456789ab").expect("valid"),
             media: MediaPacket {
+                encoding: Encoding::Common,
                 sequence,
                 timestamp: 0x8000_0001,
                 is_marked: true,
@@ -133,11 +171,23 @@ pub(super) mod tests {
     #[test]
     fn round_trip() {
         for datagram in [
-            Datagram::KeepAlive,
+            Datagram::KeepAlive(PhoneCodecs::from_bits(0b101)),
             Datagram::Packet(1 << 40, packet(7)),
             Datagram::Request(3..9),
         ] {
             assert_eq!(Datagram::decode(datagram.encode().into()), Some(datagram));
+        }
+    }
+
+    #[test]
+    fn packet_keeps_its_encoding() {
+        for codec in PHONE_CODECS {
+            for encoding in [Encoding::Phone(codec), Encoding::OpusCopy(codec)] {
+                let mut packet = packet(7);
+                packet.media.encoding = encoding;
+                let datagram = Datagram::Packet(0, packet);
+                assert_eq!(Datagram::decode(datagram.encode().into()), Some(datagram));
+            }
         }
     }
 

@@ -10,6 +10,7 @@ use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 use super::datagram::{Datagram, RelayedPacket};
 use super::repair::Repair;
 use super::{Outbox, RelayedEvent};
+use crate::encoding::PhoneCodecs;
 use crate::{PeerCommand, PeerEvent, PeerEvents, PeerId};
 
 /// Intervals of keep-alives without a datagram until a link has failed: 8 s, as for its stream. They are counted, not timed, so that a
@@ -21,6 +22,8 @@ pub(crate) struct Link {
     pub(crate) end: End,
     /// The client's last [`ReceiverReport::VideoBitrate`](super::ReceiverReport::VideoBitrate).
     pub(crate) video_bitrate: Option<u32>,
+    /// On the room's node: the codecs in which the client gets callers unchanged, as of the last keep-alive.
+    pub(super) kept_codecs: PhoneCodecs,
     session: DatagramSession,
     repair: Repair,
     silent_intervals: u32,
@@ -42,6 +45,7 @@ impl Link {
         Self {
             end,
             video_bitrate: None,
+            kept_codecs: PhoneCodecs::NONE,
             session,
             repair: Repair::default(),
             silent_intervals: 0,
@@ -62,10 +66,12 @@ impl Link {
     /// Returns the packet in a datagram of the other node, if it has a new one.
     pub(crate) fn receive(&mut self, datagram: Bytes) -> Option<RelayedPacket> {
         self.silent_intervals = 0;
+        let datagram = Datagram::decode(datagram)?;
+        if let Datagram::KeepAlive(codecs) = datagram {
+            self.kept_codecs = codecs;
+        }
         self.repair
-            .receive(Datagram::decode(datagram)?, |datagram| {
-                self.session.send(datagram)
-            })
+            .receive(datagram, |datagram| self.session.send(datagram))
     }
 
     /// Whether the other node has to learn that `sender` is too fast. Once in 400 ms is enough, as it slows down for longer.
@@ -74,8 +80,9 @@ impl Link {
     }
 
     /// Sends a keep-alive, and reports once that the other node sends none. Called every 400 ms.
-    pub(crate) fn keep_alive(&mut self, now: Instant) {
-        self.session.send(&Datagram::KeepAlive.encode());
+    pub(crate) fn keep_alive(&mut self, kept_codecs: PhoneCodecs, now: Instant) {
+        self.session
+            .send(&Datagram::KeepAlive(kept_codecs).encode());
         self.repair.expire(now);
         self.slowed.clear();
         self.silent_intervals = self.silent_intervals.saturating_add(1);

@@ -5,7 +5,7 @@ use ahash::RandomState;
 use tandem_model::TrackId;
 
 use super::{End, Link, Outbox, RelayedEvent, RelayedPacket};
-use crate::track::{MediaPacket, Track};
+use crate::track::{Forwarded, MediaPacket, Track};
 use crate::{PeerCommand, PeerId};
 
 /// The links of all clients that have either their room or their connection on another node.
@@ -33,7 +33,8 @@ impl Links {
 
     /// Sends a packet from the publisher's node to the room's node, or from there to the other nodes with subscribers.
     ///
-    /// A node gets one copy, on the link of its oldest subscriber. The publisher's node gets none: it has served its own.
+    /// A node gets one copy, on the link of its oldest subscriber that wants the packet's codec. The publisher's node gets
+    /// none: it has served its own.
     pub(crate) fn forward(
         &mut self,
         id: &TrackId,
@@ -41,9 +42,10 @@ impl Links {
         media: &MediaPacket,
         is_muted: bool,
         now: Instant,
-    ) {
+    ) -> Forwarded {
+        let mut forwarded = Forwarded::Done;
         if self.by_peer.is_empty() {
-            return;
+            return forwarded;
         }
         let packet = || RelayedPacket {
             track: id.clone(),
@@ -53,18 +55,24 @@ impl Links {
         let mut served = Vec::new();
         if let Some(link) = track.peer.and_then(|peer| self.by_peer.get_mut(&peer)) {
             match link.end {
-                End::Connection(_) => return link.send(packet(), now),
+                End::Connection(_) => {
+                    link.send(packet(), now);
+                    return forwarded;
+                }
                 End::Room { .. } => served.push(link.node()),
             }
         }
         for subscriber in &track.subscribers {
-            if let Some(link) = self.by_peer.get_mut(subscriber)
-                && matches!(link.end, End::Room { .. })
-                && !served.contains(&link.node())
-            {
+            let link = self.by_peer.get_mut(subscriber);
+            let Some(link) = link.filter(|link| matches!(link.end, End::Room { .. })) else {
+                continue;
+            };
+            forwarded = forwarded.max(Forwarded::to(link.kept_codecs, media));
+            if link.kept_codecs.selects(media.encoding) && !served.contains(&link.node()) {
                 served.push(link.node());
                 link.send(packet(), now);
             }
         }
+        forwarded
     }
 }

@@ -44,7 +44,7 @@ impl Repair {
         send: impl FnMut(&[u8]),
     ) -> Option<RelayedPacket> {
         match datagram {
-            Datagram::KeepAlive => None,
+            Datagram::KeepAlive(_) => None,
             Datagram::Packet(number, packet) => self.admit(number, send).then_some(packet),
             Datagram::Request(numbers) => {
                 self.kept_among(numbers).for_each(send);

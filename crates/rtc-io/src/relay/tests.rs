@@ -9,13 +9,14 @@ use std::time::Duration;
 use bytes::Bytes;
 use tandem_model::ParticipantSid;
 use tandem_rtp_io::{
-    DatagramSession, DatagramSink, Media, MediaConfig, MediaEvent, MediaEvents, MediaOwner, Relay,
-    RelayConfig, RelayKeys, RelayOwner, RelaySession, RelaySide,
+    Codec, DatagramSession, DatagramSink, Media, MediaConfig, MediaEvent, MediaEvents, MediaOwner,
+    Relay, RelayConfig, RelayKeys, RelayOwner, RelaySession, RelaySide, TrackPacket, TrackSink,
 };
 
 use super::datagram::Datagram;
 use super::datagram::tests::packet;
 use super::*;
+use crate::encoding::{Encoding, PhoneCodecs};
 use crate::{Channel, MediaKind, PeerCommand, PeerEvents, Rtc, RtcConfig, RtcOwner, TrackHeader};
 
 const ANY_PORT: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(Ipv4Addr::LOCALHOST), 0);
@@ -49,7 +50,7 @@ impl DatagramSink for Queue<RelayedPacket> {
     fn datagram(&self, contents: &[u8]) -> bool {
         match Datagram::decode(Bytes::copy_from_slice(contents)) {
             Some(Datagram::Packet(_, packet)) => self.0.send(packet).is_ok(),
-            Some(Datagram::KeepAlive | Datagram::Request(_)) | None => true,
+            Some(Datagram::KeepAlive(_) | Datagram::Request(_)) | None => true,
         }
     }
 }
@@ -192,6 +193,49 @@ fn each_other_node_gets_one_copy() {
     nodes.rtc.close(publisher.id);
     assert_eq!(neighbour.command(), PeerCommand::Unsubscribe(video().id));
     assert!(neighbour.packets.try_recv().is_err());
+}
+
+/// Sends 20 ms of a PCMU caller as a media thread does, and returns the encoding of the next packet that a client gets.
+fn speak_to(client: &Client, sink: &dyn TrackSink) -> Option<Encoding> {
+    let copy = sink.needs_opus(Codec::Pcmu).then_some(Codec::Opus);
+    for codec in [Codec::Pcmu].into_iter().chain(copy) {
+        sink.track_packet(TrackPacket {
+            codec,
+            original: Codec::Pcmu,
+            sequence: 0,
+            timestamp: 0,
+            level_below: 30,
+            payload: vec![0; 160],
+        });
+    }
+    sink.flush();
+    let packet = client.packets.recv_timeout(Duration::from_millis(20));
+    Some(packet.ok()?.media.encoding)
+}
+
+#[test]
+fn caller_is_opus_until_the_other_node_names_its_codec() {
+    let nodes = Nodes::start();
+    let mut client = nodes.client_at(1);
+    let sink = nodes.rtc.track_sink(video().id);
+    nodes
+        .rtc
+        .subscribe(client.id, video().publisher, video().id);
+    // The keep-alive of a former version.
+    client.session.send(&[0]);
+    let attempts = || 0..3_000;
+    let mut encodings = attempts().filter_map(|_| speak_to(&client, &*sink));
+    for _ in 0..10 {
+        assert_eq!(encodings.next(), Some(Encoding::OpusCopy(Codec::Pcmu)));
+    }
+
+    client
+        .session
+        .send(&Datagram::KeepAlive(PhoneCodecs::ALL).encode());
+    assert!(attempts().any(|_| {
+        let encoding = speak_to(&client, &*sink);
+        encoding == Some(Encoding::Phone(Codec::Pcmu)) && !sink.needs_opus(Codec::Pcmu)
+    }));
 }
 
 #[test]

@@ -5,6 +5,8 @@
 
 #[path = "../../../rtc-io/src/relay/datagram.rs"]
 mod datagram;
+#[path = "../../../rtc-io/src/encoding.rs"]
+mod encoding;
 #[path = "../../../rtc-io/src/relay/repair.rs"]
 mod repair;
 mod steps;
@@ -13,6 +15,7 @@ mod track {
     /// As in `rtc-io`, whose module needs the whole crate.
     #[derive(Clone, PartialEq, Eq, Debug)]
     pub(crate) struct MediaPacket {
+        pub(crate) encoding: crate::encoding::Encoding,
         pub(crate) sequence: u16,
         pub(crate) timestamp: u32,
         pub(crate) is_marked: bool,
@@ -56,7 +59,7 @@ fuzz_target!(|octets: &[u8]| {
                     assert!(forwarded.insert(number), "a packet is forwarded twice");
                 }
             }
-            Datagram::KeepAlive | Datagram::Request(_) => assert!(repair.receive(datagram, check_sent).is_none()),
+            Datagram::KeepAlive(_) | Datagram::Request(_) => assert!(repair.receive(datagram, check_sent).is_none()),
         }
     }
 });

@@ -279,6 +279,7 @@ impl Signal {
         };
         let peers = Peers::open(&rtc, request.has_two_connections, open)
             .map_err(|error| (StatusCode::SERVICE_UNAVAILABLE, error.to_string()))?;
+        let decodes_only_opus = request.decodes_only_opus();
         let request = request.message;
         // Set before the join, so that the room's first data packets already bypass the event queue.
         sink.receiving
@@ -316,6 +317,7 @@ impl Signal {
             sink,
             events: inbox,
             request,
+            decodes_only_opus,
             has_connected: false,
             tracks: Tracks::default(),
             shown: Shown::default(),

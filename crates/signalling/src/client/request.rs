@@ -6,7 +6,7 @@ use base64::Engine as _;
 use http::StatusCode;
 use serde::Deserialize;
 use tandem_wire::livekit::ClientInfo;
-use tandem_wire::livekit::client_info::Capability;
+use tandem_wire::livekit::client_info::{Capability, Sdk};
 use tandem_wire::livekit_rtc as wire;
 
 use super::join::{BASE64, Refusal, join_request};
@@ -16,6 +16,13 @@ pub(crate) struct ClientRequest {
     pub(super) message: wire::JoinRequest,
     /// Older clients publish on one connection, and receive on another.
     pub(super) has_two_connections: bool,
+}
+
+impl ClientRequest {
+    /// The Go SDK lists all codecs of pion, but its `PCMRemoteTrack` refuses a track that is not Opus.
+    pub(super) fn decodes_only_opus(&self) -> bool {
+        self.message.client_info.as_ref().map(ClientInfo::sdk) == Some(Sdk::Go)
+    }
 }
 
 /// The parameters of the request. Those after `join_request` are the older form of the same message, in which absent
@@ -28,6 +35,7 @@ pub(crate) struct Parameters {
     auto_subscribe: Option<String>,
     /// Base64 of a JSON object.
     attributes: String,
+    sdk: String,
     protocol: String,
     client_protocol: String,
     /// Names of `Capability`, separated by commas.
@@ -59,8 +67,10 @@ impl Parameters {
         let is_set = |value: &str| matches!(value, "1" | "true");
         let capabilities = self.capabilities.split(',');
         let capabilities = capabilities.filter_map(Capability::from_str_name);
+        let sdk = Sdk::from_str_name(&self.sdk.to_ascii_uppercase());
         let message = wire::JoinRequest {
             client_info: Some(ClientInfo {
+                sdk: sdk.unwrap_or_default().into(),
                 protocol: self.protocol.parse().unwrap_or_default(),
                 client_protocol: self.client_protocol.parse().unwrap_or_default(),
                 capabilities: capabilities.map(i32::from).collect(),
@@ -114,6 +124,7 @@ mod tests {
         let message = request.message;
         let client = message.client_info.expect("a client");
         assert_eq!((client.protocol, client.client_protocol), (17, 2));
+        assert_eq!(client.sdk(), Sdk::Python);
         assert_eq!(client.capabilities, [1, 2]);
         assert_eq!(message.participant_attributes["a"], "b");
         let auto_subscribe = |query: &str| {

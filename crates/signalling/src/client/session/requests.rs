@@ -117,7 +117,12 @@ impl Session {
     }
 
     fn description(&mut self, sdp: &str, connection: &mut Connection) -> Result<Description, End> {
-        let description = Description::parse(sdp).map_err(|error| {
+        let description = if self.decodes_only_opus {
+            Description::parse_opus_only(sdp)
+        } else {
+            Description::parse(sdp)
+        };
+        let description = description.map_err(|error| {
             webrtc_limited(WebrtcLimit::Description);
             self.rejected(&error.to_string())
         })?;
