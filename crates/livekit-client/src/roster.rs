@@ -176,6 +176,7 @@ impl Roster {
             (ssrc, input)
         });
         input.push(packet);
+        input.flush();
         Some(&track.publisher)
     }
 }

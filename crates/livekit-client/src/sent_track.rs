@@ -13,6 +13,8 @@ const SILENCE_INTERVAL: Duration = Duration::from_millis(400);
 /// A frame in milliseconds, and in timestamp units.
 const FRAME_MS: u128 = 20;
 const FRAME_TICKS: u32 = 960;
+/// The most packets that overtake another (RFC 3550 §A.1).
+const MAX_MISORDER: i16 = 100;
 
 /// Numbers the packets of a caller's track, and fills its pauses.
 ///
@@ -20,11 +22,23 @@ const FRAME_TICKS: u32 = 960;
 /// participant without packets as lost.
 #[derive(Default)]
 pub(crate) struct SentTrack {
+    /// The numbers of the newest packet.
     sequence: u16,
     timestamp: u32,
     sent_at: Option<Instant>,
-    /// Converts the encoder's timestamps; `None` after silence, in which its clock may stand still.
-    offset: Option<u32>,
+    /// `None` after silence or muting, in which the voice's clock may stand still and its numbers go on.
+    offsets: Option<Offsets>,
+}
+
+/// Added to the numbers of the voice, which keeps its gaps and its order.
+#[derive(Clone, Copy)]
+struct Offsets {
+    /// The codec of the caller. An Opus copy has other numbers than a caller's own Opus.
+    original: Codec,
+    sequence: u16,
+    timestamp: u32,
+    /// The first number that was sent with these offsets; `None` once no late packet can precede it.
+    first: Option<u16>,
 }
 
 impl SentTrack {
@@ -38,12 +52,46 @@ impl SentTrack {
         }
     }
 
-    pub(crate) fn voice(&mut self, packet: TrackPacket, now: Instant) -> TrackPacket {
-        let current = self.timestamp_at(now).wrapping_sub(packet.timestamp);
-        let timestamp = packet
-            .timestamp
-            .wrapping_add(*self.offset.get_or_insert(current));
-        self.next_packet(timestamp, packet.level_below, packet.payload, now)
+    /// The packet with the track's numbers. `None` if it is so late that another packet has its number.
+    pub(crate) fn voice(&mut self, packet: TrackPacket, now: Instant) -> Option<TrackPacket> {
+        let known = self.offsets.filter(|one| one.original == packet.original);
+        let mut offsets = known.unwrap_or_else(|| self.offsets_for(&packet, now));
+        let sequence = packet.sequence.wrapping_add(offsets.sequence);
+        let timestamp = packet.timestamp.wrapping_add(offsets.timestamp);
+        let ahead_of = |other: u16| sequence.wrapping_sub(other).cast_signed();
+        if offsets.first.is_some_and(|first| ahead_of(first) < 0) {
+            return None;
+        }
+        offsets
+            .first
+            .take_if(|first| ahead_of(*first) > MAX_MISORDER);
+        self.offsets = Some(offsets);
+        if ahead_of(self.sequence) > 0 {
+            self.sequence = sequence;
+            self.timestamp = timestamp;
+            self.sent_at = Some(now);
+        }
+        Some(TrackPacket {
+            sequence,
+            timestamp,
+            ..packet
+        })
+    }
+
+    /// Notes that a packet of the voice is not sent, so that it leaves no gap.
+    pub(crate) fn withhold(&mut self) {
+        self.offsets = None;
+    }
+
+    /// The offsets with which `first` follows the newest packet.
+    fn offsets_for(&self, first: &TrackPacket, now: Instant) -> Offsets {
+        let sequence = self.sequence.wrapping_add(1);
+        Offsets {
+            original: first.original,
+            sequence: sequence.wrapping_sub(first.sequence),
+            timestamp: self.timestamp_at(now).wrapping_sub(first.timestamp),
+            first: Some(sequence),
+        }
     }
 
     /// A packet of silence, if one is due.
@@ -54,8 +102,18 @@ impl SentTrack {
         {
             return None;
         }
-        self.offset = None;
-        Some(self.next_packet(self.timestamp_at(now), SILENCE_BELOW, SILENCE.to_vec(), now))
+        self.offsets = None;
+        self.sequence = self.sequence.wrapping_add(1);
+        self.timestamp = self.timestamp_at(now);
+        self.sent_at = Some(now);
+        Some(TrackPacket {
+            codec: Codec::Opus,
+            original: Codec::Opus,
+            sequence: self.sequence,
+            timestamp: self.timestamp,
+            level_below: SILENCE_BELOW,
+            payload: SILENCE.to_vec(),
+        })
     }
 
     fn timestamp_at(&self, now: Instant) -> u32 {
@@ -66,52 +124,48 @@ impl SentTrack {
         self.timestamp
             .wrapping_add(frames.wrapping_mul(FRAME_TICKS))
     }
-
-    fn next_packet(
-        &mut self,
-        timestamp: u32,
-        level_below: u8,
-        payload: Vec<u8>,
-        now: Instant,
-    ) -> TrackPacket {
-        self.sequence = self.sequence.wrapping_add(1);
-        self.timestamp = timestamp;
-        self.sent_at = Some(now);
-        TrackPacket {
-            codec: Codec::Opus,
-            original: Codec::Opus,
-            sequence: self.sequence,
-            timestamp,
-            level_below,
-            payload,
-        }
-    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    fn voice(frame: u16) -> TrackPacket {
+        TrackPacket {
+            codec: Codec::Opus,
+            original: Codec::Opus,
+            sequence: frame,
+            timestamp: u32::from(frame) * FRAME_TICKS,
+            level_below: 20,
+            payload: vec![1],
+        }
+    }
+
+    #[test]
+    fn gaps_and_order_are_kept() {
+        let mut track = SentTrack::default();
+        let now = Instant::now();
+        let mut number = |frame| Some(track.voice(voice(frame), now)?.sequence);
+        let numbers = [500, 499, 503, 501, 504].map(&mut number);
+        assert_eq!(numbers, [Some(1), None, Some(4), Some(2), Some(5)]);
+
+        track.withhold();
+        let next = track.voice(voice(510), now).expect("a packet");
+        assert_eq!(next.sequence, 6);
+    }
+
     #[test]
     fn silence_and_voice_form_one_stream() {
         let (mut track, start) = (SentTrack::default(), Instant::now());
         let at = |ms| start + Duration::from_millis(ms);
-        let voice = |frame: u32| TrackPacket {
-            codec: Codec::Opus,
-            original: Codec::Opus,
-            sequence: 0,
-            timestamp: frame * FRAME_TICKS,
-            level_below: 20,
-            payload: vec![1],
-        };
         let sent = [
             track.poll_silence(at(0)),
-            Some(track.voice(voice(500), at(100))),
+            track.voice(voice(500), at(100)),
             // A late packet keeps its place.
-            Some(track.voice(voice(501), at(200))),
+            track.voice(voice(501), at(200)),
             track.poll_silence(at(500)),
             track.poll_silence(at(600)),
-            Some(track.voice(voice(502), at(600))),
+            track.voice(voice(502), at(600)),
         ];
         let numbers = sent
             .iter()

@@ -345,9 +345,10 @@ impl<'a> Session<'a> {
     }
 
     fn send_voice(&mut self, packet: TrackPacket) {
-        if self.media_deadline.is_none() && !self.caller.is_muted && !self.shows_hold {
-            self.connection
-                .send_audio(self.track.voice(packet, Instant::now()));
+        if self.media_deadline.is_some() || self.caller.is_muted || self.shows_hold {
+            self.track.withhold();
+        } else if let Some(packet) = self.track.voice(packet, Instant::now()) {
+            self.connection.send_audio(packet);
         }
     }
 
