@@ -94,13 +94,26 @@ impl Phone {
         self.answered(cseq);
     }
 
+    /// Changes the codec and the tone with a re-INVITE.
+    pub fn change_codec(&mut self, cseq: u32, codec: Codec, hertz: f32) {
+        self.rtp.set_codec(codec, hertz);
+        self.invite(cseq, "");
+        self.answered(cseq);
+    }
+
     fn description(&self, attributes: &str) -> String {
         let rtp = self.rtp.address().port();
         let number = self.rtp.codec().payload_type();
         let name = self.rtp.codec().name();
+        let clock = self.rtp.codec().clock();
+        let channels = if self.rtp.codec() == Codec::Opus {
+            "/2"
+        } else {
+            ""
+        };
         format!(
             "v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio {rtp} RTP/AVP {number} 101\r\n\
-             a=rtpmap:{number} {name}/8000\r\na=rtpmap:101 telephone-event/8000\r\n{attributes}"
+             a=rtpmap:{number} {name}/{clock}{channels}\r\na=rtpmap:101 telephone-event/{clock}\r\n{attributes}"
         )
     }
 
@@ -282,7 +295,7 @@ impl Phone {
             (None, None) => self.rtp.tone_packet(timestamp),
         };
         self.rtp.send(&packet, self.media_target());
-        self.timestamp += 160;
+        self.timestamp += u32::from(self.rtp.codec().frame_ticks());
     }
 
     pub fn receive_audio(&mut self) {
@@ -293,7 +306,11 @@ impl Phone {
             if packet.header.payload_type == 101 {
                 self.last_key = packet.payload.first().copied();
             }
-            if let Some(payload) = packet.payload.first_chunk::<{ Codec::FRAME_OCTETS }>() {
+            if self.rtp.codec() == Codec::Opus {
+                if packet.header.payload_type == Codec::Opus.payload_type() {
+                    self.rtp.hear(packet.payload);
+                }
+            } else if let Some(payload) = packet.payload.first_chunk::<{ Codec::FRAME_OCTETS }>() {
                 self.rtp.hear(payload);
             }
         }

@@ -74,6 +74,15 @@ impl RtpPeer {
         self.codec
     }
 
+    /// Changes the codec of both directions, and the tone. The received audio is discarded.
+    pub fn set_codec(&mut self, codec: Codec, hertz: f32) {
+        self.codec = codec;
+        self.encoder = Encoder::new(codec);
+        self.decoder = Decoder::new(codec);
+        self.set_tone(hertz);
+        self.clear_heard();
+    }
+
     /// Changes the frequency of the tone.
     pub fn set_tone(&mut self, hertz: f32) {
         self.sine = Sine::new(hertz, self.codec.sample_rate(), AMPLITUDE);

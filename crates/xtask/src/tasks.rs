@@ -147,6 +147,11 @@ const GROUPS: &[Group] = &[
                 "A minute of attacks beside 20 ordinary rooms; needs two idle cores",
             ),
             Task::script(
+                "long codecs",
+                "tests/long/codecs",
+                "Firefox and Pipecat hear callers in each codec",
+            ),
+            Task::script(
                 "long firefox",
                 "tests/long/firefox",
                 "The page of `tandem dev` in Firefox: audio, video and data",

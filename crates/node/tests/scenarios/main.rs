@@ -9,6 +9,7 @@ mod apply;
 mod backup;
 mod baresip;
 mod buckets;
+mod caller_codecs;
 mod cluster;
 mod commands;
 mod console;

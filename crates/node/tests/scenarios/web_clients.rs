@@ -88,7 +88,7 @@ impl Script {
     }
 
     /// Whether the script has printed a line. Fails if the script has.
-    fn has_printed(&mut self, line: &str) -> bool {
+    pub(crate) fn has_printed(&mut self, line: &str) -> bool {
         let log = std::fs::read_to_string(&self.log).expect("readable");
         let ended = self.child.try_wait().expect("a child");
         assert!(

@@ -1,6 +1,7 @@
 //! WebRTC clients at other nodes than that of their room.
 
 use super::*;
+use crate::caller_codecs;
 use crate::web_clients::{Proxy, Script};
 
 /// Creates the room `web`. Returns its node, and then the two others.
@@ -42,6 +43,23 @@ fn each_node_serves_its_clients() {
     script.wait_for("resumed");
     cluster.kill(far);
     script.wait();
+}
+
+#[test]
+#[ignore = "needs LiveKit's SDKs"]
+fn callers_keep_their_codecs_across_nodes() {
+    let cluster = Cluster::start();
+    let rule = caller_codecs::rule(&json!({}));
+    cluster.ask(0, "livekit.SIP/CreateSIPDispatchRule", &rule);
+    let [_, near, far] = nodes_of_room(&cluster);
+    until("the gateway has the rule", || {
+        let rules = cluster.tandem(near, &["rule", "list"]);
+        rules.contains("web").then_some(())
+    });
+    let http = cluster.http(far);
+    let mut script = Script::start_behind(http, http, cluster.path(), "livekit_codecs.py", "web");
+    script.wait_for("joined");
+    caller_codecs::check_listeners(cluster.sip(near), script, &["ben", "cleo"]);
 }
 
 #[test]
