@@ -166,7 +166,8 @@ impl Subscription {
             return None;
         }
         if is_muted || self.is_paused {
-            if sent.continues(encoding) {
+            // The first packet of another encoding closes the gap itself. Until then the offset is the filler's, too.
+            if sent.encoding == Some(encoding) {
                 sent.numbering.skip();
             }
             return None;

@@ -80,6 +80,8 @@ pub(crate) struct Engine {
     mixer: Mixer,
     handover: Handover,
     activity: Activity,
+    /// The scheduled time of the latest slot.
+    slot_due: Instant,
     sweep_at: Instant,
     /// Set after a pause: received audio is dropped until then.
     backlog_until: Option<Instant>,
@@ -123,6 +125,7 @@ impl Engine {
             ports,
             table: PortTable::new(shard)?,
             activity: Activity::new(Instant::now()),
+            slot_due: Instant::now(),
             sweep_at: Instant::now(),
             backlog_until: None,
             shared_ports: Vec::new(),
@@ -155,6 +158,7 @@ impl Engine {
             let began = Instant::now();
             let behind = clock.behind(began);
             let tick = clock.tick(began);
+            self.slot_due = tick.due;
             self.recover_from_pause(behind, &mut ready, began);
             self.take_commands(began);
             if self.may_stop(began) {

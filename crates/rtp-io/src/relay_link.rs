@@ -17,6 +17,8 @@ pub(crate) struct RelayLink {
     is_lost: bool,
     /// Frames of a signal that have been sent in place of the caller's audio.
     signal_frames: u32,
+    /// The caller's packets with keys, which are not relayed. It wraps.
+    withheld: u16,
 }
 
 impl RelayLink {
@@ -32,6 +34,7 @@ impl RelayLink {
             sent_at: now,
             is_lost: false,
             signal_frames: 0,
+            withheld: 0,
         }
     }
 
@@ -45,6 +48,11 @@ impl RelayLink {
         now.saturating_duration_since(self.received_at)
     }
 
+    /// Notes a packet of the caller that is not relayed, so that the room's node does not take it for lost.
+    pub(crate) fn withhold(&mut self) {
+        self.withheld = self.withheld.wrapping_add(1);
+    }
+
     /// Relays a packet of the caller unchanged: the jitter buffer is on the room's node.
     pub(crate) fn relay_packet(
         &mut self,
@@ -56,6 +64,7 @@ impl RelayLink {
         self.sent_at = now;
         let frame = Frame {
             kind,
+            sequence: packet.header.sequence.wrapping_sub(self.withheld),
             ..frame(format, packet.header)
         };
         self.send(&frame, packet.payload);

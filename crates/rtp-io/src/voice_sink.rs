@@ -5,6 +5,6 @@ pub trait VoiceSink: Send + Sync + 'static {
     /// Called for every 20 ms in which the peer is heard, with 160, 320 or 960 samples. The rate may change between calls.
     ///
     /// `at` is the time of the frame, and advances by exactly 20 ms while the peer is heard. The call itself may come up
-    /// to 200 ms earlier or later.
+    /// to 200 ms later, or a second earlier.
     fn voice(&self, at: Instant, samples: &[i16]);
 }

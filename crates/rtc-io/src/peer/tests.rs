@@ -210,6 +210,23 @@ fn muted_packets_leave_no_gap() {
 }
 
 #[test]
+fn muted_packets_do_not_renumber_the_filler() {
+    let mut pair = Pair::connected();
+    let track = pair.receive_tracks(1).remove(0);
+    let mut heard = Vec::new();
+    for at in 1..=100 {
+        pair.peer.send_media(&track, &packet(at), true, pair.now);
+        pair.run(1);
+        heard.extend(pair.heard());
+    }
+    assert!(heard.len() >= 2, "{heard:?}");
+    assert!(
+        heard.windows(2).all(|two| two[1] == two[0] + 1),
+        "{heard:?}"
+    );
+}
+
+#[test]
 fn srtp_index_is_never_used_twice() {
     let mut pair = Pair::connected();
     let track = pair.receive_tracks(1).remove(0);

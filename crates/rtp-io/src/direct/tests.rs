@@ -340,6 +340,24 @@ fn second_speaker_comes_and_goes_without_a_click() {
 }
 
 #[test]
+fn restarting_speaker_does_not_silence_the_room() {
+    let mut room = Room::new();
+    room.plan(0, speech(150), |number| Some(7 + 20 * number));
+    for arrival in &mut room.arrivals[40..] {
+        arrival.number *= 20;
+    }
+    room.plan(1, speech(100), |number| Some(1_004 + 20 * number));
+    room.run_until(3_000);
+    let heard = room.heard_between(1_500, 2_500);
+    assert_eq!(
+        heard
+            .filter(|packet| level_below(&packet.samples) < 25)
+            .count(),
+        50
+    );
+}
+
+#[test]
 fn announcement_begins_and_ends_without_a_click() {
     let mut room = Room::new();
     room.plan(0, speech(200), |number| Some(7 + 20 * number));

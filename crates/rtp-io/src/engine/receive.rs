@@ -137,6 +137,8 @@ impl Engine {
         }
         self.unreported.packets_in += 1;
         self.open_rtcp(index, now);
-        self.pass_on(index, now);
+        // A late thread goes by its schedule, or it would conceal the frames that still wait in the socket.
+        let played_at = if is_punctual { now } else { self.slot_due };
+        self.pass_on(index, played_at);
     }
 }

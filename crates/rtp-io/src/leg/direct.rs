@@ -16,6 +16,9 @@ const MAX_LEAD: i8 = 6;
 /// The lead that is kept in a pause: the frame of the current 20 ms, and one against jitter. Any more would stay in the
 /// peer's jitter buffer as delay.
 const MAX_QUIET_LEAD: i8 = 2;
+/// The longest wait for a jitter buffer: its greatest delay and a long packet. A speaker whose stream keeps restarting
+/// would otherwise silence the room.
+const MAX_REFILL_FRAMES: u8 = 12;
 
 /// Twice real time, and 200 ms at once after a stall. A faster sender must not keep the thread decoding.
 type FrameAllowance = Allowance<2, 10>;
@@ -29,8 +32,8 @@ pub(super) struct DirectSpeaker {
     allowance: FrameAllowance,
     /// Frames of silence that the listener has got since the last frame of this leg.
     filled: u8,
-    /// The mix needs another way, so arriving frames stay in the jitter buffer.
-    is_ending: bool,
+    /// Frames since the mix needs another way. From the first one on, arriving frames stay in the jitter buffer.
+    refill_frames: u8,
 }
 
 /// Keeps the stream to a peer in step with the clock, although its frames leave at any time.
@@ -73,7 +76,9 @@ impl Leg {
     }
 
     pub(crate) fn is_direct(&self) -> bool {
-        self.direct.as_ref().is_some_and(|direct| !direct.is_ending)
+        self.direct
+            .as_ref()
+            .is_some_and(|direct| direct.refill_frames == 0)
     }
 
     /// The leg that [`Self::send_arrived`] must be given.
@@ -86,7 +91,7 @@ impl Leg {
         let direct = self.direct.get_or_insert_default();
         direct.listener = listener.as_ref().map(|listener| listener.id);
         direct.rate = rate;
-        direct.is_ending = false;
+        direct.refill_frames = 0;
         direct.allowance.refill();
         self.send_arrived(listener.as_deref_mut(), now);
         if let Some(listener) = listener {
@@ -172,12 +177,13 @@ impl Leg {
         let Some(direct) = &mut self.direct else {
             return false;
         };
-        direct.is_ending = true;
+        direct.refill_frames = direct.refill_frames.saturating_add(1);
+        let may_wait = direct.listener.is_some() && direct.refill_frames <= MAX_REFILL_FRAMES;
         let Some(reception) = &mut self.reception else {
             return false;
         };
         let is_refilling = reception.jitter.refill(now);
-        is_refilling && direct.listener.is_some() && !self.is_quiet()
+        is_refilling && may_wait && !self.is_quiet()
     }
 
     pub(crate) fn end_direct(&mut self) {

@@ -156,6 +156,9 @@ impl Leg {
         if kind == Kind::Event {
             // A key replaces the audio, so frames concealed during it are not counted as a gap.
             self.stats.pending_concealed = 0;
+            if let Some(relay) = &mut self.relay {
+                relay.withhold();
+            }
             let digit = reception.dtmf.receive(&header, packet.payload);
             self.stats.digits += u64::from(digit.is_some());
             return digit.map_or(Received::Audio, Received::Digit);
