@@ -5,6 +5,7 @@ use rtc::interceptor::{
     ReceiverReportBuilder, ReceiverReportInterceptor, Registry, SenderReportBuilder,
     SenderReportInterceptor, Slot, StreamInfo, TaggedPacket, TwccReceiverBuilder,
 };
+use rtc::sansio::Protocol;
 use rtc::sdp::extmap::TRANSPORT_CC_URI;
 use rtc::shared::TransportContext;
 
@@ -88,12 +89,12 @@ impl Interceptors {
 
     /// The next packet for the client.
     pub(crate) fn poll_packet(&mut self) -> Option<Packet> {
-        let written = self.all().find_map(|one| one.poll_write())?;
+        let written = self.all().find_map(Protocol::poll_write)?;
         Some(written.message.packet)
     }
 
     pub(crate) fn poll_timeout(&mut self) -> Option<Instant> {
-        self.all().filter_map(|one| one.poll_timeout()).min()
+        self.all().filter_map(Protocol::poll_timeout).min()
     }
 
     pub(crate) fn handle_timeout(&mut self, now: Instant) {

@@ -112,7 +112,11 @@ mod tests {
     fn busy_thread_leaves_no_room() {
         static IS_DONE: AtomicBool = AtomicBool::new(false);
         let busy = std::thread::Builder::new().name("rtc-0".to_owned());
-        let busy = busy.spawn(|| while !IS_DONE.load(Ordering::Relaxed) {});
+        let busy = busy.spawn(|| {
+            while !IS_DONE.load(Ordering::Relaxed) {
+                std::hint::spin_loop()
+            }
+        });
         let mut threads = until("the thread has its name", || {
             Some(AudioThreads::find(64)).filter(|threads| threads.len() == 1)
         });
