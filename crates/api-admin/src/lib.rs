@@ -11,6 +11,7 @@ mod changes_to_wire;
 mod cluster;
 mod explain;
 mod export;
+mod hidden_numbers;
 mod history;
 mod methods;
 mod objects;

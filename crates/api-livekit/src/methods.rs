@@ -83,6 +83,6 @@ method_table! {
         Internal "GetCallerNumber" => calls.get_caller_number,
         Internal "FindRecordings" => egress.index.find_recordings,
         Internal "ForgetRecordings" => egress.index.forget_recordings,
-        Internal "ListDeletedOrphans" => egress.index.list_deleted_orphans,
+        Internal "FindDeletedOrphans" => egress.index.find_deleted_orphans,
     }
 }

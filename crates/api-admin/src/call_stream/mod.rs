@@ -25,8 +25,8 @@ use tokio::sync::watch;
 use self::cursor::Cursor;
 use self::local::LocalEvents;
 use self::merge::Merge;
+use crate::hidden_numbers::as_seen_by;
 use crate::readers::{Ending, Reader, Readers, WatchBounds};
-use crate::records::as_seen_by;
 
 /// The responses for one reader. An error is the last item.
 pub type CallStream = BoxStream<'static, Result<wire::WatchCallsResponse, ApiError>>;

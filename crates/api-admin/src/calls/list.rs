@@ -18,7 +18,7 @@ use tandem_wire::admin as wire;
 
 use super::CallLogService;
 use crate::call_to_wire::{call_to_wire, time};
-use crate::records::{as_seen_by, hides_numbers};
+use crate::hidden_numbers::{as_seen_by, hides_numbers};
 
 const PAGE_SIZE: PageSize = PageSize {
     default: 100,

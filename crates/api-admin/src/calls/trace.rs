@@ -18,7 +18,8 @@ use tandem_wire::admin as wire;
 use super::CallLogService;
 use super::list::unix_nanos;
 use crate::call_to_wire::unknown;
-use crate::records::{FoundCall, HiddenNumber};
+use crate::hidden_numbers::HiddenNumber;
+use crate::records::FoundCall;
 
 impl CallLogService {
     pub(crate) async fn trace_call(

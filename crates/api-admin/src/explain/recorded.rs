@@ -17,7 +17,8 @@ use super::evidence::Evidence;
 use super::replay::{attempt, changes};
 use super::{ExplainService, to_wire};
 use crate::call_to_wire::{call_to_wire, quality_to_wire, unknown};
-use crate::records::{FoundCall, HiddenNumber, as_seen_by};
+use crate::hidden_numbers::{HiddenNumber, as_seen_by};
+use crate::records::FoundCall;
 
 const UNKNOWN_CALL_REMEDY: &str = "Take an id from `tandem call list`. If the call is not listed, its record has expired or \
     its INVITE reached no node.";

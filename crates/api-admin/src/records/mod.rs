@@ -2,7 +2,6 @@
 
 mod erasure;
 pub(crate) mod exchange;
-mod hidden;
 mod recordings;
 mod stats;
 
@@ -21,7 +20,6 @@ use tandem_sip_trace::{Capture, Captured};
 
 pub(crate) use self::erasure::ErasureService;
 use self::exchange::OtherNodes;
-pub(crate) use self::hidden::{HiddenNumber, as_seen_by, hides_numbers};
 pub(crate) use self::stats::StatsService;
 
 /// The most records of one table and database that what-if replays, the latest ones. They take 2 kB of memory each.

@@ -148,7 +148,7 @@ const ROWS: [(Needs, &[&str]); 11] = [
             "FindRecordedCalls",
             "FindRecordings",
             "ForgetRecordings",
-            "ListDeletedOrphans",
+            "FindDeletedOrphans",
             "ReadCallEvents",
         ],
     ),

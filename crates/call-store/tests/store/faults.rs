@@ -76,7 +76,10 @@ async fn damaged_page_costs_only_its_own_records() {
     let search = Search::new(Table::Calls, &CallQuery::default(), None, 2_000);
     let mut reader = node.store().reader(Scope::All).await;
     reader.search(search.clone()).await;
-    assert!(reader.problems()[0].contains("damaged"));
+    let problem = &reader.problems()[0];
+    // The sweep at the start may have found the damage first.
+    let names_damage = problem.contains("damaged") || problem.contains("being repaired");
+    assert!(names_damage, "{problem}");
 
     let salvaged = async || {
         Some(

@@ -6,6 +6,7 @@ mod wav;
 
 use serde::{Deserialize, Serialize};
 
+use crate::SampleRate;
 use crate::timeline::Frame;
 
 /// The format of an audio file.
@@ -17,10 +18,6 @@ pub enum Format {
     /// Opus in Ogg (RFC 7845): a tenth of the size of WAV, but it takes processor time to encode.
     Ogg,
 }
-
-/// A sample rate that files can have.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize)]
-pub struct SampleRate(u16);
 
 /// Converts audio to the octets of a file.
 pub(crate) trait FileEncoder: Send {
@@ -57,32 +54,5 @@ impl Format {
             Self::Wav => Box::new(wav::Wav::new(channels, rate)),
             Self::Ogg => Box::new(ogg_opus::OggOpus::new(channels, rate)),
         }
-    }
-}
-
-impl SampleRate {
-    /// 8 kHz: all that G.711 carries.
-    pub const NARROWBAND: Self = Self(8_000);
-    /// 16 kHz: all that G.722 carries, and the rate of most speech recognition.
-    pub const WIDEBAND: Self = Self(16_000);
-    /// 48 kHz: all that Opus carries.
-    pub const FULLBAND: Self = Self(48_000);
-    pub(crate) const ALL: [Self; 3] = [Self::NARROWBAND, Self::WIDEBAND, Self::FULLBAND];
-
-    /// `None` unless `hertz` is 8,000, 16,000 or 48,000.
-    #[must_use]
-    pub fn new(hertz: i64) -> Option<Self> {
-        Self::ALL
-            .into_iter()
-            .find(|rate| i64::from(rate.0) == hertz)
-    }
-
-    pub(crate) fn hertz(self) -> u32 {
-        self.0.into()
-    }
-
-    /// The samples in 20 ms.
-    pub(crate) fn frame_samples(self) -> usize {
-        usize::from(self.0) / 50
     }
 }

@@ -1,7 +1,8 @@
 use ogg::{PacketWriteEndInfo, PacketWriter};
 
+use super::FileEncoder;
 use super::opus_stream::{OpusStream, SILENT_PACKET};
-use super::{FileEncoder, SampleRate};
+use crate::SampleRate;
 use crate::timeline::Frame;
 
 /// Granule positions count samples at 48 kHz, whatever the rate of the encoder (RFC 7845 §4).

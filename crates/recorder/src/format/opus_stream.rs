@@ -2,7 +2,7 @@ use tandem_audio::Encoder;
 use tandem_rtp_proto::Codec;
 use tandem_rtp_proto::sdp::OpusPreferences;
 
-use super::SampleRate;
+use crate::SampleRate;
 use crate::voices::{Mixdown, Voices};
 
 /// A packet with 20 ms of silence (CELT, one frame).
@@ -60,7 +60,7 @@ impl OpusStream {
 impl Encoding {
     fn new(rate: SampleRate) -> Self {
         let preferences = OpusPreferences {
-            max_playback_rate: rate.0,
+            max_playback_rate: u16::try_from(rate.hertz()).unwrap_or(u16::MAX),
             has_inband_fec: false,
             ..OpusPreferences::default()
         };

@@ -1,4 +1,5 @@
-use super::{FileEncoder, SampleRate};
+use super::FileEncoder;
+use crate::SampleRate;
 use crate::timeline::Frame;
 use crate::voices::Mixdown;
 

@@ -2132,7 +2132,7 @@ pub struct RecordingRow {
     #[prost(string, tag = "3")]
     pub json: ::prost::alloc::string::String,
 }
-/// The request and the reply of ForgetRecordings and ListDeletedOrphans.
+/// The request and the reply of ForgetRecordings and FindDeletedOrphans.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RecordingIds {
     #[prost(string, repeated, tag = "1")]

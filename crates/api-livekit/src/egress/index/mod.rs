@@ -95,7 +95,7 @@ impl ClusterIndex {
     }
 
     /// The recordings that this node knows to have been deleted in the absence of their own. Only other nodes ask for them.
-    pub(crate) async fn list_deleted_orphans(
+    pub(crate) async fn find_deleted_orphans(
         &self,
         _: &Context,
         _: RecordingIds,
@@ -104,10 +104,10 @@ impl ClusterIndex {
         Ok(RecordingIds { ids }.into())
     }
 
-    /// [`Self::list_deleted_orphans`] of all nodes that answer.
+    /// [`Self::find_deleted_orphans`] of all nodes that answer.
     async fn deleted_orphans(&self) -> BTreeSet<String> {
         let call = Call::protobuf(&Context::default(), &RecordingIds::default());
-        let method = (ADMIN_SERVICE, "ListDeletedOrphans");
+        let method = (ADMIN_SERVICE, "FindDeletedOrphans");
         let (here, others) = tokio::join!(
             self.index.deleted_orphans(),
             self.forwarder.ask_other_nodes(method, &call)
