@@ -35,10 +35,10 @@ TOLERANCES = {
 }
 # The scores of the last build that transcoded and mixed every call.
 RECORDED = {
-    (CLEAN, TO_AGENT): 4.30,
-    (LOSSY, TO_AGENT): 4.21,
-    (CLEAN, TO_CALLER.format(60)): 4.18,
-    (LOSSY, TO_CALLER.format(60)): 3.85,
+    (CLEAN, TO_AGENT): 4.34,
+    (LOSSY, TO_AGENT): 4.18,
+    (CLEAN, TO_CALLER.format(60)): 4.24,
+    (LOSSY, TO_CALLER.format(60)): 4.02,
 }
 
 
