@@ -1,6 +1,6 @@
 use tandem_model::{
     Account, Attributes, CallId, DispatchRule, IdSuffix, InboundTrunk, InvalidRoomName,
-    MediaConfig, RECORDING_ATTRIBUTE, RoomName, RuleKind,
+    MediaConfig, RECORDING_ATTRIBUTE, RoomName, RuleKind, is_private_attribute,
 };
 
 use crate::{Attempt, PseudonymKey};
@@ -86,6 +86,7 @@ pub fn entry(
         attempt.caller
     };
     let mut attributes = spec.attributes.to_map();
+    attributes.retain(|name, _| !is_private_attribute(name));
     let mut set = |name: &str, value: &str| {
         attributes.insert(name.into(), value.into());
     };

@@ -27,6 +27,8 @@ mod route;
 mod rule;
 mod rule_attributes;
 mod secret;
+mod signing_key;
+mod socket_url;
 mod text;
 mod trunk;
 mod usage_limits;
@@ -49,7 +51,9 @@ pub use options::{RuleDirection, RuleOptions, TrunkOptions, international_prefix
 pub use pattern::{CallerPattern, InvalidPattern, matches_pattern};
 pub use place::{CountryCode, InvalidPlace, Region};
 pub use policy::{
-    ACCOUNTS_TRUNK, BranchRole, Fallback, InvalidAttribute, RingPolicy, RingStrategy, WaitPolicy,
+    ACCOUNTS_TRUNK, BranchRole, Fallback, HttpMethod, InvalidAttribute, RingPolicy, RingStrategy,
+    StatusEvent, StreamFormat, StreamSides, StreamSpec, VoicePolicy, WaitPolicy,
+    is_private_attribute,
 };
 pub use policy_test::{Expectation, PolicyTest};
 pub use reason::ReasonCode;
@@ -65,6 +69,8 @@ pub use route::{CountryRoute, CountryRouteSpec, Destination, RoutePolicy};
 pub use rule::{DispatchRule, DispatchRuleSpec, RoomOptions, RuleKind, RuleScope};
 pub use rule_attributes::RuleAttributes;
 pub use secret::{Pin, PinInput, PinTag, Sealed, SealedPin};
+pub use signing_key::{SigningKey, SigningKeys};
+pub use socket_url::{InvalidSocketUrl, SocketUrl};
 pub use text::{Attributes, Headers};
 pub use trunk::{
     Auth, CallLimits, InboundTrunk, InboundTrunkSpec, OutboundTrunk, OutboundTrunkSpec,

@@ -238,6 +238,44 @@ reasons! {
     OutsideRegions = "outside-regions", "A part of the call would be outside the regions that its country route, trunk or rule allows.", "Send the call to a gateway in these regions, and run its room, agent and recorder there; tandem region explain shows each part.";
     /// The media or WebRTC threads of the node have no time for another call.
     MediaOverloaded = "media-overloaded", "The gateway has no processor time for the audio of another call.", "Add cores or a gateway; the metric tandem_thread_load shows the busy thread.";
+    /// The bot of a media stream did not accept the WebSocket connection in time.
+    StreamUnreachable = "stream-unreachable", "The bot of a media stream did not accept the WebSocket connection in time.", "Check that the bot runs at the stream's URL, and that its certificate is valid.";
+    /// The URL of a stream or a callback leads into a network that is not allowed.
+    UrlForbidden = "url-forbidden", "The URL of a stream or a callback leads into a network that is not allowed.", "Use a public address, or add the network to webhooks.allowed_networks.";
+    /// The bot of a media stream does not read the call's audio.
+    StreamStalled = "stream-stalled", "The bot of a media stream does not read the call's audio.", "Let the bot read its WebSocket all the time, also while it computes.";
+    /// The bot of a media stream has sent more audio or marks ahead than the queue holds.
+    StreamOverflow = "stream-overflow", "The bot of a media stream has sent more audio or marks ahead than the queue holds.", "Let the bot send audio no faster than it is played, for example by waiting for its marks.";
+    /// The bot of a media stream has sent broken JSON, broken Base64 or too large a message.
+    StreamBadMessage = "stream-bad-message", "The bot of a media stream has sent broken JSON, broken Base64 or too large a message.", "Check that the bot uses the stream's format.";
+    /// The bot of a media stream has vanished, or has closed its WebSocket with an error.
+    StreamLost = "stream-lost", "The bot of a media stream has vanished, or has closed its WebSocket with an error.", "Look into the bot's log, and check the network between it and the gateway.";
+    /// The call or the node has reached its limit of media streams.
+    TooManyStreams = "too-many-streams", "The call or the node has reached its limit of media streams.", "Remove a stream of the call, or add a gateway.";
+    /// The bot has finished: it has closed its stream, or its TwiML has no more verbs.
+    BotFinished = "bot-finished", "The bot has finished: it has closed its stream, or its TwiML has no more verbs.", "Nothing; to go on with the call, add verbs after the last one.";
+    /// The voice URL did not respond in time with a status of 2xx and at most 64 KiB.
+    VoiceUrlFailed = "voice-url-failed", "The voice URL did not respond in time with a status of 2xx and at most 64 KiB.", "Check that the application runs at the URL, and look into its log.";
+    /// The TwiML of the call is malformed, or has a DTD.
+    TwimlInvalid = "twiml-invalid", "The TwiML of the call is malformed, or has a DTD.", "Search the gateway's log for the call's id, which names the fault.";
+    /// The TwiML of the call has redirected too often in a row.
+    TwimlLoop = "twiml-loop", "The TwiML of the call has redirected too often in a row.", "Remove the loop of Redirect verbs, or put a Pause into it.";
+    /// The TwiML of the call has a verb that is not supported, such as Say.
+    TwimlVerbSkipped = "twiml-verb-skipped", "The TwiML of the call has a verb that is not supported, such as Say.", "Let the bot of a stream speak and collect keys.";
+    /// The TwiML of the call has rejected it.
+    TwimlRejected = "twiml-rejected", "The TwiML of the call has rejected it.", "Nothing, if the application has meant it.";
+    /// The target of a Dial verb did not answer, or could not be called.
+    DialFailed = "dial-failed", "The target of a Dial verb did not answer, or could not be called.", "Set tandem.voice.trunk, and look into the record of the call to the target.";
+    /// The server of the routing callback is away, or has responded with an error.
+    RouteUnreachable = "route-unreachable", "The server of the routing callback is away, or has responded with an error. The call has followed its rule.", "Check that the server runs at tandem.route.url, and look into its log.";
+    /// The routing callback has not responded in time.
+    RouteLate = "route-late", "The routing callback has not responded in time. The call has followed its rule.", "Make the server faster, or raise tandem.route.timeout.";
+    /// The answer of the routing callback is too large or wrong.
+    RouteBadAnswer = "route-bad-answer", "The answer of the routing callback is too large or wrong. The call has followed its rule.", "Compare the answer with the guide; the call's record names the fault.";
+    /// The routing callback has refused the call.
+    RefusedByCallback = "refused-by-callback", "The routing callback has refused the call.", "Nothing, if the application has meant it.";
+    /// The dispatch rule refuses its calls.
+    RefusedByRule = "refused-by-rule", "The dispatch rule refuses its calls.", "Nothing, if the rule is meant to refuse them.";
 }
 
 impl fmt::Display for ReasonCode {

@@ -1,7 +1,7 @@
 use std::fmt;
 use std::ops::Deref;
 
-use crate::{Attributes, InvalidAttribute, RingPolicy, WaitPolicy};
+use crate::{Attributes, InvalidAttribute, RingPolicy, StreamSpec, VoicePolicy, WaitPolicy};
 
 /// The attributes of a dispatch rule, with the policies that they set.
 ///
@@ -17,10 +17,12 @@ pub struct RuleAttributes {
     policies: Option<Box<Policies>>,
 }
 
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, Default)]
 struct Policies {
     wait: Option<Result<WaitPolicy, InvalidAttribute>>,
     ring: Option<Result<RingPolicy, InvalidAttribute>>,
+    stream: Option<Result<StreamSpec, InvalidAttribute>>,
+    voice: Option<Result<VoicePolicy, InvalidAttribute>>,
 }
 
 impl RuleAttributes {
@@ -36,24 +38,30 @@ impl RuleAttributes {
         self.policies.as_ref()?.ring.as_ref()?.as_ref().ok()
     }
 
-    /// Checks that both policies are well-formed.
+    /// The stream of `tandem.stream.*`; `None` if there is none, or if it is malformed.
+    #[must_use]
+    pub fn stream(&self) -> Option<&StreamSpec> {
+        self.policies.as_ref()?.stream.as_ref()?.as_ref().ok()
+    }
+
+    /// The policy of `tandem.voice.*`; `None` if there is none, or if it is malformed.
+    #[must_use]
+    pub fn voice_policy(&self) -> Option<&VoicePolicy> {
+        self.policies.as_ref()?.voice.as_ref()?.as_ref().ok()
+    }
+
+    /// Checks that all policies are well-formed.
     ///
     /// # Errors
-    /// [`InvalidAttribute`] for the first wrong attribute of the wait policy, or else of the ring policy.
+    /// [`InvalidAttribute`] for the first wrong attribute.
     pub fn check(&self) -> Result<(), &InvalidAttribute> {
-        match self.policies.as_deref() {
-            Some(
-                Policies {
-                    wait: Some(Err(fault)),
-                    ..
-                }
-                | Policies {
-                    ring: Some(Err(fault)),
-                    ..
-                },
-            ) => Err(fault),
-            Some(_) | None => Ok(()),
-        }
+        let Some(policies) = &self.policies else {
+            return Ok(());
+        };
+        well_formed(policies.wait.as_ref())?;
+        well_formed(policies.ring.as_ref())?;
+        well_formed(policies.stream.as_ref())?;
+        well_formed(policies.voice.as_ref())
     }
 
     /// A copy of the attributes, to change them or to give them to a participant.
@@ -63,14 +71,27 @@ impl RuleAttributes {
     }
 }
 
+fn well_formed<Policy>(
+    policy: Option<&Result<Policy, InvalidAttribute>>,
+) -> Result<(), &InvalidAttribute> {
+    match policy {
+        Some(Err(fault)) => Err(fault),
+        Some(Ok(_)) | None => Ok(()),
+    }
+}
+
 impl From<Attributes> for RuleAttributes {
     fn from(attributes: Attributes) -> Self {
-        let wait = WaitPolicy::of(&attributes).transpose();
-        let ring = RingPolicy::of(&attributes).transpose();
-        let has_policy = wait.is_some() || ring.is_some();
+        let policies = Policies {
+            wait: WaitPolicy::of(&attributes).transpose(),
+            ring: RingPolicy::of(&attributes).transpose(),
+            stream: StreamSpec::of(&attributes).transpose(),
+            voice: VoicePolicy::of(&attributes).transpose(),
+        };
+        let has_policy = policies != Policies::default();
         Self {
             attributes,
-            policies: has_policy.then(|| Box::new(Policies { wait, ring })),
+            policies: has_policy.then(|| Box::new(policies)),
         }
     }
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tandem_coordination::outbound::OutboundRequest;
 use tandem_dispatch::Entry;
-use tandem_model::{CallId, RECORDING_ATTRIBUTE, SipTransport};
+use tandem_model::{CallId, RECORDING_ATTRIBUTE, SipTransport, is_private_attribute};
 use tandem_sip_proto::session_timer::{MIN_SE_S, Refresher, SessionExpires};
 use tandem_sip_proto::{HostName, Invitation};
 
@@ -97,6 +97,7 @@ pub(crate) fn entry(request: &OutboundRequest, call: &CallId) -> Entry {
     let participant = &request.participant;
     let dial = &request.dial;
     let mut attributes = participant.attributes.clone();
+    attributes.retain(|name, _| !is_private_attribute(name));
     let mut set = |name: &str, value: &str| {
         attributes.insert(name.into(), value.into());
     };

@@ -1,15 +1,19 @@
 //! The policies that a rule sets by its attributes, and the syntax that they share.
 
 mod ring;
+mod stream;
+mod voice;
 mod wait;
 
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
 pub use ring::{ACCOUNTS_TRUNK, BranchRole, RingPolicy, RingStrategy};
+pub use stream::{StreamFormat, StreamSides, StreamSpec};
+pub use voice::{HttpMethod, StatusEvent, VoicePolicy};
 pub use wait::WaitPolicy;
 
-use crate::{Attributes, PhoneNumber, RoomName, TrunkId};
+use crate::{Attributes, PhoneNumber, RoomName, TrunkId, WebhookUrl};
 
 /// The timeouts that a rule may set, in seconds. No call lasts longer than a day.
 const TIMEOUTS_S: RangeInclusive<u64> = 1..=86_400;
@@ -27,13 +31,22 @@ pub enum Fallback {
     Room(RoomName),
 }
 
-/// An attribute `tandem.wait.*` or `tandem.ring.*` is unknown, malformed, or lacks another one.
+/// An attribute of a policy, such as `tandem.wait.timeout`, is unknown, malformed, or lacks another one.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("attribute {name} is {value:?}: {remedy}")]
 pub struct InvalidAttribute {
     name: Box<str>,
     value: Box<str>,
     remedy: String,
+}
+
+/// Whether an attribute of a rule or a request is kept from the participant. These attributes have URLs, which often
+/// contain tokens, and all guests of a room read the attributes of its participants.
+#[must_use]
+pub fn is_private_attribute(name: &str) -> bool {
+    [stream::PREFIX, voice::PREFIX, "tandem.route."]
+        .iter()
+        .any(|prefix| name.starts_with(prefix))
 }
 
 /// Passes each attribute with this prefix to `set`, by key and value. `None` if there is none.
@@ -63,6 +76,10 @@ fn required<'a>(prefix: &str, key: &str, attributes: &'a Attributes) -> Result<&
         Some(value) if !value.is_empty() => Ok(value),
         Some(_) | None => Err(format!("set {name}, too")),
     }
+}
+
+fn http_url(text: &str) -> Result<WebhookUrl, String> {
+    WebhookUrl::try_new(text).map_err(|fault| format!("the URL {fault}"))
 }
 
 fn timeout(text: &str) -> Result<Duration, String> {

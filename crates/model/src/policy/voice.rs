@@ -1,0 +1,152 @@
+use super::{InvalidAttribute, http_url, read_policy, required};
+use crate::{Attributes, TrunkId, WebhookUrl};
+
+pub(super) const PREFIX: &str = "tandem.voice.";
+
+/// The application that controls a call by TwiML, and the server that is told the call's status.
+///
+/// A rule or a request for an outbound call sets it by the attributes `tandem.voice.*`.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct VoicePolicy {
+    /// Gets Twilio's voice webhook, and responds with TwiML.
+    pub url: Option<WebhookUrl>,
+    /// The method of that request.
+    pub method: HttpMethod,
+    /// TwiML in place of `url`. It is not parsed here.
+    pub twiml: Option<Box<str>>,
+    /// The outbound trunk for `<Dial>`.
+    pub trunk: Option<TrunkId>,
+    /// Gets Twilio's status callbacks.
+    pub status_url: Option<WebhookUrl>,
+    /// The method of those requests.
+    pub status_method: HttpMethod,
+    /// The events that are reported. Empty stands for [`StatusEvent::Completed`] alone.
+    pub status_events: Vec<StatusEvent>,
+}
+
+/// The method of a request in Twilio's form.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub enum HttpMethod {
+    /// The fields are in the query.
+    Get,
+    /// The fields are in the body.
+    #[default]
+    Post,
+}
+
+/// A step of a call that a status callback reports.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum StatusEvent {
+    /// The INVITE is sent.
+    Initiated,
+    /// The call rings.
+    Ringing,
+    /// The call is answered.
+    Answered,
+    /// The call has ended, answered or not.
+    Completed,
+}
+
+impl VoicePolicy {
+    /// Reads the attributes of a rule or a request. `None` if they set no policy. Empty values count as absent.
+    ///
+    /// # Errors
+    /// [`InvalidAttribute`] for the first wrong attribute.
+    pub fn of(attributes: &Attributes) -> Result<Option<Self>, InvalidAttribute> {
+        read_policy(PREFIX, attributes, Self::set)
+    }
+
+    fn set(&mut self, key: &str, value: &str, attributes: &Attributes) -> Result<(), String> {
+        match key {
+            "url" => self.url = Some(http_url(value)?),
+            "method" => {
+                required(PREFIX, "url", attributes)?;
+                self.method = HttpMethod::parse(value)?;
+            }
+            "twiml" if required(PREFIX, "url", attributes).is_ok() => {
+                return Err(format!("set either this or {PREFIX}url"));
+            }
+            "twiml" => self.twiml = Some(value.into()),
+            "trunk" => self.trunk = Some(TrunkId::try_new(value).map_err(|e| e.to_string())?),
+            "status_url" => self.status_url = Some(http_url(value)?),
+            "status_method" => {
+                required(PREFIX, "status_url", attributes)?;
+                self.status_method = HttpMethod::parse(value)?;
+            }
+            "status_events" => {
+                required(PREFIX, "status_url", attributes)?;
+                let names = value.split([',', ' ']).filter(|name| !name.is_empty());
+                self.status_events = names.map(StatusEvent::parse).collect::<Result<_, _>>()?;
+            }
+            _ => {
+                return Err(format!(
+                    "after {PREFIX:?} write url, method, twiml, trunk, status_url, status_method or status_events"
+                ));
+            }
+        }
+        Ok(())
+    }
+}
+
+impl HttpMethod {
+    /// Reads `GET` or `POST`, in either case.
+    ///
+    /// # Errors
+    /// The remedy.
+    pub fn parse(text: &str) -> Result<Self, String> {
+        [Self::Get, Self::Post]
+            .into_iter()
+            .find(|method| method.as_str().eq_ignore_ascii_case(text))
+            .ok_or_else(|| "write GET or POST".into())
+    }
+
+    /// The name in HTTP.
+    #[must_use]
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Get => "GET",
+            Self::Post => "POST",
+        }
+    }
+}
+
+impl StatusEvent {
+    /// Reads Twilio's name of an event.
+    ///
+    /// # Errors
+    /// The remedy.
+    pub fn parse(text: &str) -> Result<Self, String> {
+        match text {
+            "initiated" => Ok(Self::Initiated),
+            "ringing" => Ok(Self::Ringing),
+            "answered" => Ok(Self::Answered),
+            "completed" => Ok(Self::Completed),
+            _ => Err("write initiated, ringing, answered or completed, separated by commas".into()),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn errors_name_the_remedy() {
+        let url = ("url", "https://bot.test/voice");
+        let status = ("status_url", "https://bot.test/status");
+        for (pairs, remedy) in [
+            (&[("url", "wss://bot.test")][..], "http:// or https://"),
+            (&[("method", "GET")], "set tandem.voice.url"),
+            (&[url, ("method", "PUT")], "GET or POST"),
+            (&[url, ("twiml", "<Response/>")], "either"),
+            (&[status, ("status_events", "ringing,busy")], "completed"),
+            (&[("uri", "a")], "url, method"),
+        ] {
+            let attributes = pairs
+                .iter()
+                .map(|(key, value)| (format!("{PREFIX}{key}").into(), (*value).into()));
+            let fault = VoicePolicy::of(&attributes.collect()).expect_err(remedy);
+            assert!(fault.to_string().contains(remedy), "{fault}");
+        }
+    }
+}

@@ -1,0 +1,106 @@
+//! Requests in Twilio's form, with their signature.
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use bytes::Bytes;
+use hmac::{Hmac, Mac as _};
+use http::Request;
+use http::header::CONTENT_TYPE;
+use sha1::Sha1;
+use tandem_model::HttpMethod;
+
+use crate::Target;
+
+/// The header field with the value of [`signature`].
+pub const SIGNATURE_HEADER: &str = "x-twilio-signature";
+
+/// Base64 of the HMAC-SHA1 of the URL and the sorted fields of a form. The upgrade of a WebSocket has no fields.
+///
+/// `url` must be the text that the application has configured: its validator refuses an added port or slash.
+#[must_use]
+pub fn signature(secret: &str, url: &str, fields: &[(String, String)]) -> String {
+    let mut mac =
+        Hmac::<Sha1>::new_from_slice(secret.as_bytes()).expect("HMAC takes keys of any length");
+    mac.update(url.as_bytes());
+    let mut sorted = Vec::from_iter(fields);
+    sorted.sort();
+    // Twilio's validators count a repeated pair once.
+    sorted.dedup();
+    for (name, value) in sorted {
+        mac.update(name.as_bytes());
+        mac.update(value.as_bytes());
+    }
+    STANDARD.encode(mac.finalize().into_bytes())
+}
+
+/// A signed request with these fields: in the body for POST, and in the query for GET.
+///
+/// # Errors
+/// If the fields make the URL of a GET longer than 64 KiB.
+pub fn form(
+    target: &Target,
+    fields: &[(String, String)],
+    secret: &str,
+) -> Result<Request<Bytes>, http::Error> {
+    let url = target.url.as_str();
+    let encoded = form_urlencoded::Serializer::new(String::new())
+        .extend_pairs(fields)
+        .finish();
+    match target.method {
+        HttpMethod::Post => Request::post(url)
+            .header(CONTENT_TYPE, "application/x-www-form-urlencoded")
+            .header(SIGNATURE_HEADER, signature(secret, url, fields))
+            .body(encoded.into()),
+        HttpMethod::Get => {
+            let separator = if url.contains('?') { '&' } else { '?' };
+            let url = format!("{url}{separator}{encoded}");
+            Request::get(&url)
+                .header(SIGNATURE_HEADER, signature(secret, &url, &[]))
+                .body(Bytes::new())
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tandem_model::WebhookUrl;
+
+    use super::*;
+
+    fn request(url: &str, method: HttpMethod) -> Request<Bytes> {
+        let fields = [
+            ("To", "+15550100"),
+            ("CallSid", "CA1"),
+            ("From", "+15550111"),
+        ];
+        let fields = fields.map(|(name, value)| (name.to_owned(), value.to_owned()));
+        let url = WebhookUrl::try_new(url).expect("a URL");
+        form(&Target { url, method }, &fields, "12345").expect("a request")
+    }
+
+    /// The expected values are from Twilio's library for Python.
+    #[test]
+    fn signatures_of_twilio() {
+        let post = request("https://bot.example/voice", HttpMethod::Post);
+        let upgrade = signature("12345", "wss://bot.example/ws", &[]);
+
+        assert_eq!(
+            post.headers()[SIGNATURE_HEADER],
+            "V0x7Ppu+hiqB3/SfeXW6qV8tQm0="
+        );
+        assert_eq!(post.body(), "To=%2B15550100&CallSid=CA1&From=%2B15550111");
+        assert_eq!(upgrade, "ZP1CdL+sV2pQZPttopnfF5CMYMM=");
+    }
+
+    #[test]
+    fn get_signs_its_whole_url() {
+        let get = request("https://bot.example/voice?a=1", HttpMethod::Get);
+        let url = "https://bot.example/voice?a=1&To=%2B15550100&CallSid=CA1&From=%2B15550111";
+
+        assert_eq!(get.uri(), url);
+        assert_eq!(
+            get.headers()[SIGNATURE_HEADER],
+            signature("12345", url, &[])
+        );
+    }
+}
