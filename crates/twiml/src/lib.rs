@@ -6,11 +6,13 @@
 mod parse;
 mod request;
 mod script;
+mod status;
 mod verb;
 mod write;
 
 pub use parse::{InvalidTwiml, MAX_DOCUMENT_LEN, parse};
 pub use request::{SIGNATURE_HEADER, form, signature};
 pub use script::{Action, DialOutcome, Script, ScriptChange, ScriptError, StreamEnd, StreamId};
+pub use status::end_status;
 pub use verb::{Callee, Dial, Target, Verb};
 pub use write::write;

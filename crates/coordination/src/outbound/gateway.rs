@@ -11,8 +11,8 @@ use tandem_dispatch::placement::GatewayState;
 use tandem_model::{CallId, ReasonCode};
 
 use super::{
-    CallFailed, MoveError, MoveRequest, NotTaken, OutboundRequest, PlacedCall, TransferError,
-    TransferRequest, Transferred,
+    CallFailed, MoveError, MoveRequest, NotTaken, OutboundRequest, PlacedCall, ScriptOutcome,
+    ScriptRefusal, ScriptRequest, TransferError, TransferRequest, Transferred,
 };
 use crate::lock;
 use crate::nodes::Nodes;
@@ -64,6 +64,11 @@ pub trait Originate: Send + Sync + 'static {
 
     /// Moves the participant of a call to another room.
     fn relocate(&self, request: MoveRequest) -> BoxFuture<'static, Result<(), MoveError>>;
+
+    /// Changes the verbs or streams of a call. By default, no call has any.
+    fn change_script(&self, _request: ScriptRequest) -> BoxFuture<'static, ScriptOutcome> {
+        std::future::ready(Err(ScriptRefusal::UnknownCall)).boxed()
+    }
 }
 
 /// The gateway's queue of commands is full, or the gateway has stopped.
@@ -192,6 +197,17 @@ impl LocalGateway {
         match self.originate.get() {
             Some(originate) => originate.transfer(request).await,
             None => Err(TransferError::UnknownCall),
+        }
+    }
+
+    /// Changes the verbs or streams of a call on this node. Resolves when they are set, and does not wait for them to run.
+    ///
+    /// # Errors
+    /// [`ScriptRefusal`].
+    pub async fn change_script(&self, request: ScriptRequest) -> ScriptOutcome {
+        match self.originate.get() {
+            Some(originate) => originate.change_script(request).await,
+            None => Err(ScriptRefusal::UnknownCall),
         }
     }
 

@@ -23,6 +23,7 @@ mod request;
 mod ring;
 mod ring_step;
 mod ringer;
+mod script;
 mod service;
 mod to_wire;
 mod transfer;
@@ -39,5 +40,6 @@ pub use request::{
 pub use ring::Branch;
 pub use ring_step::{RingStep, RingSteps};
 pub use ringer::{RingHandle, Ringer};
+pub use script::{ScriptOutcome, ScriptRefusal, ScriptRequest};
 pub use service::CallsService;
 pub use transfer::{TransferError, TransferRequest, Transferred};
