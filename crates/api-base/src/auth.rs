@@ -9,6 +9,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use jsonwebtoken::{
     Algorithm, DecodingKey, EncodingKey, Header, Validation, decode, encode, get_current_timestamp,
 };
+use ring::digest::{Digest, SHA256, digest};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -37,6 +38,8 @@ struct Ring {
     key_by_name: BTreeMap<String, DecodingKey>,
     /// The same secrets, to sign tokens for clients.
     signing_key_by_name: BTreeMap<String, EncodingKey>,
+    /// Their hashes, so that the time of a comparison reveals nothing about a secret.
+    digest_by_name: BTreeMap<String, Digest>,
     /// Cache of verified tokens.
     verified: Mutex<HashMap<Box<str>, Caller>>,
 }
@@ -47,13 +50,16 @@ impl Keys {
     pub fn new(secrets: impl IntoIterator<Item = (String, String)>) -> Self {
         let mut key_by_name = BTreeMap::new();
         let mut signing_key_by_name = BTreeMap::new();
+        let mut digest_by_name = BTreeMap::new();
         for (name, secret) in secrets {
+            digest_by_name.insert(name.clone(), digest(&SHA256, secret.as_bytes()));
             key_by_name.insert(name.clone(), DecodingKey::from_secret(secret.as_bytes()));
             signing_key_by_name.insert(name, EncodingKey::from_secret(secret.as_bytes()));
         }
         Self(Arc::new(Ring {
             key_by_name,
             signing_key_by_name,
+            digest_by_name,
             verified: Mutex::default(),
         }))
     }
@@ -81,6 +87,22 @@ impl Keys {
             cached.insert(token.into(), caller.clone());
         }
         Ok(caller)
+    }
+
+    /// Authenticates by the secret of a key itself. The caller may place calls. `None` for a wrong key or secret.
+    #[must_use]
+    pub fn caller_by_secret(&self, key: &str, secret: &str) -> Option<Caller> {
+        // Hashed first, so that an unknown key takes as long as a known one.
+        let given = digest(&SHA256, secret.as_bytes());
+        let is_right = self.0.digest_by_name.get(key)?.as_ref() == given.as_ref();
+        is_right.then(|| Caller {
+            key: Some(key.to_owned()),
+            sip: SipGrant {
+                call: true,
+                ..SipGrant::default()
+            },
+            ..Caller::default()
+        })
     }
 
     /// The claims of a token, which comes as for [`Self::caller`]; `None` without one.

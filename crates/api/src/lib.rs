@@ -3,6 +3,7 @@
 //! ```text
 //! api            listeners, routes, limits of clients, the notifier of webhooks
 //! api-videosdk   VideoSDK's REST API, over api-livekit and api-accounts
+//! api-twilio     Twilio's REST API, over api-livekit
 //! api-livekit    api-accounts    api-admin    signalling      the services, independent of each other
 //! api-base       callers, errors, writes, forwarding, conversions
 //! ```

@@ -10,6 +10,7 @@ use tandem_api_base::forward::Forwarder;
 use tandem_api_base::forward::answer::{EventStream, LocalMethods};
 use tandem_api_base::methods::dispatcher::Dispatcher;
 use tandem_api_livekit::LiveKitMethods;
+use tandem_api_twilio::Twilio;
 use tandem_api_videosdk::{SERVICE, VideoSdk};
 use tandem_signalling::{DispatchService, Signalling};
 use tandem_wire::internal::signal_frame::Frame;
@@ -38,6 +39,7 @@ pub(crate) struct NodeMethods {
     pub(crate) forwarder: Forwarder,
     pub(crate) dispatcher: Arc<Dispatcher>,
     pub(crate) videosdk: VideoSdk,
+    pub(crate) twilio: Twilio,
     pub(crate) signalling: Signalling,
 }
 
@@ -53,9 +55,12 @@ impl LocalMethods for NodeMethods {
         method: &str,
         call: Call,
     ) -> Option<Result<Reply, ApiError>> {
-        // VideoSDK's API is not in the table of methods, and has a service name of its own between nodes.
+        // The REST APIs are not in the table of methods, and have service names of their own between nodes.
         if service == SERVICE {
             return Some(self.videosdk.serve_for_node(method, call).await);
+        }
+        if service == tandem_api_twilio::SERVICE {
+            return Some(self.twilio.serve_for_node(method, call).await);
         }
         Some(
             self.dispatcher

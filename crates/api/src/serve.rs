@@ -22,6 +22,7 @@ use tandem_api_base::secrets::Secrets;
 use tandem_api_base::signer::SigningKeyGenerator;
 use tandem_api_base::warnings::{KnownWorkers, RuleWarnings};
 use tandem_api_livekit::{CallRecordings, EgressService, LiveKitMethods};
+use tandem_api_twilio::Twilio;
 use tandem_api_videosdk::VideoSdk;
 use tandem_coordination::Coordination;
 use tandem_rooms::Cluster;
@@ -205,6 +206,7 @@ async fn start(
         ],
     ));
     let videosdk = VideoSdk::new(&handles, egress.clone(), config.videosdk_keys.clone());
+    let twilio = Twilio::new(&handles, config.keys.clone());
 
     let is_draining = Arc::new(AtomicBool::new(false));
     let state = Http {
@@ -213,6 +215,7 @@ async fn start(
         dispatcher: Arc::clone(&dispatcher),
         egress,
         videosdk: videosdk.clone(),
+        twilio: twilio.clone(),
         watchers: Watchers::new(handles.plane.clone(), options.watch, stopped.clone()),
         call_streams,
         keys: config.keys.clone(),
@@ -237,6 +240,7 @@ async fn start(
         forwarder: handles.forwarder,
         dispatcher,
         videosdk,
+        twilio,
         signalling,
     });
     // Weak, so that the open connections of other nodes do not keep the services alive after a shutdown.

@@ -63,6 +63,7 @@ const LAYERS: [(&str, &[&str]); 5] = [
             "api-admin",
             "signalling",
             "api-videosdk",
+            "api-twilio",
             "api",
             "gateway",
         ],

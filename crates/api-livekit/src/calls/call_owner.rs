@@ -14,7 +14,7 @@ impl CallService {
     ///
     /// # Errors
     /// `permission_denied` if the limits allow no such request.
-    pub(crate) fn call_owner<'a>(
+    pub fn call_owner<'a>(
         &self,
         caller: &Caller,
         mut headers: impl Iterator<Item = &'a String>,

@@ -4,6 +4,7 @@ use axum::extract::Request;
 use ring::digest::{Digest, SHA256, digest};
 use tandem_api_base::auth::Keys;
 use tandem_api_base::request::{access_token, header};
+use tandem_api_twilio::{PATH_PREFIX, Unauthorized};
 use tandem_api_videosdk::VideoSdkKeys;
 
 use crate::config::ApiConfig;
@@ -62,6 +63,9 @@ impl Verifier {
             self.videosdk_keys
                 .caller(authorization)
                 .map_err(|_| self.videosdk_keys.has_signed(authorization))
+        } else if is_for_twilio(request) {
+            tandem_api_twilio::caller(&self.keys, authorization)
+                .map_err(|fault| fault == Unauthorized::Missing)
         } else {
             self.keys
                 .caller(authorization, &in_query)
@@ -82,4 +86,9 @@ pub(super) fn is_for_videosdk(request: &Request) -> bool {
         .path()
         .trim_start_matches('/')
         .starts_with("v2/")
+}
+
+pub(super) fn is_for_twilio(request: &Request) -> bool {
+    let path = request.uri().path().trim_start_matches('/');
+    path.starts_with(PATH_PREFIX.trim_start_matches('/'))
 }

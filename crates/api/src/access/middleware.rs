@@ -15,7 +15,7 @@ use tandem_tcp_io::Connection;
 use tandem_telemetry::instruments;
 use tokio::time::{sleep, timeout};
 
-use super::credentials::{Credentials, is_for_videosdk};
+use super::credentials::{Credentials, is_for_twilio, is_for_videosdk};
 use super::limiter::{Limited, Limiter};
 
 /// The delay of a stranger's refusal. An immediate one would only bring its next request sooner.
@@ -98,6 +98,8 @@ fn refusal(request: &Request, limited: Limited) -> Response {
         tonic::Status::from(error).into_http()
     } else if is_for_videosdk(request) {
         tandem_api_videosdk::failure(&error, IdSuffix::from_random(rand::random()).as_str())
+    } else if is_for_twilio(request) {
+        tandem_api_twilio::failure(&error)
     } else {
         error.into_response()
     };

@@ -122,8 +122,8 @@ async fn metrics(State(http): State<Http>) -> Response {
     (kind, http.metrics.render()).into_response()
 }
 
-/// Serves Twirp and VideoSDK's REST API. A double slash at the beginning counts as one, as users configure URLs that
-/// end in a slash.
+/// Serves Twirp, and the REST APIs of VideoSDK and Twilio. A double slash at the beginning counts as one, as users
+/// configure URLs that end in a slash.
 async fn dispatch(State(http): State<Http>, request: Request) -> Response {
     let path = request.uri().path();
     let path = if path.starts_with("//") {
@@ -134,6 +134,9 @@ async fn dispatch(State(http): State<Http>, request: Request) -> Response {
     .to_owned();
     if let Some(path) = path.strip_prefix("/v2/") {
         return http.videosdk.serve(path, request, http.limits).await;
+    }
+    if let Some(path) = path.strip_prefix(tandem_api_twilio::PATH_PREFIX) {
+        return http.twilio.serve(path, request, http.limits).await;
     }
     let Some(route) = path.strip_prefix("/twirp/") else {
         return StatusCode::NOT_FOUND.into_response();

@@ -7,6 +7,7 @@ use tandem_api_base::commands::Commands;
 use tandem_api_base::methods::dispatcher::Dispatcher;
 use tandem_api_base::request::RequestLimits;
 use tandem_api_livekit::EgressService;
+use tandem_api_twilio::Twilio;
 use tandem_api_videosdk::VideoSdk;
 use tandem_control_plane::ControlPlane;
 use tandem_telemetry::instruments::MetricsPage;
@@ -21,6 +22,7 @@ pub(crate) struct Http {
     pub(crate) dispatcher: Arc<Dispatcher>,
     pub(crate) egress: EgressService,
     pub(crate) videosdk: VideoSdk,
+    pub(crate) twilio: Twilio,
     pub(crate) watchers: Watchers,
     pub(crate) call_streams: CallStreams,
     pub(crate) keys: Keys,

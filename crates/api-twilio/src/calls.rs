@@ -1,0 +1,160 @@
+//! Places, changes and reads the calls of this node.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use tandem_api_base::context::Context;
+use tandem_api_base::forward::other_nodes::unknown_call;
+use tandem_api_base::key_limits::KeyLimits;
+use tandem_api_base::{ApiError, Code, Handles};
+use tandem_api_livekit::CallService;
+use tandem_call_log::{CallRecord, CallState};
+use tandem_control_plane::ControlPlane;
+use tandem_coordination::outbound::{LocalGateway, ScriptRefusal, ScriptRequest};
+use tandem_model::{CallId, IdSuffix, PhoneNumber, ReasonCode, RoomName, TrunkId};
+use tandem_rooms::Cluster;
+use tandem_twiml::{ScriptChange, Verb};
+
+use crate::error::Fault;
+use crate::form::Form;
+use crate::from_wire::{self, Update};
+use crate::to_wire::CallResource;
+
+/// The beginning of the name of a new call's room.
+const ROOM_PREFIX: &str = "call-";
+
+/// The handlers of `Calls`. For a call that this node does not have, they fail with [`unknown_call`].
+pub(crate) struct Calls {
+    plane: ControlPlane,
+    rooms: Cluster,
+    gateway: Arc<LocalGateway>,
+    service: CallService,
+    key_limits: Arc<BTreeMap<String, KeyLimits>>,
+}
+
+impl Calls {
+    pub(crate) fn new(handles: &Handles) -> Self {
+        Self {
+            plane: handles.plane.clone(),
+            rooms: handles.rooms.clone(),
+            gateway: handles.coordination.gateway().clone(),
+            service: CallService::new(handles),
+            key_limits: handles.key_limits.clone(),
+        }
+    }
+
+    /// Returns when the INVITE is sent.
+    pub(crate) async fn create(
+        &self,
+        context: &Context,
+        form: &mut Form,
+    ) -> Result<CallResource, ApiError> {
+        let key = context.caller.key();
+        let mut request = from_wire::new_call(form)?;
+        let from = request.sip_number.clone();
+        let to = request.sip_call_to.clone();
+        request.sip_trunk_id = self.trunk_of(&PhoneNumber::new(&from), key)?.to_string();
+        request.room_name = self.new_room_name();
+        // A `<Dial>` of the call leaves over the same trunk.
+        request.participant_attributes.insert(
+            "tandem.voice.trunk".to_owned(),
+            request.sip_trunk_id.clone(),
+        );
+        let placed = self.service.place_by(context, request, None).await?;
+        Ok(CallResource::queued(
+            &placed.message.sip_call_id,
+            key,
+            &from,
+            &to,
+        ))
+    }
+
+    pub(crate) fn fetch(&self, context: &Context, sid: &str) -> Result<CallResource, ApiError> {
+        Ok(CallResource::of(&self.record(sid)?, context.caller.key()))
+    }
+
+    pub(crate) async fn update(
+        &self,
+        context: &Context,
+        sid: &str,
+        form: &mut Form,
+    ) -> Result<CallResource, ApiError> {
+        let update = from_wire::update(form)?;
+        let mut record = self.record(sid)?;
+        match update {
+            // The call may go on at another node, which has taken it over.
+            _ if record.state == CallState::Ended => return Err(not_found()),
+            Update::Cancel if record.state == CallState::Active => {}
+            Update::Cancel | Update::Complete => self.hang_up(&mut record)?,
+            Update::Replace(verbs) => self.replace_verbs(context, &record.id, verbs).await?,
+        }
+        Ok(CallResource::of(&record, context.caller.key()))
+    }
+
+    /// Changes `record` as the gateway is about to, so that the response shows the end.
+    fn hang_up(&self, record: &mut CallRecord) -> Result<(), ApiError> {
+        self.gateway
+            .hang_up(&record.id)
+            .map_err(|busy| ApiError::new(Code::Unavailable, busy.to_string()))?;
+        record.state = CallState::Ended;
+        record.reason = Some(ReasonCode::Removed);
+        record.times.ended = Some(tandem_telemetry::now());
+        Ok(())
+    }
+
+    async fn replace_verbs(
+        &self,
+        context: &Context,
+        call: &CallId,
+        verbs: Vec<Verb>,
+    ) -> Result<(), ApiError> {
+        let owner = self
+            .service
+            .call_owner(&context.caller, std::iter::empty())?;
+        let changed = self.gateway.change_script(ScriptRequest {
+            call: call.clone(),
+            change: Some(ScriptChange::Replace(verbs)),
+            owner: Some(owner),
+        });
+        changed.await.map(drop).map_err(|refusal| match refusal {
+            ScriptRefusal::UnknownCall => not_found(),
+            ScriptRefusal::GatewayBusy => ApiError::new(Code::Unavailable, refusal.to_string()),
+            ScriptRefusal::Script(error) => Fault::NotInProgress.with_text(error.to_string()),
+        })
+    }
+
+    /// The first outbound trunk that lists a number, preferring those that the key may use.
+    fn trunk_of(&self, from: &PhoneNumber, key: &str) -> Result<TrunkId, ApiError> {
+        let allowed = self
+            .key_limits
+            .get(key)
+            .map_or(&[][..], |limits| &limits.trunks);
+        let is_unlisted = |id: &&TrunkId| !allowed.iter().any(|one| one == id.as_str());
+        let catalog = self.plane.catalog();
+        let trunks = catalog.outbound_trunks_of_number(from);
+        let chosen = trunks.map(|trunk| &trunk.id).min_by_key(is_unlisted);
+        chosen.cloned().ok_or_else(|| {
+            let text = format!(
+                "From is {:.40?}, which no outbound trunk lists: add it to the numbers of one",
+                from.as_str()
+            );
+            Fault::UnknownFrom.with_text(text)
+        })
+    }
+
+    fn new_room_name(&self) -> String {
+        let draw = || [ROOM_PREFIX, IdSuffix::from_random(rand::random()).as_str()].concat();
+        self.rooms
+            .draw_local(draw, |name| RoomName::try_new(name).ok())
+    }
+
+    fn record(&self, sid: &str) -> Result<CallRecord, ApiError> {
+        let id = CallId::try_new(sid).ok();
+        id.and_then(|id| self.plane.calls().get(&id))
+            .ok_or_else(not_found)
+    }
+}
+
+fn not_found() -> ApiError {
+    unknown_call("the call has ended, or does not exist")
+}

@@ -1,0 +1,183 @@
+//! Reads the forms that place and change a call.
+
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+use std::time::Duration;
+
+use tandem_api_base::ApiError;
+use tandem_api_base::messages::duration::wire_duration;
+use tandem_model::{PhoneNumber, StatusEvent};
+use tandem_twiml::{Target, Verb};
+use tandem_wire::livekit::CreateSipParticipantRequest;
+
+use crate::error::Fault;
+use crate::form::{Form, wrong};
+
+/// How long the callee may ring, in seconds, and Twilio's default.
+const TIMEOUTS_S: RangeInclusive<u64> = 1..=600;
+const DEFAULT_TIMEOUT: Duration = Duration::from_secs(60);
+/// How long a call may last, in seconds.
+const TIME_LIMITS_S: RangeInclusive<u64> = 1..=86_400;
+
+/// A change of a live call.
+#[derive(PartialEq, Eq, Debug)]
+pub(crate) enum Update {
+    /// `Status=completed` ends it in any state.
+    Complete,
+    /// `Status=canceled` ends it unless it is answered.
+    Cancel,
+    /// `Url` or `Twiml` gives it other verbs.
+    Replace(Vec<Verb>),
+}
+
+/// The source of a call's verbs.
+enum Instructions {
+    Url(Target),
+    Twiml { text: String, verbs: Vec<Verb> },
+}
+
+/// The request for a new call, without its trunk and its room.
+pub(crate) fn new_call(form: &mut Form) -> Result<CreateSipParticipantRequest, ApiError> {
+    let to = callee(form)?;
+    let from = form.take("From").ok_or_else(|| {
+        Fault::MissingFrom.with_text("From is missing: send a number of an outbound trunk")
+    })?;
+    let timeout = form.take_seconds("Timeout", TIMEOUTS_S)?;
+    let time_limit = form.take_seconds("TimeLimit", TIME_LIMITS_S)?;
+    Ok(CreateSipParticipantRequest {
+        sip_call_to: to,
+        sip_number: from,
+        // `W` is a pause of a second, and `w` of half a second.
+        dtmf: form
+            .take("SendDigits")
+            .unwrap_or_default()
+            .replace('W', "ww"),
+        ringing_timeout: Some(wire_duration(timeout.unwrap_or(DEFAULT_TIMEOUT))),
+        max_call_duration: time_limit.map(wire_duration),
+        participant_attributes: voice_attributes(form)?,
+        ..CreateSipParticipantRequest::default()
+    })
+}
+
+pub(crate) fn update(form: &mut Form) -> Result<Update, ApiError> {
+    match form.take("Status").as_deref() {
+        Some("completed") => return Ok(Update::Complete),
+        Some("canceled") => return Ok(Update::Cancel),
+        Some(other) => return Err(wrong("Status", other, "write completed or canceled")),
+        None => {}
+    }
+    match instructions(form)? {
+        Some(Instructions::Url(target)) => Ok(Update::Replace(vec![Verb::Redirect(target)])),
+        Some(Instructions::Twiml { verbs, .. }) => Ok(Update::Replace(verbs)),
+        None => {
+            Err(Fault::InvalidParameter.with_text("the form is empty: send Status, Url or Twiml"))
+        }
+    }
+}
+
+fn callee(form: &mut Form) -> Result<String, ApiError> {
+    let missing = || Fault::MissingTo.with_text("To is missing: send the number to call");
+    let to = form.take("To").ok_or_else(missing)?;
+    match PhoneNumber::new(&to).check() {
+        Ok(()) => Ok(to),
+        Err(fault) => Err(Fault::InvalidTo.with_text(format!("To is not a phone number: {fault}"))),
+    }
+}
+
+/// `Url` comes before `Twiml`, as at Twilio.
+fn instructions(form: &mut Form) -> Result<Option<Instructions>, ApiError> {
+    if let Some(url) = form.take_url("Url", Fault::InvalidUrl)? {
+        let method = form.take_method("Method")?;
+        return Ok(Some(Instructions::Url(Target { url, method })));
+    }
+    let Some(text) = form.take("Twiml") else {
+        return Ok(None);
+    };
+    match tandem_twiml::parse(&text, None) {
+        Ok(verbs) => Ok(Some(Instructions::Twiml { text, verbs })),
+        Err(fault) => Err(Fault::InvalidTwiml.with_text(format!("Twiml: {fault}"))),
+    }
+}
+
+fn voice_attributes(form: &mut Form) -> Result<BTreeMap<String, String>, ApiError> {
+    let mut attributes = BTreeMap::new();
+    let mut set = |key: &str, value: &str| {
+        attributes.insert(format!("tandem.voice.{key}"), value.to_owned());
+    };
+    match instructions(form)? {
+        Some(Instructions::Url(target)) => {
+            set("url", target.url.as_str());
+            set("method", target.method.as_str());
+        }
+        Some(Instructions::Twiml { text, .. }) => set("twiml", &text),
+        None => return Err(Fault::InvalidUrl.with_text("Url is missing: send Url or Twiml")),
+    }
+    if let Some(url) = form.take_url("StatusCallback", Fault::InvalidStatusCallback)? {
+        set("status_url", url.as_str());
+        set(
+            "status_method",
+            form.take_method("StatusCallbackMethod")?.as_str(),
+        );
+        set("status_events", &status_events(form)?);
+    }
+    Ok(attributes)
+}
+
+/// Clients repeat the field, or separate the events by blanks.
+fn status_events(form: &mut Form) -> Result<String, ApiError> {
+    const FIELD: &str = "StatusCallbackEvent";
+    let events = form.take_all(FIELD).join(" ");
+    for event in events.split([' ', ',']).filter(|event| !event.is_empty()) {
+        StatusEvent::parse(event).map_err(|remedy| wrong(FIELD, event, &remedy))?;
+    }
+    Ok(events)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn form(body: &str) -> Form {
+        Form::decode(body.as_bytes()).expect("a form")
+    }
+
+    #[test]
+    fn fields_of_a_new_call() {
+        let mut form = form(
+            "To=%2B4930222&From=100&Url=http://a.test/v&Twiml=x&SendDigits=1W2&TimeLimit=9&Record=true\
+             &StatusCallback=http://a.test/s&StatusCallbackEvent=ringing&StatusCallbackEvent=answered+completed",
+        );
+        let request = new_call(&mut form).expect("valid");
+        let attributes = &request.participant_attributes;
+
+        assert_eq!(request.dtmf, "1ww2");
+        assert_eq!(request.ringing_timeout.map(|time| time.seconds), Some(60));
+        assert_eq!(request.max_call_duration.map(|time| time.seconds), Some(9));
+        assert_eq!(attributes["tandem.voice.url"], "http://a.test/v");
+        assert_eq!(
+            attributes["tandem.voice.status_events"],
+            "ringing answered completed"
+        );
+        assert_eq!(
+            form.into_warnings(),
+            ["Twiml is ignored", "Record is ignored"]
+        );
+    }
+
+    #[test]
+    fn codes_of_wrong_calls() {
+        for (body, code) in [
+            ("From=1&Url=http://a.test", "21201"),
+            ("To=sip:a@b&From=1&Url=http://a.test", "21211"),
+            ("To=2&Url=http://a.test", "21213"),
+            ("To=2&From=1", "21205"),
+            ("To=2&From=1&Url=ftp://a.test", "21205"),
+            ("To=2&From=1&Twiml=<Dial/>", "12100"),
+            ("To=2&From=1&Url=http://a.test&Timeout=0", "20001"),
+            ("To=2&From=1&Url=http://a.test&StatusCallback=a", "21609"),
+        ] {
+            let error = new_call(&mut form(body)).expect_err(body);
+            assert_eq!(error.meta["twilio_code"], code, "{body}");
+        }
+    }
+}

@@ -1,0 +1,159 @@
+//! Serves requests over HTTP, and those that other nodes forward.
+
+use std::sync::Arc;
+
+use axum::body::Body;
+use axum::extract::Request;
+use axum::response::{IntoResponse as _, Response};
+use futures::future::BoxFuture;
+use http::StatusCode;
+use http::request::Parts;
+use tandem_api_base::auth::Keys;
+use tandem_api_base::call::{Call, Encoding, Reply};
+use tandem_api_base::commands::Commands;
+use tandem_api_base::context::Context;
+use tandem_api_base::forward::Forwarder;
+use tandem_api_base::forward::other_nodes::is_unknown_call;
+use tandem_api_base::request::{RequestLimits, client_address, collected, header};
+use tandem_api_base::timeouts::too_slow;
+use tandem_api_base::traced::{code_of, traced};
+use tandem_api_base::{ApiError, Code, Handles};
+use tandem_telemetry::instruments::ApiRequest;
+use tandem_telemetry::spans::{self, TRACEPARENT};
+
+use crate::auth;
+use crate::calls::Calls;
+use crate::endpoint::Endpoint;
+use crate::error::failure;
+use crate::form::Form;
+
+/// The service name of these requests in metrics, and between nodes.
+pub const SERVICE: &str = "twilio.v2010";
+
+/// Twilio's REST API: authenticates a request, and serves it on this node or on that of its call.
+#[derive(Clone)]
+pub struct Twilio {
+    keys: Keys,
+    commands: Commands,
+    forwarder: Forwarder,
+    calls: Arc<Calls>,
+}
+
+impl Twilio {
+    /// Twilio's API for the holders of these keys.
+    #[must_use]
+    pub fn new(handles: &Handles, keys: Keys) -> Self {
+        Self {
+            keys,
+            commands: handles.commands.clone(),
+            forwarder: handles.forwarder.clone(),
+            calls: Arc::new(Calls::new(handles)),
+        }
+    }
+
+    /// Serves a path after [`PATH_PREFIX`](crate::PATH_PREFIX).
+    ///
+    /// Boxed, so that its code is compiled in this crate.
+    pub fn serve<'a>(
+        &'a self,
+        path: &'a str,
+        request: Request,
+        limits: RequestLimits,
+    ) -> BoxFuture<'a, Response> {
+        Box::pin(async move {
+            let (parts, body) = request.into_parts();
+            // The timeout includes reading the body, which a client could otherwise delay for ever.
+            let responding = self.respond(path, &parts, body, limits);
+            let responded = tokio::time::timeout(limits.timeout, responding).await;
+            responded
+                .unwrap_or_else(|_| Err(too_slow()))
+                .unwrap_or_else(|error| {
+                    // Only the code is logged, because the text may quote a phone number.
+                    tracing::debug!(
+                        code = error.code.name(),
+                        "a request of Twilio's API has failed"
+                    );
+                    failure(&error)
+                })
+        })
+    }
+
+    /// Serves the request of another node on this one. `name` is its name between nodes.
+    pub fn serve_for_node<'a>(
+        &'a self,
+        name: &'a str,
+        call: Call,
+    ) -> BoxFuture<'a, Result<Reply, ApiError>> {
+        Box::pin(self.serve_here(name, call))
+    }
+
+    async fn respond(
+        &self,
+        path: &str,
+        parts: &Parts,
+        mut body: Body,
+        limits: RequestLimits,
+    ) -> Result<Response, ApiError> {
+        let header = |name| header(&parts.headers, name);
+        let caller = auth::caller(&self.keys, header("authorization"))?;
+        // Nodes forward a request by name and body, so the name must carry the method and the path.
+        let name = format!("{} {path}", parts.method);
+        let endpoint = Endpoint::find(&name)?;
+        let context = Context::read(caller, client_address(&parts.extensions), &name, header)?;
+        let body = collected(&mut body, limits.max_body)
+            .await
+            .map_err(|refusal| {
+                // The ready-made response is plain text, but the errors of this API are JSON.
+                let too_large = || ApiError::new(Code::OutOfRange, "the body is too large");
+                refusal.err().unwrap_or_else(too_large)
+            })?;
+        let call = Call {
+            encoding: Ok(Encoding::Json),
+            body,
+            context: context.with_timeout(limits.timeout),
+        };
+
+        let request = ApiRequest::begin(SERVICE, endpoint.label());
+        let here = |call| self.serve_here(&name, call);
+        let serving = self.forwarder.serve((SERVICE, &name), call, here);
+        let served = traced(spans::request(header(TRACEPARENT)), serving).await;
+        request.answered(code_of(&served));
+        let status = match endpoint {
+            Endpoint::Create => StatusCode::CREATED,
+            Endpoint::Update(_) | Endpoint::Fetch(_) => StatusCode::OK,
+        };
+        Ok((status, served?).into_response())
+    }
+
+    /// Serves one request on this node. If that does not have the request's call, the other nodes are asked.
+    async fn serve_here(&self, name: &str, call: Call) -> Result<Reply, ApiError> {
+        let endpoint = Endpoint::find(name)?;
+        spans::method(SERVICE, endpoint.label());
+        self.commands.wait_for_revision(&call.context).await?;
+        match self.reply(endpoint, &call).await {
+            Err(error) if is_unknown_call(&error) => {
+                self.forwarder
+                    .to_call_node((SERVICE, name), &call, error)
+                    .await
+            }
+            reply => reply,
+        }
+    }
+
+    async fn reply(&self, endpoint: Endpoint<'_>, call: &Call) -> Result<Reply, ApiError> {
+        let context = &call.context;
+        let mut form = Form::decode(&call.body)?;
+        let resource = match endpoint {
+            Endpoint::Create => self.calls.create(context, &mut form).await?,
+            Endpoint::Update(sid) => self.calls.update(context, sid, &mut form).await?,
+            Endpoint::Fetch(sid) => self.calls.fetch(context, sid)?,
+        };
+        let body = serde_json::to_vec(&resource).expect("texts have a JSON form");
+        Ok(Reply {
+            encoding: Encoding::Json,
+            body: body.into(),
+            revision: None,
+            warnings: form.into_warnings(),
+        })
+    }
+}

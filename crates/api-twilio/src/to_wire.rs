@@ -1,0 +1,83 @@
+//! A call in Twilio's JSON.
+
+use std::time::Duration;
+
+use serde::Serialize;
+use tandem_call_log::{CallRecord, CallState, Direction};
+use tandem_model::Timestamp;
+
+use crate::endpoint::PATH_PREFIX;
+
+/// Twilio's call resource, without the fields that would always be `null`.
+#[derive(Serialize)]
+pub(crate) struct CallResource {
+    sid: String,
+    account_sid: String,
+    from: String,
+    to: String,
+    status: &'static str,
+    direction: &'static str,
+    date_created: String,
+    start_time: Option<String>,
+    end_time: Option<String>,
+    /// Whole seconds as a text; `None` while the call is live.
+    duration: Option<String>,
+    api_version: &'static str,
+    uri: String,
+}
+
+impl CallResource {
+    /// A call whose INVITE has just been sent. `account` is the requester's API key.
+    pub(crate) fn queued(sid: &str, account: &str, from: &str, to: &str) -> Self {
+        Self {
+            sid: sid.to_owned(),
+            account_sid: account.to_owned(),
+            from: from.to_owned(),
+            to: to.to_owned(),
+            status: "queued",
+            direction: "outbound-api",
+            date_created: rfc2822(tandem_telemetry::now()),
+            start_time: None,
+            end_time: None,
+            duration: None,
+            api_version: PATH_PREFIX.trim_matches('/'),
+            uri: format!("{PATH_PREFIX}Accounts/{account}/Calls/{sid}.json"),
+        }
+    }
+
+    pub(crate) fn of(record: &CallRecord, account: &str) -> Self {
+        let times = record.times;
+        let from = record.parties.from.as_str();
+        let to = record.parties.to.as_str();
+        let seconds = times.duration().unwrap_or_default().as_secs_f64().ceil();
+        Self {
+            status: status(record),
+            direction: match record.direction {
+                Direction::Inbound => "inbound",
+                Direction::Outbound => "outbound-api",
+            },
+            date_created: rfc2822(times.started),
+            start_time: times.answered.map(rfc2822),
+            end_time: times.ended.map(rfc2822),
+            duration: times.ended.map(|_| seconds.to_string()),
+            ..Self::queued(record.id.as_str(), account, from, to)
+        }
+    }
+}
+
+fn status(record: &CallRecord) -> &'static str {
+    let was_answered = record.times.answered.is_some();
+    let is_dialling = record.direction == Direction::Outbound && record.times.ringing.is_none();
+    match record.state {
+        CallState::Ringing if is_dialling => "queued",
+        CallState::Ringing => "ringing",
+        CallState::Active => "in-progress",
+        CallState::Ended => {
+            tandem_twiml::end_status(was_answered, record.final_status, record.reason)
+        }
+    }
+}
+
+fn rfc2822(at: Timestamp) -> String {
+    (chrono::DateTime::UNIX_EPOCH + Duration::from_nanos(at.unix_nanos)).to_rfc2822()
+}
