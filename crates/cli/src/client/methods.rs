@@ -3,6 +3,9 @@
 use std::marker::PhantomData;
 
 use tandem_wire::admin::{
+    AddStreamRequest, ListStreamsRequest, ListStreamsResponse, MediaStream, RemoveStreamRequest,
+};
+use tandem_wire::admin::{
     ApplyRequest, ApplyResponse, Call, CallTrace, ClusterAddLearnerRequest, ClusterDemoteRequest,
     ClusterInitRequest, ClusterPromoteRequest, ClusterRemoveRequest, ClusterRepairRequest,
     ClusterRepairResponse, ClusterStatusRequest, ClusterStatusResponse,
@@ -93,6 +96,12 @@ pub(crate) const ERASE_CALLS: Method<EraseCallsRequest, EraseCallsResponse> =
 pub(crate) const HANG_UP_CALL: Method<HangUpCallRequest, HangUpCallResponse> =
     Method::new(ADMIN, "HangUpCall");
 pub(crate) const TRACE_CALL: Method<TraceCallRequest, CallTrace> = Method::new(ADMIN, "TraceCall");
+pub(crate) const ADD_STREAM: Method<AddStreamRequest, MediaStream> =
+    Method::new(ADMIN, "AddStream");
+pub(crate) const LIST_STREAMS: Method<ListStreamsRequest, ListStreamsResponse> =
+    Method::new(ADMIN, "ListStreams");
+pub(crate) const REMOVE_STREAM: Method<RemoveStreamRequest, MediaStream> =
+    Method::new(ADMIN, "RemoveStream");
 pub(crate) const APPLY: Method<ApplyRequest, ApplyResponse> = Method::new(ADMIN, "Apply");
 pub(crate) const EXPORT: Method<ExportRequest, ExportResponse> = Method::new(ADMIN, "Export");
 pub(crate) const CREATE_SIP_ACCOUNT: Method<CreateSipAccountRequest, SipAccountInfo> =

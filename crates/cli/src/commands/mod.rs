@@ -18,6 +18,7 @@ mod resource;
 mod room;
 mod rule;
 mod stats;
+mod stream;
 mod token;
 mod trunk;
 mod usage;
@@ -68,6 +69,9 @@ pub enum TelephonyCommand {
     /// List, mute, move and remove the participants of a room
     #[command(subcommand)]
     Participant(participant::ParticipantCommand),
+    /// Connect bots to a call or a room over a WebSocket, list and remove them
+    #[command(subcommand)]
+    Stream(stream::StreamCommand),
     /// Create access tokens for clients, programs and the console
     #[command(subcommand)]
     Token(token::TokenCommand),
@@ -127,6 +131,7 @@ impl TelephonyCommand {
             Self::Stats(args) => stats::run(&args, out),
             Self::Room(command) => room::run(&command, out),
             Self::Participant(command) => participant::run(&command, out),
+            Self::Stream(command) => stream::run(command, out),
             Self::Token(command) => token::run(&command, out),
             Self::Webhook(command) => webhook::run(&command, out),
         }

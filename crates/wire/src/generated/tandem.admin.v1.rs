@@ -1223,6 +1223,81 @@ pub struct EraseCallsResponse {
     #[prost(string, repeated, tag = "5")]
     pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct AddStreamRequest {
+    /// A room that is open.
+    #[prost(string, tag = "1")]
+    pub room: ::prost::alloc::string::String,
+    /// The call of the room that the stream belongs to. It may be empty if the room has one call, or none.
+    #[prost(string, tag = "2")]
+    pub call_id: ::prost::alloc::string::String,
+    /// The bot's server: a ws:// or wss:// URL.
+    #[prost(string, tag = "3")]
+    pub url: ::prost::alloc::string::String,
+    /// Unique among the streams of the call, or of a room without a call; at most 64 bytes. A random one by default.
+    #[prost(string, tag = "4")]
+    pub name: ::prost::alloc::string::String,
+    /// "twilio" (the default) or "pcm".
+    #[prost(string, tag = "5")]
+    pub format: ::prost::alloc::string::String,
+    /// For the format "pcm": 8000 (the default), 16000 or 24000 Hz.
+    #[prost(uint32, tag = "6")]
+    pub sample_rate: u32,
+    /// "inbound", "outbound" or "both" for a stream that only listens to these sides of the call. Empty if the bot talks.
+    #[prost(string, tag = "7")]
+    pub listen: ::prost::alloc::string::String,
+    /// Passed to the bot in the first message.
+    #[prost(btree_map = "string, string", tag = "8")]
+    pub parameters: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        ::prost::alloc::string::String,
+    >,
+    /// Is told when the stream starts, stops or fails. Only for the stream of a call.
+    #[prost(string, tag = "9")]
+    pub status_url: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListStreamsRequest {
+    #[prost(string, tag = "1")]
+    pub room: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListStreamsResponse {
+    /// Ordered by call, and then by name.
+    #[prost(message, repeated, tag = "1")]
+    pub streams: ::prost::alloc::vec::Vec<MediaStream>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RemoveStreamRequest {
+    #[prost(string, tag = "1")]
+    pub room: ::prost::alloc::string::String,
+    /// The call of the stream. It is only needed if several streams of the room have the name.
+    #[prost(string, tag = "2")]
+    pub call_id: ::prost::alloc::string::String,
+    /// Empty for a stream without a name, which a rule or TwiML may have started.
+    #[prost(string, tag = "3")]
+    pub name: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct MediaStream {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// Empty for a stream that was added to a room without a call.
+    #[prost(string, tag = "2")]
+    pub call_id: ::prost::alloc::string::String,
+    /// Tokens in the path and in the query are hidden.
+    #[prost(string, tag = "3")]
+    pub url: ::prost::alloc::string::String,
+    /// "twilio" or "pcm".
+    #[prost(string, tag = "4")]
+    pub format: ::prost::alloc::string::String,
+    /// In Hz.
+    #[prost(uint32, tag = "5")]
+    pub sample_rate: u32,
+    /// "inbound", "outbound" or "both"; empty if the bot talks.
+    #[prost(string, tag = "6")]
+    pub listen: ::prost::alloc::string::String,
+}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListUsageRequest {
     /// The size of a page: at most 10,000, and 0 for no limit.
@@ -2715,6 +2790,75 @@ pub mod admin_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "TraceCall"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Connects a bot to a call or to a room, over a WebSocket. The end of this stream does not end the call.
+        pub async fn add_stream(
+            &mut self,
+            request: impl tonic::IntoRequest<super::AddStreamRequest>,
+        ) -> std::result::Result<tonic::Response<super::MediaStream>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/AddStream",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "AddStream"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists the media streams of a room and of its calls, also those that rules and TwiML have started.
+        pub async fn list_streams(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListStreamsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListStreamsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/ListStreams",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ListStreams"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Closes a media stream, and returns it. Its call stays in the room.
+        pub async fn remove_stream(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RemoveStreamRequest>,
+        ) -> std::result::Result<tonic::Response<super::MediaStream>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/RemoveStream",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "RemoveStream"));
             self.inner.unary(req, path, codec).await
         }
         /// Records a draft as one revision, or nothing of it. A draft with mistakes fails with invalid_argument; the error's
