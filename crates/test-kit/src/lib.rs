@@ -1,9 +1,10 @@
-//! The parts that tests of several crates share: ports, waiting, other programs, and a phone.
+//! The parts that tests of several crates share: ports, waiting, other programs, a phone, and a bot.
 //!
 //! Only tests depend on this crate. Its functions panic where production code would return an error, because a panic
 //! is how a test fails. Read [`until`] and [`Phone`] first. A test that writes its own messages or packets uses the
 //! phone's two halves, [`SipSocket`] and [`RtpPeer`].
 
+mod bot;
 mod phone;
 mod postgres;
 mod programs;
@@ -13,6 +14,7 @@ mod rtp_peer;
 mod sip_socket;
 mod wait;
 
+pub use bot::{Bot, BotStream};
 pub use phone::{Phone, talk, talk_until};
 pub use postgres::PostgresServer;
 pub use programs::{ChildProcess, require};

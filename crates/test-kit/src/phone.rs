@@ -229,6 +229,11 @@ impl Phone {
         self.rtp.address().port()
     }
 
+    /// Returns the phone's RTP endpoint, for a test that writes or reads payloads itself.
+    pub fn rtp(&mut self) -> &mut RtpPeer {
+        &mut self.rtp
+    }
+
     pub fn call_id(&self) -> &str {
         &self.call_id
     }
