@@ -10,7 +10,7 @@ use rustls::ClientConfig;
 
 use crate::chosen_by::ChosenBy;
 use crate::connection::{Connection, Server};
-use crate::{Networks, RequestError};
+use crate::{Networks, RequestError, Transport};
 
 /// How long an unused connection stays open.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
@@ -71,6 +71,22 @@ impl HttpClient {
         let mut failure = Response::default();
         *failure.status_mut() = head.status;
         Ok(failure)
+    }
+
+    /// Opens a connection to the server of an `http` or `https` URL for another protocol, such as WebSocket.
+    ///
+    /// With `ack_timeout`, the connection fails if the server's host leaves data unacknowledged for that long (RFC 5482).
+    ///
+    /// # Errors
+    /// [`RequestError`].
+    pub async fn connect(
+        &self,
+        url: &Uri,
+        chosen_by: ChosenBy,
+        ack_timeout: Option<Duration>,
+    ) -> Result<Box<dyn Transport>, RequestError> {
+        let server = Server::of(url, chosen_by)?;
+        server.open(&self.networks, &self.tls, ack_timeout).await
     }
 
     /// Closes the connections that have been unused for 30 s. The owner calls this regularly.

@@ -12,6 +12,7 @@ use hyper::client::conn::http1;
 use hyper_util::rt::TokioIo;
 use rustls::ClientConfig;
 use rustls::pki_types::ServerName;
+use socket2::SockRef;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpStream, lookup_host};
 use tokio::task::JoinSet;
@@ -26,6 +27,11 @@ const MAX_ADDRESSES: usize = 4;
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 const HTTP_PORT: u16 = 80;
 const HTTPS_PORT: u16 = 443;
+
+/// A TCP connection, with or without TLS.
+pub trait Transport: AsyncRead + AsyncWrite + Unpin + Send + Sync {}
+
+impl<T: AsyncRead + AsyncWrite + Unpin + Send + Sync> Transport for T {}
 
 /// The other end of a connection. Requests for equal servers may share one.
 #[derive(PartialEq, Eq)]
@@ -49,6 +55,26 @@ impl Server {
             is_secure,
             chosen_by,
         })
+    }
+
+    /// Connects, and does the handshake of TLS if the scheme has it. See [`HttpClient::connect`](crate::HttpClient::connect).
+    pub(crate) async fn open(
+        &self,
+        networks: &Networks,
+        tls: &Arc<ClientConfig>,
+        ack_timeout: Option<Duration>,
+    ) -> Result<Box<dyn Transport>, RequestError> {
+        let stream = self.connect(networks).await?;
+        if ack_timeout.is_some() {
+            SockRef::from(&stream).set_tcp_user_timeout(ack_timeout)?;
+        }
+        if !self.is_secure {
+            return Ok(Box::new(stream));
+        }
+        let name = ServerName::try_from(self.host.clone())
+            .map_err(|error| io::Error::new(io::ErrorKind::InvalidInput, error))?;
+        let connector = TlsConnector::from(Arc::clone(tls));
+        Ok(Box::new(connector.connect(name, stream).await?))
     }
 
     /// Connects to an address that was checked. A second DNS look-up could return an address that is not allowed.
@@ -92,20 +118,7 @@ impl Connection {
         networks: &Networks,
         tls: &Arc<ClientConfig>,
     ) -> Result<Self, RequestError> {
-        let stream = server.connect(networks).await?;
-        if !server.is_secure {
-            return Self::over(server, stream).await;
-        }
-        let name = ServerName::try_from(server.host.clone())
-            .map_err(|error| io::Error::new(io::ErrorKind::InvalidInput, error))?;
-        let connector = TlsConnector::from(Arc::clone(tls));
-        Self::over(server, connector.connect(name, stream).await?).await
-    }
-
-    async fn over(
-        server: Server,
-        stream: impl AsyncRead + AsyncWrite + Unpin + Send + 'static,
-    ) -> Result<Self, RequestError> {
+        let stream = server.open(networks, tls, None).await?;
         let (requests, connection) = http1::handshake(TokioIo::new(stream)).await?;
         let mut task = JoinSet::new();
         task.spawn(async move {

@@ -1,4 +1,4 @@
-//! The client for all HTTP requests that a node sends: webhooks, and uploads to buckets.
+//! The client for all HTTP requests that a node sends: webhooks, uploads to buckets, and the handshakes of WebSockets.
 //!
 //! A URL that an API client has chosen reaches only the allowed [`Networks`]. The client follows no redirection, uses no
 //! proxy, and drops the body of every response that is not a success. Read [`HttpClient`] first.
@@ -11,5 +11,6 @@ mod networks;
 
 pub use chosen_by::ChosenBy;
 pub use client::HttpClient;
+pub use connection::Transport;
 pub use error::RequestError;
 pub use networks::Networks;
