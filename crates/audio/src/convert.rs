@@ -1,7 +1,8 @@
 use crate::frame::frame_len;
 use crate::{Downsampler, EDGE_FRAME, PcmFrame, ROOM_FRAME, ROOM_RATE, Upsampler};
 
-/// Converts a stream between any two of 8, 16 and 48 kHz. From 16 to 8 kHz it goes by way of 48 kHz.
+/// Converts a stream between any two of 8, 16, 24 and 48 kHz. It goes by way of 48 kHz, unless the new rate is a multiple
+/// of the old one.
 pub struct Resampler {
     from: u32,
     to: u32,
@@ -17,7 +18,7 @@ impl Resampler {
             from,
             to,
             up: (from != to && from != ROOM_RATE).then(|| Box::new(Upsampler::new(from))),
-            down: (from > to).then(|| Box::new(Downsampler::new(to))),
+            down: (!to.is_multiple_of(from)).then(|| Box::new(Downsampler::new(to))),
         }
     }
 
@@ -67,7 +68,7 @@ mod tests {
     use crate::level_below;
     use crate::tone::Sine;
 
-    const RATES: [u32; 3] = [8_000, 16_000, 48_000];
+    const RATES: [u32; 4] = [8_000, 16_000, 24_000, 48_000];
 
     #[test]
     fn tone_keeps_its_level_between_all_rates() {

@@ -4,7 +4,7 @@ use crate::EDGE_FRAME;
 
 const FRAMES_PER_SECOND: usize = 50;
 
-/// 20 ms of audio at 8, 16 or 48 kHz.
+/// 20 ms of audio at 8, 16, 24 or 48 kHz.
 #[derive(Clone, Debug)]
 pub struct PcmFrame {
     samples: [i16; EDGE_FRAME],

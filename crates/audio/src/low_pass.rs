@@ -11,6 +11,8 @@ const BETA: f64 = 6.32;
 /// stop band begins at 4.6 kHz and the delay is 1.7 ms; at 16 kHz these are 7 kHz, 9 kHz and 1 ms.
 const TAPS_8: usize = 28;
 const TAPS_16: usize = 32;
+/// At 24 kHz the pass band ends at 10.5 kHz, and the stop band begins at 13.5 kHz.
+const TAPS_24: usize = 32;
 
 /// A polyphase low-pass filter at 48 kHz with its cutoff at half of a lower rate. The number of phases is the ratio of
 /// the two rates.
@@ -22,18 +24,20 @@ pub(crate) struct LowPass {
 }
 
 impl LowPass {
-    /// The filter for a lower rate of 8,000 or 16,000 Hz.
+    /// The filter for a lower rate of 8,000, 16,000 or 24,000 Hz.
     pub(crate) fn of(rate: u32) -> &'static Self {
         static AT_8: LazyLock<LowPass> = LazyLock::new(|| LowPass::new(8_000, TAPS_8));
         static AT_16: LazyLock<LowPass> = LazyLock::new(|| LowPass::new(16_000, TAPS_16));
+        static AT_24: LazyLock<LowPass> = LazyLock::new(|| LowPass::new(24_000, TAPS_24));
         match rate {
             8_000 => &AT_8,
+            24_000 => &AT_24,
             _ => &AT_16,
         }
     }
 
     fn new(rate: u32, taps: usize) -> Self {
-        let factor = usize::try_from(ROOM_RATE / rate).expect("48 kHz over 8 or 16 kHz");
+        let factor = usize::try_from(ROOM_RATE / rate).expect("48 kHz over a lower rate");
         let whole = kaiser_sinc(factor, taps);
         // The impulse response runs backward over the input.
         let phase = |phase: usize| {

@@ -3,12 +3,12 @@ use crate::{EDGE_FRAME, ROOM_FRAME};
 
 /// Outputs computed side by side: four of the smallest SIMD vectors.
 const BLOCK: usize = 16;
-/// Samples in 20 ms at 16 kHz, the higher of the lower rates.
-const LOW_FRAME: usize = 320;
+/// Samples in 20 ms at 24 kHz, the highest of the lower rates.
+const LOW_FRAME: usize = 480;
 /// The most phases: 48 kHz over 8 kHz.
 const MAX_PHASES: usize = 6;
 
-/// Converts a stream from 8 or 16 kHz to 48 kHz. The response is flat to 3.4 or 7 kHz; images are 60 dB below.
+/// Converts a stream from 8, 16 or 24 kHz to 48 kHz. The response is flat to 3.4, 7 or 10.5 kHz; images are 60 dB below.
 ///
 /// Linear phase; the delay is 1.7 ms from 8 kHz and 1 ms from 16 kHz.
 pub struct Upsampler {
@@ -17,7 +17,7 @@ pub struct Upsampler {
     history: [f32; MAX_TAPS],
 }
 
-/// Converts a stream from 48 kHz to 8 or 16 kHz. The response is flat to 3.4 or 7 kHz; aliases are 60 dB below.
+/// Converts a stream from 48 kHz to 8, 16 or 24 kHz. The response is flat to 3.4, 7 or 10.5 kHz; aliases are 60 dB below.
 ///
 /// Linear phase; the delay is 1.7 ms to 8 kHz and 1 ms to 16 kHz.
 pub struct Downsampler {
@@ -27,7 +27,7 @@ pub struct Downsampler {
 }
 
 impl Upsampler {
-    /// `rate` is the input's: 8,000 or 16,000 Hz.
+    /// `rate` is the input's: 8,000, 16,000 or 24,000 Hz.
     #[must_use]
     pub fn new(rate: u32) -> Self {
         Self {
@@ -36,7 +36,7 @@ impl Upsampler {
         }
     }
 
-    /// Converts 20 ms. `raised` has 960 samples, or 320 to go from 8 to 16 kHz.
+    /// Converts 20 ms. `raised` has 960 samples, or 320 or 480 to go from 8 to 16 or 24 kHz.
     pub fn process(&mut self, samples: &[i16], raised: &mut [i16]) {
         let factor = self.filter.factor();
         let kept = self.filter.taps() - 1;
@@ -58,8 +58,13 @@ impl Upsampler {
         for (phase, taps) in phases.enumerate() {
             let mut sums = [0.0; LOW_FRAME];
             add_filtered(taps, &window, &mut sums[..count]);
+            // A loop of its own, because one with a stride is not vectorized.
+            let mut filtered = [0; LOW_FRAME];
+            for (sample, sum) in filtered.iter_mut().zip(&sums[..count]) {
+                *sample = rounded(*sum);
+            }
             let outputs = raised[phase..].iter_mut().step_by(outputs_per_input);
-            for (output, sample) in outputs.zip(sums.map(rounded)) {
+            for (output, sample) in outputs.zip(filtered) {
                 *output = sample;
             }
         }
@@ -68,7 +73,7 @@ impl Upsampler {
 }
 
 impl Downsampler {
-    /// `rate` is the output's: 8,000 or 16,000 Hz.
+    /// `rate` is the output's: 8,000, 16,000 or 24,000 Hz.
     #[must_use]
     pub fn new(rate: u32) -> Self {
         Self {
@@ -77,7 +82,7 @@ impl Downsampler {
         }
     }
 
-    /// Converts 20 ms and returns 160 or 320 samples.
+    /// Converts 20 ms and returns 160, 320 or 480 samples.
     pub fn process<'a>(
         &mut self,
         room: &[i16; ROOM_FRAME],
@@ -141,7 +146,7 @@ mod tests {
 
     const AMPLITUDE: i16 = 16_000;
     /// Each lower rate with the upper edge of its pass band, in hertz.
-    const BANDS: [(u32, u32); 2] = [(8_000, 3_400), (16_000, 7_000)];
+    const BANDS: [(u32, u32); 3] = [(8_000, 3_400), (16_000, 7_000), (24_000, 10_500)];
     /// Measured frames. As many before them are skipped, until the filter has settled.
     const FRAMES: usize = 5;
 
@@ -177,7 +182,7 @@ mod tests {
         Sine::new(1_000.0, 8_000, AMPLITUDE).fill(&mut samples);
         let mut room = [0; ROOM_FRAME];
         Upsampler::new(8_000).process(&samples, &mut room);
-        let mut wideband = [0; LOW_FRAME];
+        let mut wideband = [0; 320];
         Upsampler::new(8_000).process(&samples, &mut wideband);
         assert!(wideband.iter().eq(room.iter().step_by(3)));
     }
@@ -227,7 +232,7 @@ mod tests {
             for (hertz, exact) in every_100_hertz(rate - edge, 23_900) {
                 let distance = hertz % rate;
                 let folded = distance.min(rate - distance);
-                let exact_folded = f32::from(u16::try_from(folded).expect("below 8,001"));
+                let exact_folded = f32::from(u16::try_from(folded).expect("below 12,001"));
                 let alias = level(&downsampled(rate, exact), exact_folded, rate);
                 let is_heard = (1..=edge).contains(&folded);
                 assert!(
