@@ -8,12 +8,14 @@ use crate::leg::Leg;
 use crate::player::{Clip, Music};
 use crate::relay::{RelayEnd, RelayedFrame, RelayedLeg};
 use crate::shared_port::{Datagram, SharedPort};
+use crate::stream::{StreamEnds, Tap, TapSide};
 use crate::{ForkTarget, LegConfig, LegId, MixId, Reservation, Toward, TrackSink, VoiceSink};
 
 /// A message to a media thread.
 pub(crate) enum Command {
     Open(LegId, Box<(Reservation, LegConfig)>),
     OpenRelayed(LegId, Box<RelayedLeg>),
+    OpenStream(LegId, Box<StreamEnds>),
     /// Relay the leg's audio to and from another node.
     Attach(LegId, Box<RelayEnd>),
     /// A frame from the other node.
@@ -33,6 +35,7 @@ pub(crate) enum Command {
     Play(LegId, Clip),
     Music(LegId, Option<Music>),
     Fork(LegId, Box<[Option<ForkTarget>; 2]>),
+    Tap(LegId, TapSide, Box<Tap>),
     Dial(LegId, Box<DialString>),
     Signal(LegId, Toward, Option<Signal>),
     SuppressNoise(LegId),
@@ -63,6 +66,7 @@ impl Command {
         match self {
             Self::Open(leg, ..)
             | Self::OpenRelayed(leg, _)
+            | Self::OpenStream(leg, _)
             | Self::Attach(leg, _)
             | Self::Relayed(leg, _)
             | Self::Datagram(leg, _)
@@ -77,6 +81,7 @@ impl Command {
             | Self::Play(leg, _)
             | Self::Music(leg, _)
             | Self::Fork(leg, _)
+            | Self::Tap(leg, ..)
             | Self::Dial(leg, _)
             | Self::Signal(leg, ..)
             | Self::SuppressNoise(leg)

@@ -67,8 +67,8 @@ pub(crate) struct Engine {
     shared_ports: Vec<Arc<SharedPort>>,
     received: ReceiveBatch,
     unsent: SendBatch,
-    /// Legs whose tracks may have got packets since the last flush, as indexes into `legs`.
-    fed_tracks: Vec<usize>,
+    /// Legs whose tracks, streams or taps may have got audio since the last flush, as indexes into `legs`.
+    fed_sinks: Vec<usize>,
     /// Direct speakers with frames that wait for a missing one, as indexes into `legs`.
     gaps: Vec<usize>,
     /// Boxed, so that an empty slot is small and moving a leg copies only a pointer.
@@ -131,7 +131,7 @@ impl Engine {
             shared_ports: Vec::new(),
             received: ReceiveBatch::default(),
             unsent: SendBatch::default(),
-            fed_tracks: Vec::new(),
+            fed_sinks: Vec::new(),
             gaps: Vec::new(),
             legs: Vec::new(),
             free: Vec::new(),
@@ -257,6 +257,7 @@ impl Engine {
                 self.begin(Leg::new(leg, reservation, &config, &self.config, now));
             }
             Command::OpenRelayed(leg, begin) => self.begin(Leg::relayed(leg, *begin, now)),
+            Command::OpenStream(leg, ends) => self.begin(Leg::of_stream(leg, ends, now)),
             Command::Attach(leg, end) => self.attach(leg, *end, now),
             Command::Relayed(leg, arrived) => self.receive_relayed(leg, &arrived, now),
             Command::Datagram(leg, datagram) => self.receive_datagram(leg, *datagram, now),
@@ -277,6 +278,7 @@ impl Engine {
                 self.with(leg, |leg| leg.transcoder_mut().set_music(music))
             }
             Command::Fork(leg, targets) => self.with(leg, |leg| leg.forks_mut().set(*targets)),
+            Command::Tap(leg, side, tap) => self.with(leg, |leg| leg.forks_mut().add(side, *tap)),
             Command::Dial(leg, digits) => self.with(leg, |leg| leg.queue_keys(&digits)),
             Command::Signal(leg, toward, signal) => {
                 self.with(leg, |leg| leg.transcoder_mut().signal(toward, signal));
@@ -327,7 +329,7 @@ impl Engine {
         let mut is_at_gateway = false;
         self.with(id, |leg| {
             leg.attach(end, now);
-            is_at_gateway = leg.sockets().is_some();
+            is_at_gateway = leg.sockets().is_some() || leg.is_stream();
         });
         // On the room's node, the leg has a new gateway and stays in its mix.
         if is_at_gateway {
@@ -558,7 +560,9 @@ impl Engine {
         }
         if let Some(track) = leg.track_mut() {
             track.tick();
-            self.fed_tracks.push(index);
+        }
+        if leg.has_sinks() {
+            self.fed_sinks.push(index);
         }
         leg.forks_mut().tick(now);
         self.unreported += leg.take_stats_delta();

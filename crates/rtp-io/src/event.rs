@@ -110,3 +110,10 @@ impl LegReport {
         (self.mos_hundredths > 0).then(|| f32::from(self.mos_hundredths) / 100.0)
     }
 }
+
+/// Receives the events of legs that are not calls.
+pub(crate) struct IgnoredEvents;
+
+impl MediaEvents for IgnoredEvents {
+    fn media_event(&self, _cookie: u64, _event: MediaEvent) {}
+}

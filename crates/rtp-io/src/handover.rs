@@ -7,6 +7,7 @@ use std::collections::{HashMap, VecDeque};
 use ahash::RandomState;
 
 use crate::command::Command;
+use crate::fork::MAX_TAPS;
 use crate::id::LegId;
 use crate::leg::Leg;
 use crate::player::{PROMPT_BOUND, Toward};
@@ -127,18 +128,19 @@ impl KeptCommands {
                 let others = stay.into_iter().filter(|old| Kind::of(old) != kind);
                 self.commands.extend(others);
             }
-            Kind::Prompt | Kind::Dial => {
-                let stay = &self.commands[self.stay..];
-                let prompts = stay.iter().filter(|old| Kind::of(old) == kind).count();
-                if prompts == PROMPT_BOUND {
-                    // The leg's own queue has the same limit.
-                    return;
-                }
-            }
+            // The leg itself has the same limits.
+            Kind::Prompt | Kind::Dial if self.count(kind) == PROMPT_BOUND => return,
+            Kind::Tap if self.count(kind) == 2 * MAX_TAPS => return,
             Kind::Stay => self.stay = self.commands.len() + 1,
-            Kind::End => {}
+            Kind::Prompt | Kind::Dial | Kind::Tap | Kind::End => {}
         }
         self.commands.push(command);
+    }
+
+    /// The commands of this kind in the last stay.
+    fn count(&self, kind: Kind) -> usize {
+        let stay = &self.commands[self.stay..];
+        stay.iter().filter(|old| Kind::of(old) == kind).count()
     }
 }
 
@@ -154,6 +156,7 @@ enum Kind {
     Prompt,
     Music,
     Fork,
+    Tap,
     Dial,
     SignalToPeer,
     SignalToRoom,
@@ -181,6 +184,7 @@ impl Kind {
             Command::Play(..) => Self::Prompt,
             Command::Music(..) => Self::Music,
             Command::Fork(..) => Self::Fork,
+            Command::Tap(..) => Self::Tap,
             Command::Dial(..) => Self::Dial,
             Command::Signal(_, Toward::Peer, _) => Self::SignalToPeer,
             Command::Signal(_, Toward::Room, _) => Self::SignalToRoom,
@@ -195,6 +199,7 @@ impl Kind {
             Command::Await(_) => Self::Stay,
             Command::Open(..)
             | Command::OpenRelayed(..)
+            | Command::OpenStream(..)
             | Command::Relayed(..)
             | Command::Datagram(..)
             | Command::Close(_)
@@ -231,6 +236,8 @@ mod tests {
             Command::Move(_, to) => format!("move {to}"),
             Command::Open(..)
             | Command::OpenRelayed(..)
+            | Command::OpenStream(..)
+            | Command::Tap(..)
             | Command::Early(_)
             | Command::Dial(..)
             | Command::Music(..)

@@ -10,6 +10,8 @@ pub(crate) enum InputFrame {
     Payload([u8; Codec::FRAME_OCTETS]),
     /// Two parts of 10 ms, for Opus.
     Parts(Box<[Part; 2]>),
+    /// The linear audio of a stream, at the rate of its codec.
+    Samples(Box<PcmFrame>),
     Lost,
     /// Lost. The following Opus packet may contain a copy.
     LostBefore(Arc<[u8]>),

@@ -6,11 +6,13 @@ mod prefetch;
 mod receiving;
 mod relaying;
 mod reports;
+mod streaming;
 mod webrtc;
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::{Duration, Instant};
 
+use tandem_audio::PcmFrame;
 use tandem_rtp_proto::sdp::{AudioStream, Direction, OpusPreferences, PayloadTypes};
 use tandem_rtp_proto::{Codec, DialString, DtmfSender, Signalling, SourceLatch, rtcp};
 
@@ -28,11 +30,12 @@ use crate::reception::{InbandDtmf, Reception};
 use crate::relay::{RelayEnd, RelayedLeg};
 use crate::relay_link::RelayLink;
 use crate::security::Security;
-use crate::sender::{Destination, PacketTap, RtpSender};
+use crate::sender::{Destination, RtpSender};
 use crate::sent_audio::SentAudio;
 use crate::shared_port::Claim;
 use crate::sockets::LegSockets;
 use crate::stats::{LegStats, StatsDelta};
+use crate::stream::{StreamEnds, TapSide};
 use crate::track::TrackOutput;
 use crate::transcoder::Transcoder;
 
@@ -78,6 +81,8 @@ pub(crate) struct Leg {
     transcoder: Transcoder,
     /// The RTP and RTCP ports. `None` if the caller is connected to another node.
     sockets: Option<LegSockets>,
+    /// `None` unless the peer is a stream.
+    ends: Option<Box<StreamEnds>>,
     /// The connection to another node, if the leg is relayed.
     relay: Option<Box<RelayLink>>,
     /// Sends the peer's audio to WebRTC participants, if there are any.
@@ -168,6 +173,7 @@ impl Leg {
             place: Place::Alone,
             transcoder: Transcoder::new(stream.codec, stream.opus),
             sockets: Some(LegSockets::new(reservation)),
+            ends: None,
             relay: None,
             track: None,
             direct: None,
@@ -205,16 +211,23 @@ impl Leg {
 
     /// A leg whose caller is connected to another node. It sends and receives immediately.
     pub(crate) fn relayed(id: LegId, begin: RelayedLeg, now: Instant) -> Self {
-        let codec = begin.codec;
         let peer = begin.end.as_ref().map_or(NOWHERE, RelayEnd::peer);
+        let mut leg = Self::without_sockets(id, begin.codec, peer, now);
+        leg.cookie = begin.cookie;
+        leg.relay = Some(Box::new(RelayLink::new(begin.end, Some(begin.events), now)));
+        leg
+    }
+
+    fn without_sockets(id: LegId, codec: Codec, peer: SocketAddr, now: Instant) -> Self {
         let stream = AudioStream::plain(codec, peer);
         Self {
             id,
-            cookie: begin.cookie,
+            cookie: 0,
             place: Place::Alone,
             transcoder: Transcoder::new(codec, stream.opus),
             sockets: None,
-            relay: Some(Box::new(RelayLink::new(begin.end, Some(begin.events), now))),
+            ends: None,
+            relay: None,
             track: None,
             direct: None,
             lead: Lead::default(),
@@ -422,6 +435,16 @@ impl Leg {
         self.send_next(payload);
     }
 
+    /// Sends 20 ms of the room, at any rate.
+    pub(crate) fn send_audio(&mut self, audio: PcmFrame) {
+        // A stream may take linear audio, which a codec in between would only degrade.
+        if let Some(ends) = &mut self.ends {
+            return ends.write_samples(audio);
+        }
+        let payload = self.transcoder.encode_for_peer(audio);
+        self.send_frame(Some(&payload));
+    }
+
     /// Sends the next 20 ms, without skipping the frames that the peer is waiting for.
     fn send_next(&mut self, payload: Option<&[u8]>) {
         if std::mem::take(&mut self.has_prompted) {
@@ -436,6 +459,9 @@ impl Leg {
 
     /// Sends 20 ms to the peer or to its gateway, if the leg may send.
     fn transmit(&mut self, payload: Option<&[u8]>) {
+        if let Some(ends) = &mut self.ends {
+            return ends.write_payload(payload);
+        }
         let may_send = self.is_open && self.stream.direction.sends();
         match (&self.sockets, &mut self.relay) {
             (Some(_), _) if may_send => self.send(|sender, to| sender.send(to, payload)),
@@ -457,11 +483,7 @@ impl Leg {
                 .as_deref_mut()
                 .and_then(Security::srtp)
                 .map(|srtp| &mut srtp.protector),
-            tap: self
-                .forks
-                .sent
-                .as_deref_mut()
-                .map(|fork| fork as &mut dyn PacketTap),
+            tap: self.forks.side(TapSide::Sent),
         };
         packet(&mut self.sender, to);
         self.latch.count_sent(self.sender.packets - before);

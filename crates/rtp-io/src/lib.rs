@@ -42,6 +42,7 @@ mod shared_port;
 mod sockets;
 mod srtp_context;
 mod stats;
+mod stream;
 mod tick_clock;
 mod track;
 mod transcoder;
@@ -55,7 +56,7 @@ pub use dropped::{DropReason, Dropped};
 pub use event::{LegReport, MediaEvent, MediaEvents, PeerReport};
 pub use fork::ForkTarget;
 pub use id::{LegId, MixId};
-pub use media::{COMMAND_BOUND, Media, MediaOwner, TrackInput, start};
+pub use media::{COMMAND_BOUND, Media, MediaOwner, StreamLeg, TrackInput, start};
 pub use player::{Music, Toward};
 pub use ports::{NoPort, PortRange, Reservation};
 pub use relay::{
@@ -63,6 +64,7 @@ pub use relay::{
     RelaySession, RelaySide, SESSION_BOUND,
 };
 pub use relay_port::{Relay, RelayOwner};
+pub use stream::{FrameSink, FrameSource, StreamAudio, TapSide};
 pub use tandem_rtp_proto::Codec;
 pub use track::{MAX_PLAYOUT_DELAY, TrackPacket, TrackSink};
 pub use voice_sink::VoiceSink;

@@ -1,4 +1,5 @@
 mod shared_ports;
+mod stream_leg;
 mod track_input;
 
 use std::io;
@@ -13,6 +14,7 @@ use tandem_rtp_proto::sdp::{AudioStream, WebRtcParameters};
 use tandem_rtp_proto::{DialString, Signalling};
 
 use self::shared_ports::SharedPorts;
+pub use self::stream_leg::StreamLeg;
 pub use self::track_input::TrackInput;
 use crate::command::Command;
 use crate::config::{LegConfig, MediaConfig};

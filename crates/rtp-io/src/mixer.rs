@@ -53,6 +53,7 @@ impl Mixer {
     pub(crate) fn solo(&mut self, leg: &mut Leg, now: Instant) {
         if leg.place() == Place::Relayed {
             leg.relay_signal(now);
+            leg.relay_stream(now);
             leg.end_frame();
             return;
         }
@@ -134,9 +135,7 @@ impl Mixer {
         if self.mix.voices() == 0 || listener.is_deaf() {
             return listener.send_frame(None);
         }
-        let heard = self.mix.minus(None);
-        let payload = listener.transcoder_mut().encode_for_peer(heard);
-        listener.send_frame(Some(&payload));
+        listener.send_audio(self.mix.minus(None));
     }
 
     /// Frees the common encoders of a mix.
@@ -151,7 +150,7 @@ impl Mixer {
         {
             audience = self.audiences.entry(mix).or_default();
             for (leg, own) in legs.iter_mut().zip(&self.voices) {
-                if leg.hears_mix() && leg.unheard().is_none() {
+                if leg.hears_mix() && leg.unheard().is_none() && !leg.is_stream() {
                     audience.add(leg.transcoder_mut(), own.as_deref());
                 }
             }
@@ -169,10 +168,10 @@ impl Mixer {
                 leg.send_frame(None);
                 continue;
             }
-            let payload = audience
-                .payload_for(leg.transcoder_mut())
-                .unwrap_or_else(|| leg.transcoder_mut().encode_for_peer(self.mix.minus(own)));
-            leg.send_frame(Some(&payload));
+            match audience.payload_for(leg.transcoder_mut()) {
+                Some(payload) => leg.send_frame(Some(&payload)),
+                None => leg.send_audio(self.mix.minus(own)),
+            }
         }
     }
 }

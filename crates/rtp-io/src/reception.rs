@@ -50,7 +50,8 @@ impl InbandDtmf {
         let input = match input {
             InputFrame::Payload(payload) => self.decoder.decode(payload, &mut samples),
             InputFrame::Parts(parts) => self.decoder.assemble(parts, &mut samples),
-            InputFrame::Lost
+            InputFrame::Samples(_)
+            | InputFrame::Lost
             | InputFrame::LostBefore(_)
             | InputFrame::Noise(_)
             | InputFrame::Nothing => return,
@@ -154,7 +155,10 @@ impl Reception {
                     .fill(&mut samples[..self.codec.frame_samples()]);
                 InputFrame::Noise(samples)
             }
-            InputFrame::Payload(_) | InputFrame::Parts(_) | InputFrame::Noise(_) => {
+            InputFrame::Payload(_)
+            | InputFrame::Parts(_)
+            | InputFrame::Samples(_)
+            | InputFrame::Noise(_) => {
                 if silence.is_over {
                     self.silence = None;
                 }

@@ -381,7 +381,7 @@ fn ticks_of(ms: u16) -> usize {
 }
 
 /// 20 ms of silence, for packets of `ms` milliseconds.
-fn silence(codec: Codec, ms: u8) -> &'static [u8] {
+pub(crate) fn silence(codec: Codec, ms: u8) -> &'static [u8] {
     match codec {
         // A full-band CELT frame without energy (RFC 6716 §4.3), or two frames of half the length.
         Codec::Opus if ms.is_multiple_of(20) => &[0xf8, 0xff, 0xfe],

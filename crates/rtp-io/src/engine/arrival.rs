@@ -43,8 +43,8 @@ impl Engine {
         let Some(speaker) = &mut self.legs[index] else {
             return;
         };
-        if speaker.has_track() {
-            self.fed_tracks.push(index);
+        if speaker.has_sinks() {
+            self.fed_sinks.push(index);
         }
         if !speaker.is_direct() {
             return;
@@ -58,6 +58,9 @@ impl Engine {
             && speaker.place() == listener.place()
         {
             speaker.send_arrived(Some(listener), now);
+            if listener.has_sinks() {
+                self.fed_sinks.push(other);
+            }
             if speaker.has_waiting_frames() {
                 self.gaps.push(index);
             }
@@ -75,12 +78,12 @@ impl Engine {
         }
     }
 
-    /// Sends the collected packets, and wakes the readers of tracks.
+    /// Sends the collected packets, and wakes the readers of tracks, streams and taps.
     pub(super) fn flush(&mut self) {
         self.unsent.flush();
-        for index in self.fed_tracks.drain(..) {
-            if let Some(track) = self.legs[index].as_mut().and_then(|leg| leg.track_mut()) {
-                track.flush();
+        for index in self.fed_sinks.drain(..) {
+            if let Some(leg) = &mut self.legs[index] {
+                leg.flush_sinks();
             }
         }
     }

@@ -93,7 +93,17 @@ impl Leg {
         direct.rate = rate;
         direct.refill_frames = 0;
         direct.allowance.refill();
-        self.send_arrived(listener.as_deref_mut(), now);
+        match self.pull_frame() {
+            None => self.send_arrived(listener.as_deref_mut(), now),
+            // The pause is filled below.
+            Some(InputFrame::Nothing) => {}
+            Some(input) => {
+                let voice = self.decode_voice(&input, rate, now);
+                if let Some(listener) = &mut listener {
+                    listener.hear(self, &input, voice);
+                }
+            }
+        }
         if let Some(listener) = listener {
             listener.pass_frame();
             self.fill_pause(listener, rate, now);
@@ -113,7 +123,7 @@ impl Leg {
             // After a stall in a pause, the listener has already got silence in place of these frames.
             let is_surplus = self.is_quiet() && listener.lead.is_ahead();
             if !is_surplus {
-                listener.hear(self.id, voice);
+                listener.hear(self, &input, voice);
             }
         }
     }
@@ -165,7 +175,8 @@ impl Leg {
                 reception.fill_silence(InputFrame::Nothing)
             });
             self.count_frame(&input);
-            listener.hear(self.id, self.decode_voice(&input, rate, now));
+            let voice = self.decode_voice(&input, rate, now);
+            listener.hear(self, &input, voice);
             if let Some(direct) = &mut self.direct {
                 direct.filled = direct.filled.saturating_add(1);
             }
@@ -211,15 +222,24 @@ impl Leg {
         }
     }
 
-    /// Sends a frame of the speaker; `None` is silence.
-    fn hear(&mut self, speaker: LegId, voice: Option<PcmFrame>) {
+    /// Sends a frame of the speaker. `voice` is the decoded `input`; `None` is silence.
+    fn hear(&mut self, speaker: &Self, input: &InputFrame, voice: Option<PcmFrame>) {
         if !self.lead.admit(self.hears_own_audio()) {
             return;
         }
-        let is_unheard = self.unheard().is_some_and(|legs| legs.contains(&speaker));
-        let voice = voice.filter(|_| !self.is_deaf && !is_unheard);
-        let payload = voice.map(|voice| self.transcoder.encode_for_peer(voice));
-        self.send_frame(payload.as_deref());
+        let is_unheard = self
+            .unheard()
+            .is_some_and(|legs| legs.contains(&speaker.id));
+        let Some(voice) = voice.filter(|_| !self.is_deaf && !is_unheard) else {
+            return self.send_frame(None);
+        };
+        if let InputFrame::Payload(payload) = input
+            && speaker.passes_unchanged_to(self)
+        {
+            self.transcoder.record_sent(None);
+            return self.send_frame(Some(payload));
+        }
+        self.send_audio(voice);
     }
 
     /// Notes that 20 ms have passed, which need a frame unless a prompt or a key has filled them.

@@ -15,6 +15,10 @@ impl Leg {
     /// Whether the payloads of two legs can pass between them without decoding.
     pub(crate) fn can_forward_with(&self, other: &Self) -> bool {
         let codec = self.transcoder.codec();
+        // Forwarding waits in the jitter buffer, which would delay a stream's bot.
+        if self.is_stream() || other.is_stream() {
+            return false;
+        }
         // Each Opus peer negotiates its own parameters, and its losses are repaired here.
         codec == other.transcoder.codec()
             && codec != Codec::Opus
@@ -77,6 +81,9 @@ impl Leg {
 
     /// The peer's next 20 ms, for mixing.
     pub(crate) fn next_frame(&mut self, now: Instant) -> InputFrame {
+        if let Some(input) = self.pull_frame() {
+            return input;
+        }
         let reception = self.reception.as_mut();
         let input = reception.map_or(InputFrame::Nothing, |reception| {
             let input = reception.jitter.pop(now).into();
@@ -119,6 +126,7 @@ impl Leg {
             InputFrame::Nothing => self.send_frame(None),
             InputFrame::Payload(_)
             | InputFrame::Parts(_)
+            | InputFrame::Samples(_)
             | InputFrame::Lost
             | InputFrame::LostBefore(_)
             | InputFrame::Noise(_) => self.send_next(payload.map(|payload| &**payload)),
@@ -140,7 +148,7 @@ impl Leg {
     pub(super) fn count_frame(&mut self, input: &InputFrame) {
         match input {
             InputFrame::Lost | InputFrame::LostBefore(_) => self.stats.pending_concealed += 1,
-            InputFrame::Payload(_) | InputFrame::Parts(_) => {
+            InputFrame::Payload(_) | InputFrame::Parts(_) | InputFrame::Samples(_) => {
                 if let Some(inband_dtmf) = &mut self.inband_dtmf {
                     inband_dtmf.detect(input);
                 }

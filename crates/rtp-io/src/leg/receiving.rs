@@ -10,7 +10,7 @@ use super::{Leg, NOT_AGREED, Place, Received};
 use crate::dropped::DropReason;
 use crate::reception::Reception;
 use crate::relay;
-use crate::sender::PacketTap as _;
+use crate::stream::TapSide;
 
 /// The kind of a packet, by its payload type.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -178,8 +178,8 @@ impl Leg {
             }
             return Received::Audio;
         }
-        if let Some(fork) = &mut self.forks.received {
-            fork.push(self.stream.codec, packet, now);
+        if let Some(copies) = self.forks.side(TapSide::Received) {
+            copies.push(self.stream.codec, packet, now);
         }
         if reception.resume(header) {
             self.stats.pending_concealed = 0;

@@ -7,6 +7,7 @@ use super::{Leg, Place};
 use crate::reception::Reception;
 use crate::relay::{Frame, MediaFormat, RelayEnd, RelayedFrame};
 use crate::relay_link::RelayLink;
+use crate::stream::TapSide;
 use crate::{MediaEvents, relay};
 
 /// A longer time without a packet of the room is a gap in the caller's audio.
@@ -47,7 +48,10 @@ impl Leg {
 
     /// The receiver of this leg's events, if that is not the engine's.
     pub(crate) fn own_events(&self) -> Option<&Arc<dyn MediaEvents>> {
-        self.relay.as_ref()?.events.as_ref()
+        match &self.ends {
+            Some(ends) => Some(ends.events()),
+            None => self.relay.as_ref()?.events.as_ref(),
+        }
     }
 
     /// The codec and packet time that the caller accepts.
@@ -91,6 +95,9 @@ impl Leg {
             return;
         }
         let frame = &arrived.frame;
+        if self.ends.is_some() {
+            return self.forward_to_stream(frame, arrived.at);
+        }
         // Only the leg on the caller's gateway has sockets.
         if self.sockets.is_some() {
             let is_playable =
@@ -125,6 +132,9 @@ impl Leg {
         self.stats.lost_before += reception.count(&packet, arrived.at);
         if frame.kind == relay::Kind::Noise {
             return reception.receive_noise(packet.header, packet.payload);
+        }
+        if let Some(copies) = self.forks.side(TapSide::Received) {
+            copies.push(codec, &packet, arrived.at);
         }
         if reception.resume(packet.header) {
             self.stats.pending_concealed = 0;

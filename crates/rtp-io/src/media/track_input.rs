@@ -7,9 +7,10 @@ use std::time::Instant;
 use tandem_rtp_proto::Codec;
 
 use crate::command::Command;
+use crate::event::IgnoredEvents;
 use crate::relay::{Frame, Kind, MediaFormat, RelayedFrame, RelayedLeg};
 use crate::track::TrackPacket;
-use crate::{LegId, Media, MediaEvent, MediaEvents};
+use crate::{LegId, Media};
 
 /// A leg with the track of a WebRTC participant. In a mix it is heard, but hears nothing. Dropping it closes the leg.
 pub struct TrackInput {
@@ -64,7 +65,8 @@ impl Media {
             end: None,
             codec: Codec::Opus,
             cookie: 0,
-            events: Arc::new(Ignored),
+            // Signalling follows the WebRTC connection instead.
+            events: Arc::new(IgnoredEvents),
         };
         self.open_relayed(leg, Box::new(opened));
         let counters = self.counters();
@@ -75,11 +77,4 @@ impl Media {
             leg,
         }
     }
-}
-
-/// The events of a track's leg concern nobody: signalling follows the WebRTC connection.
-struct Ignored;
-
-impl MediaEvents for Ignored {
-    fn media_event(&self, _cookie: u64, _event: MediaEvent) {}
 }

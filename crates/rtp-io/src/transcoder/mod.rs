@@ -159,6 +159,7 @@ impl Transcoder {
                 let frame = decoded(self.decoder(self.rate()), input)?;
                 Some(self.encoded(&frame))
             }
+            InputFrame::Samples(frame) => Some(self.encoded(frame)),
             InputFrame::Nothing => None,
         }
     }
@@ -204,6 +205,9 @@ impl Transcoder {
     pub(crate) fn decode(&mut self, input: &InputFrame, mix_rate: u32) -> Option<PcmFrame> {
         if matches!(input, InputFrame::Nothing) {
             return self.room_signal();
+        }
+        if let InputFrame::Samples(frame) = input {
+            return Some(PcmFrame::clone(frame));
         }
         let mut frame = decoded(self.decoder(mix_rate), input)?;
         if matches!(input, InputFrame::Payload(_) | InputFrame::Parts(_)) {
@@ -409,6 +413,7 @@ fn decoded(decoder: &mut Decoder, input: &InputFrame) -> Option<PcmFrame> {
     Some(match input {
         InputFrame::Payload(payload) => PcmFrame::written_by(|to| decoder.decode(payload, to)),
         InputFrame::Parts(parts) => PcmFrame::written_by(|to| decoder.assemble(parts, to)),
+        InputFrame::Samples(frame) => PcmFrame::clone(frame),
         InputFrame::Noise(noise) => PcmFrame::from(&noise[..decoder.codec().frame_samples()]),
         InputFrame::Lost => PcmFrame::written_by(|to| decoder.conceal(to)),
         InputFrame::LostBefore(next) => PcmFrame::written_by(|to| decoder.recover(next, to)),
