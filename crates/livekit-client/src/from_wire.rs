@@ -80,6 +80,11 @@ pub(crate) fn agent_name(info: &wire::ParticipantInfo) -> Option<&str> {
     (info.kind() == Kind::Agent).then(|| name.map_or("", String::as_str))
 }
 
+/// Whether the participant is a stream of Tandem. LiveKit's own connectors carry people, and name their service.
+pub(crate) fn is_stream(info: &wire::ParticipantInfo) -> bool {
+    info.kind() == Kind::Connector && info.kind_details.is_empty()
+}
+
 pub(crate) fn dispatch(dispatch: wire::AgentDispatch) -> Option<ListedDispatch> {
     let jobs = dispatch.state.unwrap_or_default().jobs.into_iter();
     Some(ListedDispatch {
@@ -102,6 +107,7 @@ pub(crate) fn participant(info: wire::ParticipantInfo) -> Option<ParticipantInfo
         kind: match info.kind() {
             Kind::Sip => ParticipantKind::Sip,
             Kind::Agent => ParticipantKind::Agent,
+            Kind::Connector if is_stream(&info) => ParticipantKind::Stream,
             Kind::Standard | Kind::Ingress | Kind::Egress | Kind::Connector | Kind::Bridge => {
                 ParticipantKind::Standard
             }

@@ -24,6 +24,7 @@ struct Member {
     identity: String,
     version: u32,
     is_audible: bool,
+    is_stream: bool,
     has_encrypted_audio: bool,
     /// Whether its audio ends the wait of a caller. A phone that rings or waits itself does not.
     may_attend: bool,
@@ -84,6 +85,7 @@ impl Roster {
                 .or_else(|| self.members.get(sid)?.bridge.as_ref())
                 .cloned(),
             may_attend: info.kind() != Kind::Sip || (is_active && !has_wait_policy(&attributes)),
+            is_stream: from_wire::is_stream(info),
             identity: info.identity.clone(),
             version: info.version,
             is_audible: info.kind() == Kind::Sip
@@ -133,6 +135,12 @@ impl Roster {
         self.members
             .values()
             .any(|member| member.has_encrypted_audio)
+    }
+
+    /// The identities of the streams in the room.
+    pub(crate) fn streams(&self) -> impl Iterator<Item = &str> {
+        let streams = self.members.values().filter(|member| member.is_stream);
+        streams.map(|member| member.identity.as_str())
     }
 
     /// Whether a participant can talk to a caller with a [`WaitPolicy`].

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use prost::Message as _;
 use serde_json::{Value, json};
 use tandem_model::{AgentDispatch, Attributes, RoomConfig, RoomName};
-use tandem_rooms::{Departure, Join};
+use tandem_rooms::{Departure, Join, ParticipantKind};
 use tandem_wire::livekit::RoomEgress;
 use tandem_wire::livekit::{self as wire, DisconnectReason};
 use tandem_wire::livekit_rtc as rtc;
@@ -30,8 +30,13 @@ pub(crate) fn claims(
     permission: Option<&wire::ParticipantPermission>,
     rule: &RuleSettings,
 ) -> Value {
+    let kind = if join.kind == ParticipantKind::Stream {
+        "connector"
+    } else {
+        "sip"
+    };
     let mut claims = json!({
-        "kind": "sip",
+        "kind": kind,
         "sub": join.identity,
         "name": join.name,
         "metadata": join.metadata,

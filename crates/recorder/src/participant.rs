@@ -24,7 +24,7 @@ pub enum Layout {
     ParticipantLeft(ParticipantSid),
     /// Stereo: one participant on the left, silence on the right.
     OnlyLeft(ParticipantSid),
-    /// Stereo: participants of one kind on the left, all others on the right.
+    /// Stereo: participants of one kind on the left, all others on the right. Streams count as agents.
     KindLeft(ParticipantKind),
     /// Stereo: tracks take the left and the right channel in turn.
     Alternate,
@@ -52,6 +52,7 @@ impl Layout {
             Self::Participant(_) | Self::OnlyLeft(_) | Self::Track(_) => Neither,
             Self::ParticipantLeft(sid) if source.publisher == *sid => Left,
             Self::KindLeft(kind) if source.kind == *kind => Left,
+            Self::KindLeft(ParticipantKind::Agent) if source.kind.is_bot() => Left,
             Self::Alternate if source.number.is_multiple_of(2) => Left,
             Self::ParticipantLeft(_) | Self::KindLeft(_) | Self::Alternate => Right,
             Self::Routed(routes) => {

@@ -91,6 +91,10 @@ impl Participant {
         self.profile.kind == ParticipantKind::Egress
     }
 
+    pub(crate) fn is_stream(&self) -> bool {
+        self.profile.kind == ParticipantKind::Stream
+    }
+
     pub(crate) fn can_subscribe(&self) -> bool {
         self.profile.permissions.can_subscribe
     }
@@ -151,10 +155,13 @@ impl Participant {
         !self.profile.permissions.is_hidden && (is_phone || self.has_audio_track())
     }
 
-    /// The name of an agent that phones can hear; `None` for all other participants.
+    /// The name of an agent or a stream that phones can hear; `None` for all other participants.
     pub(crate) fn audible_agent(&self) -> Option<&str> {
-        if self.profile.kind != ParticipantKind::Agent || !self.is_audible() {
+        if !self.profile.kind.is_bot() || !self.is_audible() {
             return None;
+        }
+        if self.is_stream() {
+            return Some(&self.profile.name);
         }
         let name = self.profile.attributes.get("lk.agent_name");
         Some(name.map_or("", |name| name))

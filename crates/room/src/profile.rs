@@ -42,13 +42,27 @@ pub enum ParticipantKind {
     Agent,
     /// A recorder.
     Egress,
+    /// A bot behind a WebSocket. It has a leg like a phone, and serves callers like an agent. LiveKit's `CONNECTOR`.
+    Stream,
 }
 
 impl ParticipantKind {
     /// Whether the participant only serves others. It then neither keeps a room alive nor counts towards its maximum.
     #[must_use]
     pub fn is_dependent(self) -> bool {
-        matches!(self, Self::Agent | Self::Egress)
+        matches!(self, Self::Agent | Self::Egress | Self::Stream)
+    }
+
+    /// Whether the participant is a program that talks to callers.
+    #[must_use]
+    pub fn is_bot(self) -> bool {
+        matches!(self, Self::Agent | Self::Stream)
+    }
+
+    /// Whether the participant's audio is a leg of the media engine, for which the room publishes a track.
+    #[must_use]
+    pub fn has_leg(self) -> bool {
+        matches!(self, Self::Sip | Self::Stream)
     }
 }
 

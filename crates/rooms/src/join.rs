@@ -28,7 +28,7 @@ pub struct Join {
     /// Key-value pairs, such as `sip.callStatus`.
     pub attributes: Attributes,
     pub kind: ParticipantKind,
-    /// The leg with a caller's audio.
+    /// The leg with the audio of a caller or a stream.
     pub leg: Option<LegId>,
     /// Present if the participant is a WebRTC client, and not a caller.
     pub client: Option<Box<Client>>,

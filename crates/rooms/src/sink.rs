@@ -22,7 +22,7 @@ pub trait ParticipantSink: Send + Sync {
     /// Called for changes that only participants with signalling see, and for messages. Ignored by default.
     fn room_update(&self, _update: &RoomUpdate) {}
 
-    /// The agent with this name, which may be empty, publishes audio in the room of a caller. May be repeated. Ignored by
+    /// The agent or stream with this name, which may be empty, publishes audio in the room of a caller. May be repeated. Ignored by
     /// default.
     fn agent_joined(&self, _name: &str) {}
 

@@ -194,12 +194,11 @@ fn participant_kind(number: i32) -> Result<ParticipantKind, ApiError> {
         Ok(Kind::Sip) => return Ok(ParticipantKind::Sip),
         Ok(Kind::Agent) => return Ok(ParticipantKind::Agent),
         Ok(Kind::Egress) => return Ok(ParticipantKind::Egress),
-        Ok(other @ (Kind::Ingress | Kind::Connector | Kind::Bridge)) => {
-            other.as_str_name().to_owned()
-        }
+        Ok(Kind::Connector) => return Ok(ParticipantKind::Stream),
+        Ok(other @ (Kind::Ingress | Kind::Bridge)) => other.as_str_name().to_owned(),
         Err(_) => number.to_string(),
     };
-    let text = format!("no participant has the kind {name}: use STANDARD, SIP or AGENT");
+    let text = format!("no participant has the kind {name}: use STANDARD, SIP, AGENT or CONNECTOR");
     Err(refused("media.audio.routes.participant_kind", &text))
 }
 

@@ -37,7 +37,7 @@ impl RoomService {
                 .await;
         };
         let (info, handle) = self.participant_here(&name, &request.identity)?;
-        if !request.muted && info.kind != ParticipantKind::Sip {
+        if !request.muted && !info.kind.has_leg() {
             // The participant would not know that others hear it.
             let text = "twirp error unknown: remote unmute not enabled";
             return Err(ApiError::new(Code::FailedPrecondition, text));

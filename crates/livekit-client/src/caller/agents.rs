@@ -101,14 +101,18 @@ impl Agents {
                 Action::Replace(id, fault) => {
                     self.start(async move { api.replace(&id, &fault).await })
                 }
-                Action::Remove(identity) => self.start(async move {
-                    api.shared
-                        .server
-                        .remove_participant(&api.room, &identity)
-                        .await
-                }),
+                Action::Remove(identity) => self.remove(identity),
             }
         }
+    }
+
+    /// Removes an agent or a stream from the room.
+    pub(crate) fn remove(&mut self, identity: Box<str>) {
+        let api = self.api.clone();
+        self.start(async move {
+            let server = &api.shared.server;
+            server.remove_participant(&api.room, &identity).await
+        });
     }
 
     fn start(&mut self, request: impl Future<Output = Result<(), ServerError>> + Send + 'static) {

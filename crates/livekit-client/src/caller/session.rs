@@ -128,6 +128,11 @@ impl<'a> Session<'a> {
     }
 
     fn handle_change(&mut self, change: Option<Change>) -> Result<(), End> {
+        if matches!(change, Some(Change::Agents(..))) {
+            for identity in self.roster.streams() {
+                self.agents.remove(identity.into());
+            }
+        }
         self.caller.apply(change)?;
         self.send_attributes();
         self.subscribe();
@@ -215,7 +220,8 @@ impl<'a> Session<'a> {
         let had_other_party = self.has_other_party();
         let has_lost_agent = infos
             .iter()
-            .any(|info| info.state() == State::Disconnected && info.kind() == Kind::Agent);
+            .filter(|info| info.state() == State::Disconnected)
+            .any(|info| info.kind() == Kind::Agent || from_wire::is_stream(info));
         for info in infos {
             let Ok(sid) = ParticipantSid::try_new(&info.sid) else {
                 continue;
@@ -236,6 +242,8 @@ impl<'a> Session<'a> {
                     if !info.tracks.is_empty() {
                         self.caller.report_agent(name);
                     }
+                } else if from_wire::is_stream(&info) && !info.tracks.is_empty() {
+                    self.caller.report_agent(&info.name);
                 }
             }
         }

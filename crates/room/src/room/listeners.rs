@@ -6,9 +6,9 @@
 use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, ParticipantSid};
 
 use super::Room;
+use crate::Notification;
 use crate::participant::Participant;
 use crate::track::Track;
-use crate::{Notification, ParticipantKind};
 
 impl Room {
     /// Notifies participants that had nothing to hear so far, if the changed one is audible.
@@ -132,10 +132,10 @@ impl Room {
         }
     }
 
-    /// Lets callers wait again if their agent has left, because another worker may take over. A person who leaves has no
-    /// such successor.
+    /// Lets callers wait again if their agent or stream has left, because another may take over. A person who leaves has
+    /// no such successor.
     pub(super) fn resume_waits(&mut self, left: &Participant) {
-        if left.profile().kind == ParticipantKind::Agent && !self.has_attendant() {
+        if left.profile().kind.is_bot() && !self.has_attendant() {
             self.set_attended(false);
         }
     }

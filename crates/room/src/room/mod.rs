@@ -140,7 +140,7 @@ impl Room {
         let replaced = self
             .position_by_identity(&profile.identity)
             .filter(|_| !self.is_echo());
-        // Agents and recorders are dependent: they neither keep the room open nor count towards its maximum.
+        // Agents, streams and recorders are dependent: they neither keep the room open nor count towards its maximum.
         let is_dependent = profile.kind.is_dependent();
         let people = self.participants.iter().enumerate();
         // The participant that is replaced does not count, so a client can join a full room again.
@@ -592,7 +592,8 @@ impl Room {
     }
 
     /// Withdraws all requests for agents, except for `agent_name`. If that agent is new, it is requested with `id`, and
-    /// with the metadata and attributes of the room's first agent.
+    /// with the metadata and attributes of the room's first agent. Streams are removed, because they have no dispatch
+    /// whose end would stop them.
     pub fn replace_agents(
         &mut self,
         agent_name: Option<&str>,
@@ -601,6 +602,9 @@ impl Room {
     ) {
         self.revision += 1;
         self.dispatches.replace_agents(agent_name, id, created_at);
+        while let Some(index) = self.participants.iter().position(Participant::is_stream) {
+            self.remove_at(index, RemovalReason::ParticipantRemoved);
+        }
     }
 
     /// Whether a dispatch names its agent, or has a job. A job may come from another node before any worker is here.

@@ -200,12 +200,11 @@ impl Room {
         let arrives = |one: &ParticipantInfo| {
             self.arrivals.expects(&one.sid) || self.arrivals.is_connecting(&one.sid)
         };
-        let is_phone = |one: &ParticipantInfo| one.kind == ParticipantKind::Sip;
         match change {
             Lifecycle::Started => self.is_adopted,
             Lifecycle::Joined(one) => arrives(one),
-            Lifecycle::Published(one, _) => is_phone(one) && arrives(one),
-            Lifecycle::Unpublished(one, _) => is_phone(one) && self.is_handed_over,
+            Lifecycle::Published(one, _) => one.kind.has_leg() && arrives(one),
+            Lifecycle::Unpublished(one, _) => one.kind.has_leg() && self.is_handed_over,
             Lifecycle::Left(one, _) => one.kind != ParticipantKind::Egress && self.is_handed_over,
             Lifecycle::Aborted(..) => false,
             Lifecycle::Finished(_) => self.is_handed_over,
@@ -215,7 +214,7 @@ impl Room {
 
 /// The tracks that keep their ids in a move. Clients publish theirs anew.
 fn lasting_tracks(participant: &ParticipantInfo) -> &[TrackInfo] {
-    if participant.kind == ParticipantKind::Sip {
+    if participant.kind.has_leg() {
         &participant.tracks
     } else {
         &[]

@@ -4,6 +4,7 @@ mod lifecycle;
 mod listeners;
 mod model;
 mod moves;
+mod streams;
 mod support;
 
 use std::time::Duration;

@@ -353,6 +353,7 @@ pub(crate) fn participant(facts: wire::ParticipantFacts) -> Result<ParticipantIn
             3 => ParticipantKind::Sip,
             4 => ParticipantKind::Agent,
             2 => ParticipantKind::Egress,
+            7 => ParticipantKind::Stream,
             _ => ParticipantKind::Standard,
         },
         joined_at: Timestamp {

@@ -37,8 +37,8 @@ use tokio::sync::{Notify, watch};
 use crate::entry_node::SharedNodes;
 use crate::instance::Instance;
 use crate::{
-    Checkpoint, EntryNode, Join, JoinError, Joined, ParticipantHandle, ParticipantKind,
-    ParticipantSink, Replaces, Rooms, Sharing,
+    Checkpoint, EntryNode, Join, JoinError, Joined, ParticipantHandle, ParticipantSink, Replaces,
+    Rooms, Sharing,
 };
 
 pub use backend::{Backend, BackendError};
@@ -265,7 +265,7 @@ impl Cluster {
         local.is_none_or(|local| local.decides_alone(&self.rooms, room))
     }
 
-    /// Joins a caller, whose leg is on this node, to a room. Never blocks.
+    /// Joins a caller or a stream, whose leg is on this node, to a room. Never blocks.
     ///
     /// If the room has a relayed participant with the same identity and `sip.callID`, the caller continues as that
     /// participant, and the others notice nothing.
@@ -295,7 +295,7 @@ impl Cluster {
         Entering::Later(JoinTask::spawn(local, &self.rooms, join, audio, start))
     }
 
-    /// Joins a caller to its room again after [`ParticipantSink::room_moved`]. Never blocks. `None` on a single node,
+    /// Joins a caller or a stream to its room again after [`ParticipantSink::room_moved`]. Never blocks. `None` on a single node,
     /// whose rooms never move.
     pub fn reenter(
         &self,
@@ -320,7 +320,7 @@ impl Cluster {
             name: former.name,
             metadata: former.metadata,
             attributes: former.attributes,
-            kind: ParticipantKind::Sip,
+            kind: former.kind,
             leg: Some(leg),
             client: None,
             room_config: None,

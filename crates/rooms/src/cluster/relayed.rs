@@ -65,7 +65,11 @@ impl Entry {
             name: request.name.into(),
             metadata: request.metadata.into(),
             attributes: from_wire::attributes(request.attributes),
-            kind: ParticipantKind::Sip,
+            kind: if request.is_stream {
+                ParticipantKind::Stream
+            } else {
+                ParticipantKind::Sip
+            },
             leg: None,
             client: None,
             room_config: request
@@ -177,7 +181,9 @@ impl RelayedParticipant {
         if entry.request.suppresses_noise {
             local.media.suppress_noise(leg);
         }
-        let call = join.attributes.get(CALL_ID).cloned();
+        // A stream ends with its node, and must not take the place of its call in `resumable`.
+        let call = join.attributes.get(CALL_ID);
+        let call = call.filter(|_| join.kind == ParticipantKind::Sip).cloned();
         let (entries, resumes) = mpsc::channel(RESUME_BOUND);
         let target = ResumeTarget {
             room: join.room.clone(),

@@ -83,6 +83,7 @@ pub(crate) fn enter(join: &Join, from: u64) -> wire::EnterRequest {
         residency: join.residency.names(),
         former_room: join.former_room.as_deref().map(saved_room),
         follows_move: false,
+        is_stream: join.kind == ParticipantKind::Stream,
     }
 }
 
@@ -278,6 +279,7 @@ pub(crate) fn participant(info: &ParticipantInfo) -> wire::ParticipantFacts {
             ParticipantKind::Sip => 3,
             ParticipantKind::Agent => 4,
             ParticipantKind::Egress => 2,
+            ParticipantKind::Stream => 7,
         },
         joined_unix_nanos: info.joined_at.unix_nanos,
         version: info.version,

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_model::{RoomName, Timestamp};
-use tandem_room::{ParticipantInfo, ParticipantKind, SavedRoom};
+use tandem_room::{ParticipantInfo, SavedRoom};
 use tokio::sync::watch;
 use tokio::time::timeout;
 
@@ -27,7 +27,7 @@ pub(crate) struct MovingRoom {
     pub(crate) recordings: SavedRecordings,
 }
 
-/// Counts the callers that have yet to ask for their place in an adopted room.
+/// Counts the callers and streams that have yet to ask for their place in an adopted room.
 ///
 /// All of them are admitted at once. Otherwise a near caller would wait in the new room for two more trips to a far
 /// one, while that still talks in the old room.
@@ -103,9 +103,7 @@ impl HostedRoom {
     /// Makes a new room, which has no observer yet, the continuation of `moving`.
     pub(crate) fn adopt(&mut self, moving: MovingRoom) {
         let participants = moving.participants;
-        let callers = participants
-            .iter()
-            .filter(|one| one.kind == ParticipantKind::Sip);
+        let callers = participants.iter().filter(|one| one.kind.has_leg());
         self.gathering = Some(Gathering(watch::Sender::new(callers.count())));
         self.recordings = Recordings::adopt(moving.recordings, &participants);
         self.residency = moving.saved.residency.clone();

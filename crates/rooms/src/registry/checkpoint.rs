@@ -58,7 +58,7 @@ impl Rooms {
         });
     }
 
-    /// Ends a room in favour of its instance on another node. Callers and clients move there, and so do the agents that
+    /// Ends a room in favour of its instance on another node. Callers, streams and clients move there, and so do the agents that
     /// this instance has inherited. The other instance has its own recorders, and no place for other agents.
     pub(crate) fn evacuate(&self, name: &RoomName) {
         let mut shard = self.shard(name);
@@ -73,6 +73,7 @@ impl Rooms {
         let followers = room.take_followers(|participant| {
             let mut agents = inherited.iter().filter_map(|job| job.assignment.as_ref());
             !participant.kind.is_dependent()
+                || participant.kind.has_leg()
                 || agents.any(|one| one.identity == participant.identity)
         });
         tracing::debug!(room = %room.state().sid(), participants = followers.len(), "a room yields to another instance");

@@ -3,6 +3,7 @@
 mod locality;
 mod messages;
 mod moves;
+mod streams;
 mod support;
 
 use std::sync::{Arc, Barrier};

@@ -297,6 +297,16 @@ impl ToneParticipant {
         });
         self
     }
+
+    /// Talks until the room returns the participant's tone.
+    pub(crate) fn hear_own_tone(&mut self, hertz: f32) {
+        wait_until("the tone returns", || {
+            self.rtp.listen();
+            self.rtp.clear_heard();
+            talk(&mut [self], TALK_TIME);
+            self.rtp.louder(hertz, 1700.0) > 20.0
+        });
+    }
 }
 
 impl Drop for ToneParticipant {

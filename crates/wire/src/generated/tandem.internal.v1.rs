@@ -4143,6 +4143,9 @@ pub struct EnterRequest {
     /// Whether the caller follows a planned move. The answer then waits for the room's other callers.
     #[prost(bool, tag = "46")]
     pub follows_move: bool,
+    /// Whether the participant is a stream, and not a caller.
+    #[prost(bool, tag = "47")]
+    pub is_stream: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct LeaveRequest {

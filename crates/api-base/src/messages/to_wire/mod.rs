@@ -303,6 +303,7 @@ pub fn participant(info: &ParticipantInfo) -> wire::ParticipantInfo {
         ParticipantKind::Sip => Kind::Sip,
         ParticipantKind::Agent => Kind::Agent,
         ParticipantKind::Egress => Kind::Egress,
+        ParticipantKind::Stream => Kind::Connector,
     };
     wire::ParticipantInfo {
         sid: info.sid.to_string(),
