@@ -10,6 +10,7 @@
 
 mod auth;
 mod call;
+mod callbacks;
 mod command;
 mod config;
 mod edge;
@@ -38,6 +39,7 @@ mod test_phone;
 mod toll;
 mod trunks;
 
+pub use callbacks::{CallbackError, Callbacks, CallbacksOwner, PendingCallback};
 pub use command::orders::{CallOrder, Referred, TransferOrder};
 pub use command::{FailoverOrder, GatewayCommand, TrunkPlan};
 pub use config::{

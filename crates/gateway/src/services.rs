@@ -14,6 +14,7 @@ use tandem_rtp_io::Media;
 use tandem_sip_proto::{Flow, Message, RefusedNetworks};
 use tandem_sip_trace::Capture;
 
+use crate::callbacks::Callbacks;
 use crate::record::{repair, steps};
 use crate::sip::dialog_tags::DialogTags;
 
@@ -28,6 +29,8 @@ pub struct Services {
     pub rooms: Rooms,
     /// Media.
     pub media: Media,
+    /// Requests to the servers of applications.
+    pub callbacks: Callbacks,
     /// Traces of calls.
     pub capture: Capture,
     /// Networks that a peer cannot make this node send to.

@@ -7,10 +7,12 @@ use std::time::{Duration, Instant};
 use tandem_control_plane::{Config, ControlPlane, ControlPlaneOwner, Vault};
 use tandem_coordination::{Coordination, CoordinationOwner};
 use tandem_gateway::{
-    AnswerPolicy, Gateway, GatewayCommand, GatewayConfig, MediaEventForwarder, Services,
+    AnswerPolicy, Callbacks, Gateway, GatewayCommand, GatewayConfig, MediaEventForwarder, Services,
 };
+use tandem_http_client::Networks;
 use tandem_model::{
     DispatchRuleSpec, MediaEncryption, RoomName, RoomOptions, RuleAttributes, RuleKind, RuleScope,
+    SigningKeys,
 };
 use tandem_provisioning::{Actor, Command};
 use tandem_rooms::{Cluster, PlainDial, RoomDefaults, RoomNode, RoomNodeState, Rooms};
@@ -67,7 +69,13 @@ impl Node {
             tokio::spawn(async move { reporting.keep_reporting().await });
             (cluster, peers)
         });
+        let http = tandem_webhooks::http_client(Networks::public_and(Vec::new()), None);
+        let http = http.expect("the public authorities");
+        // The tasks end with the runtime.
+        let (callbacks, _) =
+            runtime.block_on(async { Callbacks::start(http, SigningKeys::default()) });
         let services = Services {
+            callbacks,
             capture: tandem_sip_trace::Capture::new(tandem_sip_trace::Bounds::default()),
             plane: coordination.plane().clone(),
             coordination: coordination.clone(),

@@ -19,7 +19,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail};
 use tandem_api::Running;
-use tandem_gateway::Services;
+use tandem_gateway::{Callbacks, CallbacksOwner, Services};
 use tandem_node::certificates::{Reloader, reload, sip_tls};
 use tandem_node::config::{Config, Threads, sections};
 use tandem_rooms::RoomMover;
@@ -97,6 +97,7 @@ async fn serve(config: &Config, mode: Mode) -> Result<()> {
 struct Node {
     api: Running,
     signalling: Signalling,
+    callbacks: CallbacksOwner,
     /// SIP certificates; `None` without TLS.
     tls: Option<Tls>,
     capture: SipCapture,
@@ -149,6 +150,10 @@ impl Node {
         // The leader reaches this node through the server for other nodes, so that must run first.
         state.wait_for_recovery().await;
 
+        let (callbacks, callbacks_owner) = Callbacks::start(
+            config.webhooks.http_client().context("webhooks.ca")?,
+            config.webhooks.signing_keys(&config.api),
+        );
         // With port 0 in the configuration, the ports of the API are known only now.
         let api_ports = [api.http, api.grpc].map(OwnPort::not_sip);
         let services = Services {
@@ -156,6 +161,7 @@ impl Node {
             coordination: coordination.clone(),
             rooms: rooms.here().clone(),
             media: media.handle().clone(),
+            callbacks,
             capture: capture.handle().clone(),
             refused: refused_networks(config).with_own_ports(api_ports),
         };
@@ -195,6 +201,7 @@ impl Node {
         Ok(Self {
             api,
             signalling,
+            callbacks: callbacks_owner,
             tls,
             capture,
             media,
@@ -299,6 +306,7 @@ impl Node {
         tracing::debug!("stopping the servers");
         self.periodic_tasks.abort();
         self.api.shutdown(SHUTDOWN_TIMEOUT).await;
+        self.callbacks.shutdown(SHUTDOWN_TIMEOUT).await;
         if let Some(peers) = self.peers {
             peers.shutdown().await;
         }

@@ -7,7 +7,7 @@ use rustls::crypto::ring;
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::{ClientConfig, RootCertStore};
-use tandem_http_client::Networks;
+use tandem_http_client::{HttpClient, Networks};
 
 /// Settings of webhook deliveries.
 #[derive(Clone)]
@@ -78,25 +78,38 @@ impl WebhooksConfig {
     /// # Errors
     /// [`CaError`].
     pub fn new(journal: PathBuf, networks: Networks, ca: Option<&Path>) -> Result<Self, CaError> {
-        let roots = match ca {
-            Some(path) => authorities(path)?,
-            None => RootCertStore {
-                roots: webpki_roots::TLS_SERVER_ROOTS.to_vec(),
-            },
-        };
-        let provider = Arc::new(ring::default_provider());
-        let tls = ClientConfig::builder_with_provider(provider)
-            .with_safe_default_protocol_versions()
-            .expect("ring knows TLS 1.2 and 1.3")
-            .with_root_certificates(roots)
-            .with_no_client_auth();
         Ok(Self {
             networks,
             journal,
             retries: RetryPolicy::default(),
-            tls: Arc::new(tls),
+            tls: tls(ca)?,
         })
     }
+}
+
+/// A client with the rules of webhooks, for other requests to the servers of applications. The arguments are those of
+/// [`WebhooksConfig::new`].
+///
+/// # Errors
+/// [`CaError`].
+pub fn http_client(networks: Networks, ca: Option<&Path>) -> Result<HttpClient, CaError> {
+    Ok(HttpClient::new(networks, tls(ca)?))
+}
+
+fn tls(ca: Option<&Path>) -> Result<Arc<ClientConfig>, CaError> {
+    let roots = match ca {
+        Some(path) => authorities(path)?,
+        None => RootCertStore {
+            roots: webpki_roots::TLS_SERVER_ROOTS.to_vec(),
+        },
+    };
+    let provider = Arc::new(ring::default_provider());
+    let tls = ClientConfig::builder_with_provider(provider)
+        .with_safe_default_protocol_versions()
+        .expect("ring knows TLS 1.2 and 1.3")
+        .with_root_certificates(roots)
+        .with_no_client_auth();
+    Ok(Arc::new(tls))
 }
 
 fn authorities(path: &Path) -> Result<RootCertStore, CaError> {

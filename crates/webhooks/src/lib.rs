@@ -27,7 +27,7 @@ mod webhooks;
 mod writer;
 
 pub use backlog::{Backlog, Waiting};
-pub use config::{CaError, RetryPolicy, WebhooksConfig};
+pub use config::{CaError, RetryPolicy, WebhooksConfig, http_client};
 pub use delivery::{Delivery, DeliveryState, DeliveryStatus};
 pub use held::{HeldCopies, Lease, Orphans, StoreError};
 pub use mirror::{CopyBatch, Mirror};

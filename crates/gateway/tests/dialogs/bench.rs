@@ -11,12 +11,13 @@ use tandem_control_plane::{Config, ControlPlane, ControlPlaneOwner, Vault};
 use tandem_coordination::failover::MovableCalls as _;
 use tandem_coordination::{Coordination, CoordinationOwner};
 use tandem_gateway::{
-    AnswerPolicy, EdgeConfig, Gateway, GatewayCommand, GatewayConfig, MediaEventForwarder, Mover,
-    Originator, Services,
+    AnswerPolicy, Callbacks, EdgeConfig, Gateway, GatewayCommand, GatewayConfig,
+    MediaEventForwarder, Mover, Originator, Services,
 };
+use tandem_http_client::Networks;
 use tandem_model::{
     AllowedAddress, Auth, CallId, DispatchRuleSpec, InboundTrunkSpec, MediaEncryption, Pin,
-    RoomName, RoomOptions, RuleAttributes, RuleKind, RuleScope,
+    RoomName, RoomOptions, RuleAttributes, RuleKind, RuleScope, SigningKeys,
 };
 use tandem_provisioning::{Actor, Command, Envelope};
 use tandem_rooms::{Cluster, ParticipantInfo, RoomDefaults, Rooms};
@@ -147,7 +148,13 @@ impl Bench {
         let post = Arc::new(MediaEventForwarder::default());
         let (media, media_owner) = start_media(config, post.clone()).expect("the engine starts");
         let rooms = Rooms::new(Arc::new(media.clone()), RoomDefaults::default());
+        let http = tandem_webhooks::http_client(Networks::public_and(Vec::new()), None);
+        let http = http.expect("the public authorities");
+        // The tasks end with the runtime.
+        let (callbacks, _) =
+            runtime.block_on(async { Callbacks::start(http, SigningKeys::default()) });
         let services = Services {
+            callbacks,
             plane: plane.clone(),
             coordination: coordination.clone(),
             rooms: rooms.clone(),

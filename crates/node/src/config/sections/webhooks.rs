@@ -7,8 +7,8 @@ use std::time::Duration;
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use tandem_api::LiveKitWebhooks;
-use tandem_http_client::Networks;
-use tandem_model::WebhookUrl;
+use tandem_http_client::{HttpClient, Networks};
+use tandem_model::{SigningKeys, WebhookUrl};
 use tandem_webhooks::{CaError, RetryPolicy, WebhooksConfig};
 
 use super::api::Api;
@@ -23,7 +23,8 @@ pub struct Webhooks {
     /// Endpoints that receive the events of this node in LiveKit's form. They may be in any network.
     #[serde(deserialize_with = "distinct")]
     pub urls: Vec<ReceiverUrl>,
-    /// The key of `[api.keys]` that signs the requests to `urls`; needed if there are several.
+    /// The key of `[api.keys]` that signs the requests to `urls`; needed if there are several. It also signs callbacks
+    /// and media streams, for which the first key by name is the default.
     #[schemars(length(min = 1))]
     pub api_key: Option<String>,
     /// The events that `urls` receive; all if empty.
@@ -41,8 +42,9 @@ pub struct Webhooks {
     /// Authority that signs the certificates of the endpoints, in PEM; by default the authorities of the web.
     #[schemars(length(min = 1))]
     pub ca: Option<PathBuf>,
-    /// Networks besides the public ones that URLs of API clients may lead to: webhooks of VideoSDK's API, and buckets in requests,
-    /// tokens and rules. Anyone who may set such a URL can reach these networks through this node.
+    /// Networks besides the public ones that URLs of API clients may lead to: webhooks of VideoSDK's API, callbacks, media
+    /// streams, and buckets in requests, tokens and rules. Anyone who may set such a URL can reach these networks through
+    /// this node.
     #[serde(deserialize_with = "distinct")]
     pub allowed_networks: Vec<Network>,
 }
@@ -73,6 +75,22 @@ impl Webhooks {
         config.retries.attempts = self.attempts;
         config.retries.timeout = self.timeout;
         Ok(config)
+    }
+
+    /// Returns a client for callbacks and media streams, which follow the rules of webhooks.
+    ///
+    /// # Errors
+    /// [`CaError`] if the file `webhooks.ca` is unusable.
+    pub fn http_client(&self) -> Result<HttpClient, CaError> {
+        tandem_webhooks::http_client(self.networks(), self.ca.as_deref())
+    }
+
+    /// Returns the keys that sign callbacks and the requests of media streams.
+    #[must_use]
+    pub fn signing_keys(&self, api: &Api) -> SigningKeys {
+        let keys = api.keys.iter();
+        let secrets = keys.map(|(name, secret)| (name.clone(), secret.reveal().to_owned()));
+        SigningKeys::new(secrets, self.api_key.as_deref())
     }
 
     /// Returns the networks that URLs of API clients may lead to.

@@ -1,0 +1,169 @@
+//! HTTP requests that calls send to the servers of applications, without blocking their SIP thread.
+
+mod places;
+
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+use bytes::Bytes;
+use http::header::{HeaderValue, USER_AGENT};
+use http::{Request, Response};
+use tandem_http_client::{ChosenBy, HttpClient, RequestError};
+use tandem_model::SigningKeys;
+use tokio::runtime::Handle;
+use tokio::task::{AbortHandle, JoinHandle, JoinSet};
+
+use self::places::Places;
+
+/// How often unused connections and finished tasks are removed.
+const SWEEP_INTERVAL: Duration = Duration::from_secs(5);
+
+/// Sends requests to URLs that API clients have chosen, under the network rules of webhooks. No request is repeated.
+#[derive(Clone)]
+pub struct Callbacks(Arc<Inner>);
+
+struct Inner {
+    http: Arc<HttpClient>,
+    keys: SigningKeys,
+    places: Places,
+    runtime: Handle,
+    tasks: Mutex<JoinSet<()>>,
+}
+
+/// Owns the tasks of [`Callbacks`].
+pub struct CallbacksOwner {
+    callbacks: Callbacks,
+    sweeper: JoinHandle<()>,
+}
+
+/// A request that is under way. Dropping it aborts the request.
+#[must_use = "dropping it aborts the request"]
+pub struct PendingCallback(Option<AbortHandle>);
+
+/// Why a request has no response. The texts contain nothing of the URL or the response, so records may have them.
+#[derive(Debug, thiserror::Error)]
+pub enum CallbackError {
+    /// The request was not sent, because 2,048 requests to its server, or 8,192 in all, are under way.
+    #[error("too many requests are under way")]
+    Busy,
+    /// The response was not complete within this time.
+    #[error("the server has not responded within {0:?}")]
+    Late(Duration),
+    /// The server is forbidden or away, or its response is broken or too long.
+    #[error("the server has failed: {0}")]
+    Request(#[from] RequestError),
+}
+
+impl Callbacks {
+    /// Starts on the current runtime.
+    ///
+    /// # Panics
+    /// Outside a tokio runtime.
+    #[must_use]
+    pub fn start(http: HttpClient, keys: SigningKeys) -> (Self, CallbacksOwner) {
+        let callbacks = Self(Arc::new(Inner {
+            http: Arc::new(http),
+            keys,
+            places: Places::default(),
+            runtime: Handle::current(),
+            tasks: Mutex::default(),
+        }));
+        let owner = CallbacksOwner {
+            callbacks: callbacks.clone(),
+            sweeper: tokio::spawn(callbacks.clone().sweep()),
+        };
+        (callbacks, owner)
+    }
+
+    /// The keys that sign requests.
+    #[must_use]
+    pub fn keys(&self) -> &SigningKeys {
+        &self.0.keys
+    }
+
+    /// Sends a request with an absolute URL. Never blocks, and works on any thread.
+    ///
+    /// `timeout` runs from the DNS look-up to the end of the response. A response with 2xx has its body, of at most
+    /// `max_body` octets; any other has only its status.
+    ///
+    /// `on_done` must not block. It runs on the runtime, except for [`CallbackError::Busy`], for which it runs before
+    /// this function returns. It may still run just after the request was aborted.
+    pub fn send(
+        &self,
+        mut request: Request<Bytes>,
+        timeout: Duration,
+        max_body: usize,
+        on_done: impl FnOnce(Result<Response<Bytes>, CallbackError>) + Send + 'static,
+    ) -> PendingCallback {
+        let Some(place) = self.0.places.take(request.uri()) else {
+            on_done(Err(CallbackError::Busy));
+            return PendingCallback(None);
+        };
+        let agent = HeaderValue::from_static(concat!("tandem/", env!("CARGO_PKG_VERSION")));
+        request.headers_mut().entry(USER_AGENT).or_insert(agent);
+        let http = Arc::clone(&self.0.http);
+        let task = async move {
+            let response = fetch(&http, request, timeout, max_body).await;
+            drop(place);
+            on_done(response);
+        };
+        PendingCallback(Some(self.tasks().spawn_on(task, &self.0.runtime)))
+    }
+
+    async fn sweep(self) {
+        let mut ticks = tokio::time::interval(SWEEP_INTERVAL);
+        loop {
+            ticks.tick().await;
+            self.0.http.close_idle(Instant::now());
+            drop(self.tasks());
+        }
+    }
+
+    /// The tasks, without those that have finished.
+    fn tasks(&self) -> MutexGuard<'_, JoinSet<()>> {
+        let mut tasks = self.0.tasks.lock().unwrap_or_else(PoisonError::into_inner);
+        while tasks.try_join_next().is_some() {}
+        tasks
+    }
+}
+
+async fn fetch(
+    http: &HttpClient,
+    request: Request<Bytes>,
+    timeout: Duration,
+    max_body: usize,
+) -> Result<Response<Bytes>, CallbackError> {
+    let response = http.fetch(request, ChosenBy::ApiClient, max_body);
+    match tokio::time::timeout(timeout, response).await {
+        Ok(response) => Ok(response?),
+        Err(_) => Err(CallbackError::Late(timeout)),
+    }
+}
+
+impl CallbacksOwner {
+    /// Lets the requests that are under way finish for at most `grace`, and aborts the rest.
+    pub async fn shutdown(self, grace: Duration) {
+        self.sweeper.abort();
+        let mut tasks = std::mem::take(&mut *self.callbacks.tasks());
+        let finished = async { while tasks.join_next().await.is_some() {} };
+        if tokio::time::timeout(grace, finished).await.is_err() {
+            tracing::debug!(requests = tasks.len(), "the last callbacks are aborted");
+            tasks.shutdown().await;
+        }
+    }
+}
+
+impl PendingCallback {
+    /// Lets the request finish on its own.
+    pub fn detach(mut self) {
+        self.0 = None;
+    }
+}
+
+impl Drop for PendingCallback {
+    fn drop(&mut self) {
+        if let Some(task) = &self.0 {
+            task.abort();
+        }
+    }
+}
