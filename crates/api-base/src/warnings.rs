@@ -76,6 +76,12 @@ impl RuleWarnings {
         if let Some(Fallback::Agent(name)) = policy.and_then(|policy| policy.fallback.as_ref()) {
             agents.push((name, ""));
         }
+        let routing = rule.spec.attributes.routing_policy();
+        for agent in routing.iter().flat_map(|routing| &routing.agents) {
+            if agent.weight > 0 && agents.iter().all(|(name, _)| *name != &*agent.name) {
+                agents.push((&agent.name, ""));
+            }
+        }
         match &self.workers {
             Some(workers) => {
                 agents.retain(|(name, deployment)| !workers.has_worker(name, deployment))

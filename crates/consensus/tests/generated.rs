@@ -30,7 +30,13 @@ fn generated_code_is_current() {
 }
 
 /// Settings in attributes, as beginnings of `name=value`. Earlier releases would store and ignore them.
-const ATTRIBUTE_SETTINGS: [&str; 2] = ["tandem.ring.", "tandem.wait.fallback=account:"];
+const ATTRIBUTE_SETTINGS: [&str; 5] = [
+    "tandem.ring.",
+    "tandem.wait.fallback=account:",
+    "tandem.route.",
+    "tandem.stream.",
+    "tandem.voice.",
+];
 
 /// The ledger decides which changes must wait for an upgrade: see `src/schema`.
 #[test]

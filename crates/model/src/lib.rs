@@ -52,8 +52,8 @@ pub use pattern::{CallerPattern, InvalidPattern, matches_pattern};
 pub use place::{CountryCode, InvalidPlace, Region};
 pub use policy::{
     ACCOUNTS_TRUNK, BranchRole, Fallback, HttpMethod, InvalidAttribute, RingPolicy, RingStrategy,
-    StatusEvent, StreamFormat, StreamSides, StreamSpec, VoicePolicy, WaitPolicy,
-    is_private_attribute,
+    RoutingPolicy, StatusEvent, StreamFormat, StreamSides, StreamSpec, VoicePolicy, WaitPolicy,
+    WeightedAgent, is_private_attribute,
 };
 pub use policy_test::{Expectation, PolicyTest};
 pub use reason::ReasonCode;

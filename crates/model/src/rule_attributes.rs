@@ -1,7 +1,9 @@
 use std::fmt;
 use std::ops::Deref;
 
-use crate::{Attributes, InvalidAttribute, RingPolicy, StreamSpec, VoicePolicy, WaitPolicy};
+use crate::{
+    Attributes, InvalidAttribute, RingPolicy, RoutingPolicy, StreamSpec, VoicePolicy, WaitPolicy,
+};
 
 /// The attributes of a dispatch rule, with the policies that they set.
 ///
@@ -21,6 +23,7 @@ pub struct RuleAttributes {
 struct Policies {
     wait: Option<Result<WaitPolicy, InvalidAttribute>>,
     ring: Option<Result<RingPolicy, InvalidAttribute>>,
+    routing: Option<Result<RoutingPolicy, InvalidAttribute>>,
     stream: Option<Result<StreamSpec, InvalidAttribute>>,
     voice: Option<Result<VoicePolicy, InvalidAttribute>>,
 }
@@ -32,10 +35,16 @@ impl RuleAttributes {
         self.policies.as_ref()?.wait.as_ref()?.as_ref().ok()
     }
 
-    /// The policy of `tandem.ring.*`; `None` if there is none, or if it is malformed.
+    /// The policy of `tandem.ring.*` or `tandem.route.forward`; `None` if there is none, or if it is malformed.
     #[must_use]
     pub fn ring_policy(&self) -> Option<&RingPolicy> {
         self.policies.as_ref()?.ring.as_ref()?.as_ref().ok()
+    }
+
+    /// The policy of `tandem.route.*`; `None` if there is none, or if it is malformed.
+    #[must_use]
+    pub fn routing_policy(&self) -> Option<&RoutingPolicy> {
+        self.policies.as_ref()?.routing.as_ref()?.as_ref().ok()
     }
 
     /// The stream of `tandem.stream.*`; `None` if there is none, or if it is malformed.
@@ -60,6 +69,7 @@ impl RuleAttributes {
         };
         well_formed(policies.wait.as_ref())?;
         well_formed(policies.ring.as_ref())?;
+        well_formed(policies.routing.as_ref())?;
         well_formed(policies.stream.as_ref())?;
         well_formed(policies.voice.as_ref())
     }
@@ -82,9 +92,12 @@ fn well_formed<Policy>(
 
 impl From<Attributes> for RuleAttributes {
     fn from(attributes: Attributes) -> Self {
+        let routing = RoutingPolicy::of(&attributes).transpose();
+        let forwarding = || routing.as_ref()?.as_ref().ok()?.ring_policy().map(Ok);
         let policies = Policies {
             wait: WaitPolicy::of(&attributes).transpose(),
-            ring: RingPolicy::of(&attributes).transpose(),
+            ring: RingPolicy::of(&attributes).transpose().or_else(forwarding),
+            routing,
             stream: StreamSpec::of(&attributes).transpose(),
             voice: VoicePolicy::of(&attributes).transpose(),
         };

@@ -147,7 +147,7 @@ fn check_trunks(after: &Catalog, draft: &Draft) -> Result<(), Refusal> {
     for user in after.objects() {
         if let Some(trunk) = used_trunks(&user)
             .iter()
-            .chain(fallback_trunk(&user))
+            .chain(policy_trunks(&user))
             .find(|id| deleted.contains(*id))
         {
             let user = user.id();
@@ -171,14 +171,13 @@ fn used_trunks(object: &Object) -> &[TrunkId] {
     options.map_or(&[], |options| options.refer_trunk.as_slice())
 }
 
-/// The trunk over which a rule calls the fallback number of a waiting caller.
-fn fallback_trunk(object: &Object) -> Option<&TrunkId> {
+/// The trunks over which the policies of a rule call numbers.
+fn policy_trunks(object: &Object) -> Vec<&TrunkId> {
     let Object::DispatchRule(rule) = object else {
-        return None;
+        return Vec::new();
     };
-    fallback_trunks(&rule.spec.attributes)
-        .next()
-        .map(|(_, trunk)| trunk)
+    let trunks = fallback_trunks(&rule.spec.attributes);
+    trunks.map(|(_, trunk)| trunk).collect()
 }
 
 fn conflict(other: &ObjectId, text: String) -> Refusal {

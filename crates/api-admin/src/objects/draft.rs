@@ -19,8 +19,13 @@ use super::names::Names;
 use super::problems::{position, problem, refused, wrong};
 use super::{from_wire, problems, to_wire};
 
-/// The attributes of a rule that name the trunk for a fallback number.
-const TRUNK_ATTRIBUTES: [&str; 2] = ["tandem.ring.trunk", "tandem.wait.trunk"];
+/// The attributes of a rule that name an outbound trunk.
+const TRUNK_ATTRIBUTES: [&str; 4] = [
+    "tandem.ring.trunk",
+    "tandem.route.trunk",
+    "tandem.voice.trunk",
+    "tandem.wait.trunk",
+];
 
 /// Reads drafts, and plans their changes.
 #[derive(Clone)]

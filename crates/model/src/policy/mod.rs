@@ -1,6 +1,7 @@
 //! The policies that a rule sets by its attributes, and the syntax that they share.
 
 mod ring;
+mod routing;
 mod stream;
 mod voice;
 mod wait;
@@ -9,6 +10,7 @@ use std::ops::RangeInclusive;
 use std::time::Duration;
 
 pub use ring::{ACCOUNTS_TRUNK, BranchRole, RingPolicy, RingStrategy};
+pub use routing::{RoutingPolicy, WeightedAgent};
 pub use stream::{StreamFormat, StreamSides, StreamSpec};
 pub use voice::{HttpMethod, StatusEvent, VoicePolicy};
 pub use wait::WaitPolicy;
@@ -40,11 +42,19 @@ pub struct InvalidAttribute {
     remedy: String,
 }
 
+impl InvalidAttribute {
+    /// The text without the value, which may have a token.
+    #[must_use]
+    pub fn without_value(&self) -> String {
+        format!("attribute {} is wrong: {}", self.name, self.remedy)
+    }
+}
+
 /// Whether an attribute of a rule or a request is kept from the participant. These attributes have URLs, which often
 /// contain tokens, and all guests of a room read the attributes of its participants.
 #[must_use]
 pub fn is_private_attribute(name: &str) -> bool {
-    [stream::PREFIX, voice::PREFIX, "tandem.route."]
+    [stream::PREFIX, voice::PREFIX, RoutingPolicy::PREFIX]
         .iter()
         .any(|prefix| name.starts_with(prefix))
 }

@@ -3,7 +3,7 @@ use std::time::Duration;
 use super::{Fallback, InvalidAttribute, fallback, read_policy, required, timeout};
 use crate::Attributes;
 
-const PREFIX: &str = "tandem.ring.";
+pub(super) const PREFIX: &str = "tandem.ring.";
 
 /// Stands for all accounts where LiveKit's API expects the id of a trunk.
 pub const ACCOUNTS_TRUNK: &str = "accounts";

@@ -122,6 +122,7 @@ pub(crate) fn check_rule(spec: &DispatchRuleSpec) -> Result<(), Refusal> {
     check_numbers("dispatch_rule.inbound_numbers", &spec.scope.inbound_numbers)?;
     check_numbers("dispatch_rule.numbers", &spec.scope.numbers)?;
     check_rule_regions(spec)?;
+    policies::check_direction(spec)?;
     check_media("dispatch_rule.media", spec.media.as_ref())
 }
 

@@ -1,6 +1,6 @@
-//! Checks the attributes `tandem.wait.*` and `tandem.ring.*` of a rule.
+//! Checks the policies in the attributes of a rule, such as `tandem.wait.*`.
 
-use tandem_model::{Fallback, RuleAttributes, TrunkId};
+use tandem_model::{DispatchRuleSpec, Fallback, RuleAttributes, RuleDirection, TrunkId};
 
 use crate::{Catalog, Refusal};
 
@@ -27,7 +27,18 @@ pub(crate) fn check_syntax(attributes: &RuleAttributes) -> Result<(), Refusal> {
         .map_err(|fault| Refusal::invalid(FIELD, fault.to_string()))
 }
 
-/// The trunks over which fallback numbers are called, each with the name of its policy.
+/// Checks that only a rule for inbound calls decides about them.
+pub(super) fn check_direction(spec: &DispatchRuleSpec) -> Result<(), Refusal> {
+    let options = spec.options.as_ref();
+    let is_outbound = options.is_some_and(|options| options.direction == RuleDirection::Outbound);
+    if is_outbound && spec.attributes.routing_policy().is_some() {
+        let text = "the rule is for outbound calls: remove the attributes tandem.route.*";
+        return Err(Refusal::invalid(FIELD, text));
+    }
+    Ok(())
+}
+
+/// The trunks over which the policies call numbers, each with the name of its policy.
 pub(crate) fn fallback_trunks(
     attributes: &RuleAttributes,
 ) -> impl Iterator<Item = (&'static str, &TrunkId)> {
@@ -37,10 +48,21 @@ pub(crate) fn fallback_trunks(
     let ring = attributes
         .ring_policy()
         .and_then(|policy| policy.fallback.as_ref());
-    [("wait", wait), ("ring", ring)]
+    let route = attributes
+        .routing_policy()
+        .and_then(|policy| policy.trunk.as_ref());
+    let voice = attributes
+        .voice_policy()
+        .and_then(|policy| policy.trunk.as_ref());
+    let named = [("route", route), ("voice", voice)]
         .into_iter()
-        .filter_map(|(policy, fallback)| match fallback? {
+        .filter_map(|(policy, trunk)| Some((policy, trunk?)));
+    let of_fallbacks = [("wait", wait), ("ring", ring)].into_iter().filter_map(
+        |(policy, fallback)| match fallback? {
             Fallback::Number(_, trunk) => Some((policy, trunk)),
             Fallback::Agent(_) | Fallback::Account(_) | Fallback::Room(_) => None,
-        })
+        },
+    );
+    // A forwarded call also has a ring policy, and its error must name the attribute that the rule has.
+    named.chain(of_fallbacks)
 }
