@@ -10,7 +10,7 @@ use crate::{Attempt, Routed, Routing};
 const MAX_DESCRIBED: usize = 5;
 
 /// The verdicts that a test can expect.
-pub const VERDICTS: [&str; 10] = [
+pub const VERDICTS: [&str; 11] = [
     "enter",
     "ask-pin",
     "challenge",
@@ -21,6 +21,7 @@ pub const VERDICTS: [&str; 10] = [
     "caller-not-allowed",
     "wrong-pin",
     "bad-room-name",
+    "refused-by-rule",
 ];
 
 /// The call of a test.

@@ -82,6 +82,7 @@ impl Routing {
     pub fn decide(&self, attempt: &Attempt<'_>) -> Routed {
         let decision = self.matcher.evaluate(attempt).cloned();
         let room = match &decision.verdict {
+            Verdict::Enter(rule) if refusal_status(rule).is_some() => None,
             Verdict::Enter(rule) => room_pattern(rule, attempt),
             Verdict::AskPin(_) | Verdict::Challenge | Verdict::Refuse(_) => None,
         };
@@ -91,6 +92,11 @@ impl Routing {
             room,
         }
     }
+}
+
+/// The status of a rule that refuses every call. A rule with a callback counts as one that takes its calls.
+fn refusal_status(rule: &DispatchRule) -> Option<u16> {
+    rule.spec.attributes.routing_policy()?.refuses_all()
 }
 
 fn room_pattern(rule: &DispatchRule, attempt: &Attempt<'_>) -> Option<String> {
@@ -121,8 +127,11 @@ impl Routed {
     /// The reason of a rejection.
     #[must_use]
     pub fn reason(&self) -> Option<ReasonCode> {
-        match self.decision.verdict {
+        match &self.decision.verdict {
             Verdict::Refuse(refusal) => Some(refusal.reason()),
+            Verdict::Enter(rule) if refusal_status(rule).is_some() => {
+                Some(ReasonCode::RefusedByRule)
+            }
             Verdict::Enter(_) if self.room.is_none() => Some(ReasonCode::BadRoomName),
             Verdict::Enter(_) | Verdict::AskPin(_) | Verdict::Challenge => None,
         }
@@ -138,10 +147,10 @@ impl Routed {
     /// The final SIP status, if nothing fails after routing.
     #[must_use]
     pub fn status(&self) -> u16 {
-        match self.decision.verdict {
+        match &self.decision.verdict {
             Verdict::Refuse(refusal) => refusal.status(),
             Verdict::Challenge => 407,
-            Verdict::Enter(_) if self.room.is_none() => 480,
+            Verdict::Enter(rule) if self.room.is_none() => refusal_status(rule).unwrap_or(480),
             Verdict::Enter(_) | Verdict::AskPin(_) => 200,
         }
     }

@@ -49,6 +49,13 @@ impl SocketUrl {
     pub fn handshake(&self) -> &WebhookUrl {
         &self.handshake
     }
+
+    /// The text for records and explanations: see [`WebhookUrl::without_tokens`].
+    #[must_use]
+    pub fn without_tokens(&self) -> String {
+        let handshake = self.handshake.without_tokens();
+        handshake.as_str().replacen("http", "ws", 1)
+    }
 }
 
 impl fmt::Debug for SocketUrl {

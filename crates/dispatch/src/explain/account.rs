@@ -35,6 +35,8 @@ pub(super) fn callees(search: &Search<'_>) -> Option<String> {
         }
         None => {
             let policy = rule.spec.attributes.ring_policy()?;
+            // A rule that forwards its calls has a policy without accounts.
+            policy.accounts.first()?;
             let accounts = list(&policy.accounts);
             match policy.strategy {
                 RingStrategy::All => format!(" The phones of {accounts} ring."),

@@ -5,6 +5,7 @@
 
 mod account;
 mod candidate;
+mod policies;
 mod predicate;
 mod remedy;
 mod search;
@@ -67,10 +68,22 @@ fn cause(search: &Search<'_>) -> String {
         .rule()
         .map(|rule| label(rule.id.as_str(), &rule.spec.name));
     let rule = rule.unwrap_or_default();
+    let callback = routed
+        .rule()
+        .and_then(policies::callback)
+        .unwrap_or_default();
+    if let Verdict::Enter(taking) = &routed.decision.verdict
+        && let Some(status) = policies::refusal(taking)
+    {
+        return format!("{admitted}, and rule {rule}{callback} refuses it with {status}.");
+    }
     match (&routed.decision.verdict, &routed.room) {
-        (Verdict::Enter(_), Some(room)) => {
+        (Verdict::Enter(taking), Some(room)) => {
             let callees = account::callees(search).unwrap_or_default();
-            format!("{admitted}, and rule {rule} sends it to room {room:?}.{callees}")
+            let parties = policies::parties(taking);
+            format!(
+                "{admitted}, and rule {rule}{callback} sends it to room {room:?}.{callees}{parties}"
+            )
         }
         (Verdict::Enter(_), None) => format!(
             "{admitted}, but rule {rule} makes no valid room name from its prefix and the number."

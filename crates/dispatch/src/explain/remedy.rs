@@ -91,6 +91,12 @@ fn steps_after_trunk(search: &Search<'_>) -> Vec<String> {
 
 fn rule_steps(search: &Search<'_>) -> Vec<String> {
     match &search.routed.decision.verdict {
+        Verdict::Enter(rule) if search.routed.reason() == Some(ReasonCode::RefusedByRule) => {
+            vec![format!(
+                "remove the attribute tandem.route.refuse of {}",
+                Subject::Rule(rule)
+            )]
+        }
         Verdict::Enter(rule) if search.routed.room.is_none() => {
             vec![format!(
                 "shorten room_prefix of {}, or give it a fixed room",

@@ -1,0 +1,71 @@
+//! The sentences of an explanation that concern callbacks, refusals, weights and bots.
+
+use tandem_model::{DispatchRule, Fallback, RoutingPolicy, StreamSpec, VoicePolicy};
+
+use super::quoted;
+
+/// The words between "rule NAME" and the rule's own decision, if it asks a callback first.
+pub(super) fn callback(rule: &DispatchRule) -> Option<String> {
+    let policy = rule.spec.attributes.routing_policy()?;
+    let url = quoted(policy.url.as_ref()?.without_tokens().as_str());
+    let timeout = policy.timeout.unwrap_or(RoutingPolicy::DEFAULT_TIMEOUT);
+    Some(format!(
+        " asks the callback {url}. Without an answer within {timeout:?}, the rule"
+    ))
+}
+
+/// The status with which the rule itself refuses.
+pub(super) fn refusal(rule: &DispatchRule) -> Option<u16> {
+    rule.spec.attributes.routing_policy()?.refuse
+}
+
+/// Further sentences about the parties that the rule brings to the call.
+pub(super) fn parties(rule: &DispatchRule) -> String {
+    let attributes = &rule.spec.attributes;
+    let routing = attributes.routing_policy();
+    let sentences = [
+        routing.and_then(forwarding),
+        routing.and_then(weights),
+        attributes.stream().map(stream),
+        attributes.voice_policy().and_then(voice),
+    ];
+    sentences.into_iter().flatten().collect()
+}
+
+fn forwarding(policy: &RoutingPolicy) -> Option<String> {
+    match policy.forward.as_ref()? {
+        Fallback::Account(name) => Some(format!(" The phones of {} ring.", quoted(name))),
+        Fallback::Number(number, trunk) => Some(format!(
+            " Trunk {trunk} calls {}, if its limits allow it.",
+            quoted(number.as_str())
+        )),
+        Fallback::Agent(_) | Fallback::Room(_) => None,
+    }
+}
+
+fn weights(policy: &RoutingPolicy) -> Option<String> {
+    let agents = policy.agents.iter();
+    let sum: u32 = agents.clone().map(|agent| u32::from(agent.weight)).sum();
+    let shares: Vec<_> = agents
+        .map(|agent| format!("{} gets {}", quoted(&agent.name), agent.weight))
+        .collect();
+    (sum > 0).then(|| format!(" Of {sum} calls, the agent {}.", shares.join(", and ")))
+}
+
+fn stream(stream: &StreamSpec) -> String {
+    let url = quoted(&stream.url.without_tokens());
+    match stream.listen {
+        Some(_) => format!(" A stream to {url} listens to the call."),
+        None => format!(" A stream to {url} talks to the caller."),
+    }
+}
+
+fn voice(policy: &VoicePolicy) -> Option<String> {
+    if policy.twiml.is_some() {
+        return Some(" The call follows the TwiML of the rule.".to_owned());
+    }
+    let url = quoted(policy.url.as_ref()?.without_tokens().as_str());
+    Some(format!(
+        " The call follows the TwiML of the voice URL {url}."
+    ))
+}
