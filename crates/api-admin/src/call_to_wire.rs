@@ -6,7 +6,7 @@ use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::time::rfc3339;
 use tandem_call_log::{
     CallDetails, CallRecord, CallState, DialAttempt, Direction, Impairment, KeyExchange,
-    MediaReport, QualitySample, SentQuality, TransferRecord,
+    MediaReport, QualitySample, RouteRecord, SentQuality, TransferRecord,
 };
 use tandem_dispatch::Outcome as Considered;
 use tandem_model::{CountryCode, ReasonCode, RoomName};
@@ -114,8 +114,21 @@ fn details(details: &CallDetails) -> wire::Call {
         attempts: details.attempts.iter().map(attempt).collect(),
         transfers: details.transfers.iter().map(transfer).collect(),
         attributes: details.attributes.iter().map(attribute).collect(),
+        route_callback: details.route.as_deref().map(route_callback),
         sent_quality: details.sent_quality.map(sent_quality),
         ..wire::Call::default()
+    }
+}
+
+fn route_callback(route: &RouteRecord) -> wire::RouteCallback {
+    let fields = route.answer.iter();
+    wire::RouteCallback {
+        outcome: route.outcome.to_string(),
+        answer: fields
+            .map(|(name, value)| (name.to_string(), value.to_string()))
+            .collect(),
+        fault: route.fault.to_string(),
+        duration_seconds: route.duration.as_secs_f64(),
     }
 }
 

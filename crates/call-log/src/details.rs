@@ -27,12 +27,38 @@ pub struct CallDetails {
     pub attempts: Vec<DialAttempt>,
     /// The transfers of the peer, oldest first.
     pub transfers: Vec<TransferRecord>,
+    /// The outcome of the routing callback; `None` if the rule has none.
+    pub route: Option<Box<RouteRecord>>,
     /// The attributes of the call's participant when the call ended.
     pub attributes: Vec<(Box<str>, Box<str>)>,
     /// The quality of the audio that the peer has received, from its RTCP reports; `None` if it sent none.
     pub sent_quality: Option<SentQuality>,
     /// The quality in consecutive parts of the call.
     pub quality: Vec<QualitySample>,
+}
+
+/// The request of a call to the routing callback of its rule.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct RouteRecord {
+    /// A stable word, such as `answered` or `late`.
+    pub outcome: Box<str>,
+    /// The fields of the answer, without secrets.
+    pub answer: Vec<(Box<str>, Box<str>)>,
+    /// Why the call has followed its rule; empty after an answer.
+    pub fault: Box<str>,
+    /// The time for which the call has waited.
+    pub duration: Duration,
+}
+
+impl RouteRecord {
+    /// A record with only the outcome.
+    #[must_use]
+    pub fn new(outcome: &str) -> Self {
+        Self {
+            outcome: outcome.into(),
+            ..Self::default()
+        }
+    }
 }
 
 /// One INVITE transaction of an outbound call, with its repetition after a challenge.

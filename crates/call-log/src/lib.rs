@@ -14,7 +14,7 @@ mod sink;
 pub mod trunks;
 
 pub use details::{
-    CallDetails, DialAttempt, Impairment, QualitySample, SentQuality, TransferRecord,
+    CallDetails, DialAttempt, Impairment, QualitySample, RouteRecord, SentQuality, TransferRecord,
 };
 pub use events::{CallEvent, CallObserver, LockoutEvent, MoveStep, TransferStep};
 pub use log::{CallLog, ENDED_CALLS, REFUSED_CALLS};

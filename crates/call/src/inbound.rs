@@ -8,7 +8,7 @@ use tandem_model::{ReasonCode, WaitPolicy};
 use crate::ending::RequestedEnd;
 use crate::pin_entry::{Dialled, PinEntry};
 use crate::wait::{Wait, WaitTimeout};
-use crate::{CallStatus, Input, Output, PinCheck, PinPrompt, RingOutcome};
+use crate::{CallStatus, Input, Output, PinCheck, PinPrompt, RingOutcome, RouteOutcome};
 
 /// An admitted inbound call. Its room is known, or the caller must dial a PIN first.
 ///
@@ -26,6 +26,8 @@ pub struct InboundCall {
     /// A wait policy sets the sounds, the timeout and the fallback of a caller that waits for an agent or a person.
     wait: Option<Box<Wait>>,
     callees: Callees,
+    /// Between [`Input::Routing`] and [`Input::Routed`].
+    is_routing: bool,
     has_entered: bool,
     requested_end: Option<RequestedEnd>,
 }
@@ -123,6 +125,7 @@ impl InboundCall {
             has_entered: false,
             requested_end: None,
             callees: Callees::None,
+            is_routing: false,
         };
         // The prompt and the digits need media, so the call is answered before it has a room.
         if config.asks_pin {
@@ -144,6 +147,7 @@ impl InboundCall {
             ends_at,
             acked: true,
             callees: Callees::None,
+            is_routing: false,
             wait: None,
             has_entered: false,
             requested_end: None,
@@ -188,6 +192,8 @@ impl InboundCall {
             Input::Unattended => self.on_unattended(now),
             Input::Heard => self.on_heard(),
             Input::NotEntered(reason) => self.end(480, reason),
+            Input::Routing => self.is_routing = true,
+            Input::Routed(outcome) => self.on_routed(outcome),
             Input::Cancelled => self.on_cancelled(),
             Input::Acked => self.on_acked(),
             Input::AckTimedOut => self.on_ack_timed_out(),
@@ -230,7 +236,8 @@ impl InboundCall {
             }
             State::Ringing { ring_again_at, .. } if now >= *ring_again_at => {
                 *ring_again_at = now + self.config.ring_interval;
-                self.outputs.push_back(Output::Ring);
+                self.outputs
+                    .extend((!self.is_routing).then_some(Output::Ring));
             }
             State::Dialling {
                 timeout: DigitTimeout::Until(at),
@@ -271,6 +278,7 @@ impl InboundCall {
     pub fn poll_output(&mut self) -> Option<Output> {
         // The first 180 waits for all other outputs, so that a call which is answered or refused at once sends none.
         if self.outputs.is_empty()
+            && !self.is_routing
             && let State::Ringing { has_rung, .. } = &mut self.state
             && !std::mem::replace(has_rung, true)
         {
@@ -286,6 +294,24 @@ impl InboundCall {
             State::Ringing { .. } => false,
             State::Dialling { .. } | State::PlayingPrompt(_) | State::Active => true,
             State::Closing(_) | State::Over => true,
+        }
+    }
+
+    fn on_routed(&mut self, outcome: RouteOutcome) {
+        self.is_routing = false;
+        // An active call has been answered for the PIN of its rule.
+        if !matches!(self.state, State::Ringing { .. } | State::Active) {
+            return;
+        }
+        match outcome {
+            RouteOutcome::Enter => self.outputs.push_back(Output::Enter),
+            RouteOutcome::AskPin => {
+                if !self.is_answered() {
+                    self.outputs.push_back(Output::Answer);
+                }
+                self.ask_pin();
+            }
+            RouteOutcome::Refuse(status, reason) => self.end(status, reason),
         }
     }
 

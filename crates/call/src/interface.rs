@@ -18,6 +18,11 @@ pub enum Input {
     Unattended,
     /// The room could not be joined.
     NotEntered(ReasonCode),
+    /// In place of entering the room, the gateway asks a routing callback. No 180 is sent until [`Input::Routed`], because
+    /// some carriers try no other route for a call that has rung.
+    Routing,
+    /// The routing policy of the rule has decided, after [`Output::Enter`].
+    Routed(RouteOutcome),
     /// CANCEL came.
     Cancelled,
     /// The ACK of the 200 came.
@@ -70,6 +75,17 @@ pub enum RingOutcome {
     FellBack,
     /// No callee has answered, and the call ends with this status.
     Failed(u16, ReasonCode),
+}
+
+/// The decision of a routing callback, or of the rule in its place.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RouteOutcome {
+    /// The call enters its room.
+    Enter,
+    /// The caller must dial a PIN first.
+    AskPin,
+    /// The call ends with this status.
+    Refuse(u16, ReasonCode),
 }
 
 /// The result of a PIN check.

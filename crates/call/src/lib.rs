@@ -19,7 +19,7 @@ mod wait;
 
 pub use call::Call;
 pub use inbound::{AnswerPolicy, CallConfig, InboundCall};
-pub use interface::{Input, Output, PinCheck, PinPrompt, RingOutcome};
+pub use interface::{Input, Output, PinCheck, PinPrompt, RingOutcome, RouteOutcome};
 pub use liveness::Liveness;
 pub use outbound::{OutboundCall, OutboundConfig};
 pub use pin_entry::MAX_PIN_DIGITS;

@@ -156,6 +156,7 @@ impl OutboundCall {
             Input::Transferred => self.end(ReasonCode::Transferred),
             // Only inbound calls receive these.
             Input::Cancelled | Input::Acked => {}
+            Input::Routing | Input::Routed(_) => {}
             Input::TransportFailed | Input::Digit(_) => {}
             Input::PromptPlayed(_) | Input::PinChecked(_) | Input::Rung(_) => {}
         }

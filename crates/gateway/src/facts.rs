@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use bytes::Bytes;
 use tandem_control_plane::ControlPlane;
 use tandem_coordination::outbound::OutboundRequest;
 use tandem_model::{Account, AccountId, BRIDGE_ATTRIBUTE, Residency};
@@ -29,6 +30,8 @@ pub(crate) struct Facts {
     pub(crate) bridge: Option<Box<str>>,
     /// Max-Forwards for calls that continue this inbound one.
     pub(crate) hops_left: Option<u8>,
+    /// The body with which the routing callback has answered; empty if the call follows its rule. It may have a PIN.
+    pub(crate) route_answer: Bytes,
     /// The regions that the call never leaves. Its room may narrow them, but later changes of its route, trunk or rule do not.
     pub(crate) residency: Residency,
 }

@@ -15,7 +15,7 @@ use tandem_sip_proto::{
 use crate::auth::guessing::DelayedRequests;
 use crate::auth::{Authenticator, SharedAuth, StaleCredentials};
 use crate::call::failover::{Failover, fence, hand_over, save};
-use crate::call::inbound::intake;
+use crate::call::inbound::{intake, routing};
 use crate::call::outbound::placing;
 use crate::call::ringing::revocation::Revocations;
 use crate::call::ringing::{Ringing, revocation};
@@ -441,6 +441,9 @@ impl TransactionUser for Gateway {
             GatewayCommand::LastAttributes(slot, attributes) => {
                 route::last_attributes(Slot::of(slot), attributes, cx)
             }
+            GatewayCommand::Routed(slot, response) => cx.with_call(Slot::of(slot), |call, cx| {
+                routing::handle_response(call, *response, cx)
+            }),
             GatewayCommand::Redirected(slot, uri, found) => {
                 route::redirection(Slot::of(slot), &uri, found, cx)
             }

@@ -29,6 +29,7 @@ mod record;
 mod relay;
 mod residency;
 mod resumer;
+mod routing;
 mod saved_call;
 mod services;
 mod shared;
@@ -41,7 +42,7 @@ mod trunks;
 
 pub use callbacks::{CallbackError, Callbacks, CallbacksOwner, PendingCallback};
 pub use command::orders::{CallOrder, Referred, TransferOrder};
-pub use command::{FailoverOrder, GatewayCommand, TrunkPlan};
+pub use command::{FailoverOrder, GatewayCommand, RouteResponse, TrunkPlan};
 pub use config::{
     DigestAlgorithm, EdgeConfig, GatewayConfig, RedirectPolicy, RegistrarConfig, SiprecConfig,
 };

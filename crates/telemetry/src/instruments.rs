@@ -18,6 +18,7 @@ mod phones;
 mod process;
 mod recordings;
 mod records;
+mod routing;
 mod threads;
 mod trunks;
 mod webhook;
@@ -38,6 +39,7 @@ pub use limits::{api_limited, call_limited, connection_limited, new_destination}
 pub use phones::{phone_bindings, phone_registration, phone_subscriptions};
 pub use recordings::{recording_fault, recordings_active};
 pub use records::{records, records_failing, records_waiting};
+pub use routing::route_callback;
 pub use threads::thread_load;
 pub use trunks::{DEFAULT_MAX_TRUNKS, TrunkCall, TrunkSeries, limit_trunks};
 pub use webhook::{
@@ -138,6 +140,7 @@ pub fn install() -> Result<MetricsPage, BuildError> {
         .set_buckets_for_metric(name(CALL_MOS), &MOS_BUCKETS)?
         .set_buckets_for_metric(name(CALL_LEVEL), &LEVEL_BUCKETS)?
         .set_buckets_for_metric(name(api::DURATION), &api::DURATION_BUCKETS)?
+        .set_buckets_for_metric(name(routing::DURATION), &routing::DURATION_BUCKETS)?
         .set_buckets_for_metric(name(trunks::PDD), &trunks::PDD_BUCKETS)?
         .set_buckets_for_metric(name(trunks::DURATION), &trunks::DURATION_BUCKETS)?
         .set_buckets_for_metric(name(trunks::MOS), &MOS_BUCKETS)?
@@ -163,6 +166,7 @@ fn describe() {
     disk::describe();
     recordings::describe();
     records::describe();
+    routing::describe();
     api::describe();
     process::describe();
     threads::describe();

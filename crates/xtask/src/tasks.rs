@@ -252,6 +252,11 @@ const GROUPS: &[Group] = &[
                 "100,000 random calls, compared with their dry runs",
             ),
             Task::script(
+                "long routing",
+                "tests/long/routing",
+                "500 calls a second with a routing callback that is slow, down or silent",
+            ),
+            Task::script(
                 "long fuzz",
                 "tests/long/fuzz",
                 "Five minutes for each fuzz target; `SECONDS TARGET` runs one",

@@ -287,7 +287,11 @@ impl<'a> Diagnosis<'a> {
     fn empty_room(&self) -> Option<Finding> {
         let config = self.rule?.spec.room.config.as_ref();
         let agents = config.into_iter().flat_map(|config| &config.agents);
-        let agents: Vec<_> = agents.map(|agent| &*agent.agent_name).collect();
+        let mut agents: Vec<_> = agents.map(|agent| &*agent.agent_name).collect();
+        // A callback or a weight may have chosen another agent, or none.
+        if self.rule?.spec.attributes.routing_policy().is_some() {
+            agents = vec![self.record.details.agent.as_deref()?];
+        }
         if agents.is_empty() {
             return Some((
                 "The rule names no agent in room_config.agents.".to_owned(),

@@ -5,8 +5,9 @@ use tandem_api_base::auth::Caller;
 use tandem_api_base::blocking::on_blocking_thread;
 use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
-use tandem_call_log::{CallKey, CallRecord, Direction};
+use tandem_call_log::{CallKey, CallRecord, Direction, RouteRecord};
 use tandem_call_store::CallName;
+use tandem_dispatch::explain::quoted;
 use tandem_dispatch::{Attempt, Routing};
 use tandem_model::ReasonCode;
 use tandem_sip_trace::Captured;
@@ -161,9 +162,12 @@ impl ExplainService {
             ..attempt(record)
         };
         let routed = routing.decide(&call);
-        let explained = to_wire::explanation(&routed, routing.explain(&call, &routed));
+        let mut explained = to_wire::explanation(&routed, routing.explain(&call, &routed));
         answer.considered = explained.considered;
         answer.candidates_left_out = explained.candidates_left_out;
+        if let Some(route) = &record.details.route {
+            explained.cause += &callback_text(route);
+        }
         // For a live call, or one that the matcher refused, routing is the whole explanation. A call that ended for
         // another reason keeps its own cause and remedy.
         if record.reason.is_none() || routed.reason().is_some() {
@@ -174,6 +178,31 @@ impl ExplainService {
         }
         let (then, now) = self.replay(record, routing, &self.plane.routing());
         answer.now = (!changes(&then, &now).is_empty()).then_some(now);
+    }
+}
+
+/// A sentence on the outcome of a routing callback, which is not asked again.
+fn callback_text(route: &RouteRecord) -> String {
+    let millis = route.duration.as_millis();
+    let fields = route.answer.iter();
+    let fields: Vec<_> = fields
+        .map(|(name, value)| format!("{name} {}", quoted(value)))
+        .collect();
+    match &*route.outcome {
+        "unanswered" => " The callback has not answered.".to_owned(),
+        _ if !route.fault.is_empty() => {
+            format!(
+                " The callback has failed after {millis} ms: {}.",
+                route.fault
+            )
+        }
+        _ if fields.is_empty() => {
+            format!(" The callback has left the call to the rule, after {millis} ms.")
+        }
+        _ => format!(
+            " The callback has answered after {millis} ms with {}.",
+            fields.join(", ")
+        ),
     }
 }
 
@@ -195,6 +224,7 @@ fn general_explanation(record: &CallRecord) -> wire::ExplainResponse {
         considered: call.considered,
         revision: call.revision,
         notices: call.notices,
+        route_callback: call.route_callback,
         ..wire::ExplainResponse::default()
     }
 }

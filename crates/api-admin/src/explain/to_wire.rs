@@ -9,8 +9,12 @@ pub(super) fn explanation(routed: &Routed, explanation: Explanation) -> wire::Ex
     let wire::CallRouting {
         trunk_id, rule_id, ..
     } = routing(routed);
+    let by_rule = routed
+        .reason()
+        .filter(|reason| *reason == ReasonCode::RefusedByRule);
+    let verdict = by_rule.map_or(routed.decision.verdict.code(), ReasonCode::code);
     wire::ExplainResponse {
-        verdict: routed.decision.verdict.code().to_owned(),
+        verdict: verdict.to_owned(),
         status: routed.status().into(),
         reason: routed.reason().map_or("", ReasonCode::code).to_owned(),
         cause: explanation.cause,

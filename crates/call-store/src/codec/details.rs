@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use tandem_call_log::{
-    CallDetails, DialAttempt, Impairment, QualitySample, SentQuality, TransferRecord,
+    CallDetails, DialAttempt, Impairment, QualitySample, RouteRecord, SentQuality, TransferRecord,
 };
 use tandem_model::{CountryCode, Residency, Timestamp};
 use tandem_wire::internal as wire;
@@ -47,6 +47,7 @@ pub fn encode(details: &CallDetails) -> wire::StoredDetails {
             round_trip_ms: sent.round_trip_ms,
             mos: sent.mos,
         }),
+        route: details.route.as_deref().map(encode_route),
         quality: details.quality.iter().map(encode_sample).collect(),
     }
 }
@@ -88,7 +89,32 @@ pub fn decode(stored: &wire::StoredDetails) -> Option<CallDetails> {
             round_trip_ms: sent.round_trip_ms,
             mos: sent.mos,
         }),
+        route: stored.route.as_ref().map(decode_route),
         quality: stored.quality.iter().map(decode_sample).collect(),
+    })
+}
+
+fn encode_route(route: &RouteRecord) -> wire::StoredRoute {
+    let fields = route.answer.iter();
+    wire::StoredRoute {
+        outcome: route.outcome.to_string(),
+        answer: fields
+            .map(|(name, value)| (name.to_string(), value.to_string()))
+            .collect(),
+        fault: route.fault.to_string(),
+        duration_micros: route.duration.as_micros().try_into().unwrap_or(u64::MAX),
+    }
+}
+
+fn decode_route(stored: &wire::StoredRoute) -> Box<RouteRecord> {
+    let fields = stored.answer.iter();
+    Box::new(RouteRecord {
+        outcome: stored.outcome.as_str().into(),
+        answer: fields
+            .map(|(name, value)| (name.as_str().into(), value.as_str().into()))
+            .collect(),
+        fault: stored.fault.as_str().into(),
+        duration: Duration::from_micros(stored.duration_micros),
     })
 }
 

@@ -92,6 +92,12 @@ fn full_record() -> CallRecord {
                 target: "tel:+15550111".into(),
                 status: None,
             }],
+            route: Some(Box::new(tandem_call_log::RouteRecord {
+                outcome: "answered".into(),
+                answer: vec![("agent".into(), "clerk".into())],
+                fault: "none".into(),
+                duration: Duration::from_millis(12),
+            })),
             attributes: vec![("customer".into(), "42".into())],
             sent_quality: Some(SentQuality {
                 packets_lost: 2,

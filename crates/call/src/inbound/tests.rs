@@ -94,6 +94,16 @@ fn rings_until_another_participant_enters() {
 }
 
 #[test]
+fn rings_only_after_its_routing() {
+    let mut script = Script::new(CONFIG);
+    assert_eq!(script.call.poll_output(), Some(Output::Enter));
+    assert_eq!(script.after(Input::Routing), []);
+    assert_eq!(script.wait(Duration::from_secs(2)), []);
+    let routed = script.after(Input::Routed(RouteOutcome::Enter));
+    assert_eq!(routed, [Output::Enter, Output::Ring]);
+}
+
+#[test]
 fn answers_at_once_if_configured() {
     let mut script = Script::new(CallConfig {
         answer: AnswerPolicy::AtOnce,

@@ -11,6 +11,7 @@ use tandem_rtp_proto::sdp::AudioStream;
 use tandem_telemetry::instruments;
 
 use super::failover::save;
+use super::inbound::routing;
 use super::media::trace;
 use super::outbound::responses;
 use super::session_timer::SessionStep;
@@ -181,7 +182,7 @@ impl LiveCall {
                     self.details.note_ringing(&self.id, cx.services, |_| {});
                 }
             }
-            Output::Enter => return self.enter(cx),
+            Output::Enter => return routing::begin(self, cx).or_else(|| self.enter(cx)),
             Output::Answer => self.answer(cx),
             Output::Refuse { status, reason } => self.refuse(status, reason, cx),
             Output::Hangup(reason) => self.send_bye(reason, cx),

@@ -53,6 +53,7 @@ use tandem_telemetry::instruments::{TrunkCall, TrunkSeries};
 use self::details::DetailsWriter;
 use self::failover::{CallFailover, Failover};
 use self::hold::CallHold;
+use self::inbound::routing::CallRouting;
 use self::media::CallMedia;
 use self::media::dtmf::DtmfFilter;
 use self::node::LocalNode;
@@ -252,7 +253,9 @@ struct Inbound {
     /// Reliable provisional responses, if the caller requires them and no final response was sent.
     reliable: Option<Reliable>,
     trunk: Option<Arc<InboundTrunk>>,
+    /// With the changes that a routing callback or a weight has made for this call.
     rule: Arc<DispatchRule>,
+    routing: CallRouting,
     /// The request to enter the room, until its answer has come. It is repeated if the identity is taken.
     pending_join: Option<Box<Join>>,
 }

@@ -2,10 +2,13 @@
 
 pub(crate) mod orders;
 
+use std::fmt;
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Instant;
 
+use bytes::Bytes;
+use http::Response;
 use tandem_coordination::failover::{Advice, LocalCall, OfferOutcome};
 use tandem_coordination::outbound::{Branch, PlaceError, PlacedCall, Settlement};
 use tandem_model::{Attributes, CallId, OutboundTrunk, ReasonCode, Residency};
@@ -16,6 +19,7 @@ use tandem_sip_proto::Flow;
 use tokio::sync::oneshot;
 
 use self::orders::{CallOrder, MoveOrder, Referred, ReferredBridge, TransferOrder};
+use crate::callbacks::CallbackError;
 use crate::saved_call::{RingingCall, SavedCall};
 
 /// A command or an event from another thread. A leading `u64` is the number of the call's slot.
@@ -39,6 +43,8 @@ pub enum GatewayCommand {
     ParticipantUpdated(u64),
     /// The last attributes of a participant that is being removed from a room of this node.
     LastAttributes(u64, Attributes),
+    /// The routing callback of a call has responded, or has failed.
+    Routed(u64, Box<RouteResponse>),
     /// Place a call.
     Originate(Box<CallOrder>),
     /// Place the call to the fallback number of a waiting caller.
@@ -84,6 +90,15 @@ pub enum GatewayCommand {
     LeaveAll(Arc<[CallId]>, oneshot::Sender<usize>),
     /// Reply when every BYE has its response, or can get none any more.
     AwaitByes(oneshot::Sender<()>),
+}
+
+/// The outcome of a request to a routing callback. `Debug` omits it, as it may have a PIN.
+pub struct RouteResponse(pub(crate) Result<Response<Bytes>, CallbackError>);
+
+impl fmt::Debug for RouteResponse {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("RouteResponse")
+    }
 }
 
 /// A command of the task that rings callees.

@@ -252,6 +252,11 @@ impl CallShares {
         since.is_some_and(|since| self.strangers_by_age.contains(&(since, slot)))
     }
 
+    /// Whether this is an unconfirmed call of a flood.
+    pub(crate) fn is_flood(&self, slot: Slot) -> bool {
+        self.calls.get(slot).is_some_and(|share| share.is_flood)
+    }
+
     /// Returns whether the call had been taken for part of a flood.
     pub(crate) fn confirm(&mut self, slot: Slot) -> bool {
         self.end_wait(slot);

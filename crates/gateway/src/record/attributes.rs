@@ -62,7 +62,8 @@ fn is_repeated(name: &str) -> bool {
             .any(|prefix| name.starts_with(prefix))
 }
 
-fn is_secret(name: &str) -> bool {
+/// Whether the name of an attribute announces a secret.
+pub(crate) fn is_secret(name: &str) -> bool {
     let lower = name.to_ascii_lowercase();
     // "pin" must begin or end a word, because it is also a part of "shipping".
     let is_pin = |(at, word): (usize, &str)| {

@@ -3,7 +3,7 @@
 pub(crate) mod attributes;
 pub(crate) mod quality;
 pub(crate) mod steps;
-mod texts;
+pub(crate) mod texts;
 
 use tandem_call_log::{
     CallDetails, CallRecord, CallState, Direction, MediaReport, Parties, Times, VerdictRecord,

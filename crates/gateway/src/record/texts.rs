@@ -4,7 +4,7 @@
 const MAX_TEXT_LEN: usize = 256;
 
 /// The beginning of a text that fits into a record.
-pub(super) fn cut(text: &str) -> &str {
+pub(crate) fn cut(text: &str) -> &str {
     &text[..text.floor_char_boundary(MAX_TEXT_LEN)]
 }
 

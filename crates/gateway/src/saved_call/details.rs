@@ -67,6 +67,7 @@ mod tests {
                 target: "tel:+4930333".into(),
                 status: None,
             }],
+            route: None,
             attributes: Vec::new(),
             sent_quality: Some(SentQuality {
                 packets_lost: 1,

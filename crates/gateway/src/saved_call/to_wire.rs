@@ -46,6 +46,7 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
         session_expires: call.session_expires,
         caller: call.facts.caller.into(),
         called: call.facts.called.into(),
+        route_answer: call.facts.route_answer,
         caller_host: call.facts.caller_host.into(),
         header_attributes: map(call.facts.from_headers),
         remote_headers: call.facts.remote_headers.into_octets(),

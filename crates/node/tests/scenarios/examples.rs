@@ -9,8 +9,8 @@ use tandem_rtp_proto::Codec;
 use tandem_test_kit::{Phone, require, talk, talk_until, until};
 use tempfile::TempDir;
 
-use crate::agents::{ROOT, Worker};
-use crate::support::{Node, TANDEM, rtp_ports};
+use crate::agents::{ROOT, Worker, expect_echo};
+use crate::support::{Node, TANDEM, rtp_ports, send_request};
 
 /// A running example, with free ports, this build, and Python packages that are installed already.
 struct Example {
@@ -103,6 +103,26 @@ fn recorder_saves_a_call() {
     });
     let sound = tandem_audio::Sound::from_wav(&file).expect("a WAV file");
     assert!(sound.samples().iter().any(|sample| *sample > 3_000));
+}
+
+#[test]
+#[ignore = "needs eSpeak and Python"]
+fn callback_server_decides_calls() {
+    let example = Example::start("routing");
+    let address = until("the server is ready", || {
+        let output = example.processes.output();
+        let (_, url) = output.split_once("Deciding calls at http://")?;
+        url.split_once('/')?.0.parse().ok()
+    });
+    let unsigned = send_request(address, "POST", "/route", "", "{}");
+    assert_eq!(unsigned.expect("a response").0, 401);
+
+    let blocked = Phone::new(example.sip, "mallory", "100", Codec::Pcmu, 440.0);
+    blocked.invite(1, "");
+    blocked.expect_status(603);
+    let mut customer = Phone::new(example.sip, "anna", "100", Codec::Pcmu, 440.0);
+    customer.call();
+    expect_echo(&mut customer);
 }
 
 /// Runs a client of `examples/grpc`, which first generates its code from `proto/`.

@@ -47,6 +47,7 @@ mod residency;
 mod restarts;
 mod ringback;
 mod ringing;
+mod routing;
 mod secure;
 mod silence;
 mod sip_threads;

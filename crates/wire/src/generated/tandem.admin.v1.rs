@@ -682,6 +682,9 @@ pub struct ExplainResponse {
     /// The regions that the trunk and the rule bind the call to. Empty for all. Only for a dry run.
     #[prost(string, repeated, tag = "18")]
     pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Only for a recorded call whose rule has a routing callback.
+    #[prost(message, optional, tag = "19")]
+    pub route_callback: ::core::option::Option<RouteCallback>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Candidate {
@@ -837,6 +840,26 @@ pub struct PolicyTestResult {
     /// As in ExplainResponse, for the first 32 failed tests.
     #[prost(string, tag = "5")]
     pub cause: ::prost::alloc::string::String,
+}
+/// The request of a call to the routing callback of its rule.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RouteCallback {
+    /// "answered" or "refused". "unanswered" while the call waits, and if it has ended meanwhile. After "late", "unreachable",
+    /// "error-status", "forbidden", "too-large", "bad-answer", "busy" and "flood", the call has followed its rule.
+    #[prost(string, tag = "1")]
+    pub outcome: ::prost::alloc::string::String,
+    /// Up to 32 fields of the answer, such as "room_name" and "attributes.customer". PINs, metadata and tokens read "\*\*\*".
+    #[prost(btree_map = "string, string", tag = "2")]
+    pub answer: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        ::prost::alloc::string::String,
+    >,
+    /// Why the call has followed its rule.
+    #[prost(string, tag = "3")]
+    pub fault: ::prost::alloc::string::String,
+    /// The time for which the call has waited.
+    #[prost(double, tag = "4")]
+    pub duration_seconds: f64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct WatchCallsRequest {
@@ -1553,6 +1576,9 @@ pub struct Call {
     pub attempts: ::prost::alloc::vec::Vec<DialAttempt>,
     #[prost(message, repeated, tag = "60")]
     pub transfers: ::prost::alloc::vec::Vec<CallTransfer>,
+    /// Absent unless the rule has a routing callback.
+    #[prost(message, optional, tag = "70")]
+    pub route_callback: ::core::option::Option<RouteCallback>,
     /// The attributes of the participant when the call ended.
     #[prost(btree_map = "string, string", tag = "61")]
     pub attributes: ::prost::alloc::collections::BTreeMap<

@@ -960,6 +960,9 @@ impl serde::Serialize for Call {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Call", len)?;
         if true {
             struct_ser.serialize_field("call_id", &self.call_id)?;
@@ -1099,6 +1102,7 @@ impl serde::Serialize for Call {
         if true {
             struct_ser.serialize_field("transfers", &self.transfers)?;
         }
+        struct_ser.serialize_field("route_callback", &self.route_callback)?;
         if true {
             struct_ser.serialize_field("attributes", &self.attributes)?;
         }
@@ -1196,6 +1200,8 @@ impl<'de> serde::Deserialize<'de> for Call {
             "q850Cause",
             "attempts",
             "transfers",
+            "route_callback",
+            "routeCallback",
             "attributes",
             "sent_quality",
             "sentQuality",
@@ -1254,6 +1260,7 @@ impl<'de> serde::Deserialize<'de> for Call {
             Q850Cause,
             Attempts,
             Transfers,
+            RouteCallback,
             Attributes,
             SentQuality,
             Quality,
@@ -1328,6 +1335,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                             "q850Cause" | "q850_cause" => Ok(GeneratedField::Q850Cause),
                             "attempts" => Ok(GeneratedField::Attempts),
                             "transfers" => Ok(GeneratedField::Transfers),
+                            "routeCallback" | "route_callback" => Ok(GeneratedField::RouteCallback),
                             "attributes" => Ok(GeneratedField::Attributes),
                             "sentQuality" | "sent_quality" => Ok(GeneratedField::SentQuality),
                             "quality" => Ok(GeneratedField::Quality),
@@ -1399,6 +1407,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                 let mut q850_cause__ = None;
                 let mut attempts__ = None;
                 let mut transfers__ = None;
+                let mut route_callback__ = None;
                 let mut attributes__ = None;
                 let mut sent_quality__ = None;
                 let mut quality__ = None;
@@ -1705,6 +1714,12 @@ impl<'de> serde::Deserialize<'de> for Call {
                             }
                             transfers__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::RouteCallback => {
+                            if route_callback__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("routeCallback"));
+                            }
+                            route_callback__ = map_.next_value()?;
+                        }
                         GeneratedField::Attributes => {
                             if attributes__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("attributes"));
@@ -1785,6 +1800,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                     q850_cause: q850_cause__.unwrap_or_default(),
                     attempts: attempts__.unwrap_or_default(),
                     transfers: transfers__.unwrap_or_default(),
+                    route_callback: route_callback__,
                     attributes: attributes__.unwrap_or_default(),
                     sent_quality: sent_quality__,
                     quality: quality__.unwrap_or_default(),
@@ -8576,6 +8592,9 @@ impl serde::Serialize for ExplainResponse {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ExplainResponse", len)?;
         if true {
             struct_ser.serialize_field("verdict", &self.verdict)?;
@@ -8631,6 +8650,7 @@ impl serde::Serialize for ExplainResponse {
         if true {
             struct_ser.serialize_field("residency", &self.residency)?;
         }
+        struct_ser.serialize_field("route_callback", &self.route_callback)?;
         struct_ser.end()
     }
 }
@@ -8666,6 +8686,8 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
             "sip_account_id",
             "sipAccountId",
             "residency",
+            "route_callback",
+            "routeCallback",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -8688,6 +8710,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
             Now,
             SipAccountId,
             Residency,
+            RouteCallback,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -8728,6 +8751,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                             "now" => Ok(GeneratedField::Now),
                             "sipAccountId" | "sip_account_id" => Ok(GeneratedField::SipAccountId),
                             "residency" => Ok(GeneratedField::Residency),
+                            "routeCallback" | "route_callback" => Ok(GeneratedField::RouteCallback),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -8765,6 +8789,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                 let mut now__ = None;
                 let mut sip_account_id__ = None;
                 let mut residency__ = None;
+                let mut route_callback__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Verdict => {
@@ -8883,6 +8908,12 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                             }
                             residency__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::RouteCallback => {
+                            if route_callback__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("routeCallback"));
+                            }
+                            route_callback__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -8907,6 +8938,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                     now: now__,
                     sip_account_id: sip_account_id__.unwrap_or_default(),
                     residency: residency__.unwrap_or_default(),
+                    route_callback: route_callback__,
                 })
             }
         }
@@ -18138,6 +18170,157 @@ impl<'de> serde::Deserialize<'de> for RollbackResponse {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.RollbackResponse", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for RouteCallback {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.RouteCallback", len)?;
+        if true {
+            struct_ser.serialize_field("outcome", &self.outcome)?;
+        }
+        if true {
+            struct_ser.serialize_field("answer", &self.answer)?;
+        }
+        if true {
+            struct_ser.serialize_field("fault", &self.fault)?;
+        }
+        if true {
+            struct_ser.serialize_field("duration_seconds", &self.duration_seconds)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for RouteCallback {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "outcome",
+            "answer",
+            "fault",
+            "duration_seconds",
+            "durationSeconds",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Outcome,
+            Answer,
+            Fault,
+            DurationSeconds,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "outcome" => Ok(GeneratedField::Outcome),
+                            "answer" => Ok(GeneratedField::Answer),
+                            "fault" => Ok(GeneratedField::Fault),
+                            "durationSeconds" | "duration_seconds" => Ok(GeneratedField::DurationSeconds),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = RouteCallback;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.RouteCallback")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<RouteCallback, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut outcome__ = None;
+                let mut answer__ = None;
+                let mut fault__ = None;
+                let mut duration_seconds__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Outcome => {
+                            if outcome__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("outcome"));
+                            }
+                            outcome__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Answer => {
+                            if answer__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("answer"));
+                            }
+                            answer__ = Some(
+                                map_.next_value::<std::collections::BTreeMap<_, _>>()?
+                            );
+                        }
+                        GeneratedField::Fault => {
+                            if fault__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("fault"));
+                            }
+                            fault__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::DurationSeconds => {
+                            if duration_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("durationSeconds"));
+                            }
+                            duration_seconds__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(RouteCallback {
+                    outcome: outcome__.unwrap_or_default(),
+                    answer: answer__.unwrap_or_default(),
+                    fault: fault__.unwrap_or_default(),
+                    duration_seconds: duration_seconds__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.RouteCallback", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for RuleTerms {

@@ -1932,6 +1932,23 @@ pub struct StoredDetails {
     pub sent_quality: ::core::option::Option<StoredSentQuality>,
     #[prost(message, repeated, tag = "13")]
     pub quality: ::prost::alloc::vec::Vec<StoredQualitySample>,
+    #[prost(message, optional, tag = "20")]
+    pub route: ::core::option::Option<StoredRoute>,
+}
+/// The outcome of a routing callback.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct StoredRoute {
+    #[prost(string, tag = "1")]
+    pub outcome: ::prost::alloc::string::String,
+    #[prost(btree_map = "string, string", tag = "2")]
+    pub answer: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        ::prost::alloc::string::String,
+    >,
+    #[prost(string, tag = "3")]
+    pub fault: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "4")]
+    pub duration_micros: u64,
 }
 /// An attempt or a transfer.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2831,6 +2848,9 @@ pub struct SavedCall {
     /// The header fields of the peer's INVITE or 200 that applications may read, one `name:value` in each line.
     #[prost(bytes = "bytes", tag = "17")]
     pub remote_headers: ::prost::bytes::Bytes,
+    /// The body with which the routing callback has answered. Empty if the call follows its rule.
+    #[prost(bytes = "bytes", tag = "80")]
+    pub route_answer: ::prost::bytes::Bytes,
     /// A RoomState of the participant's room. Empty if it is not known.
     #[prost(bytes = "bytes", tag = "45")]
     pub room_state: ::prost::bytes::Bytes,

@@ -21,6 +21,7 @@ use super::resume::TakeOver;
 use super::{CallFailover, arrival, fence};
 use crate::call::details::DetailsWriter;
 use crate::call::inbound::intake;
+use crate::call::inbound::routing::CallRouting;
 use crate::call::media::{CallMedia, trace};
 use crate::call::outbound::Outbound;
 use crate::call::session_timer::SessionRefresh;
@@ -161,12 +162,15 @@ fn restore_side(saved: &SavedCall, flow: Flow, cx: &CallContext<'_>) -> Option<S
             .or_else(|| Some(BuiltInRule::of(id.as_str())?.rule()))
     });
     let options = trunk.and_then(|trunk| trunk.spec.options.as_deref());
+    let mut rule = rule.cloned().unwrap_or_else(blank_rule);
+    let routing = CallRouting::resume(&mut rule, &saved.facts.route_answer, &saved.record.id);
     Some(Side::Inbound(Box::new(Inbound {
         dialog: dialog.with_host_name(cx.config.host_name(options, flow)),
         invite: None,
         reliable: None,
         trunk: trunk.cloned(),
-        rule: rule.cloned().unwrap_or_else(blank_rule),
+        rule,
+        routing,
         pending_join: None,
     })))
 }

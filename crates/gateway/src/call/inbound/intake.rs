@@ -12,12 +12,15 @@ use tandem_coordination::phones::DialogState;
 use tandem_dispatch::{
     Attempt, Decision, HiddenParty, PinInput, Verdict, header_rules, merged_media,
 };
-use tandem_model::{Auth, CallId, DispatchRule, InboundTrunk, ReasonCode, Residency, TrunkId};
+use tandem_model::{
+    Auth, CallId, DispatchRule, InboundTrunk, ReasonCode, Residency, RoutingPolicy, TrunkId,
+};
 use tandem_sip_proto::{Dialog, Flow, Message, Reliable, Reply, ServerTx};
 use tandem_telemetry::{instruments, spans};
 use tracing::Span;
 
 use crate::auth::CredentialCheck;
+use crate::call::inbound::routing::CallRouting;
 use crate::call::media::{CallMedia, trace};
 use crate::call::session_timer::SessionRefresh;
 use crate::call::spans::{CallSpans, note_decision};
@@ -205,6 +208,12 @@ impl Intake<'_> {
             return;
         };
         self.facts.residency = residency;
+        // After a PIN, another rule may take the call.
+        let policy = rule.spec.attributes.routing_policy().filter(|_| !asks_pin);
+        if let Some(status) = policy.and_then(RoutingPolicy::refuses_all) {
+            let refused = Refused::new(status, ReasonCode::RefusedByRule);
+            return self.refuse(Some(decision), &refused, cx);
+        }
         // Before `prepare`, so that a source beyond its share takes neither quota nor a port.
         if !self.check_share(decision, cx) {
             return;
@@ -324,6 +333,7 @@ impl Intake<'_> {
                 reliable: Reliable::of(self.invite, rand::random()),
                 trunk: decision.trunk.clone(),
                 rule: Arc::clone(rule),
+                routing: CallRouting::default(),
                 pending_join: None,
             })),
             flow: self.flow,
@@ -343,7 +353,9 @@ impl Intake<'_> {
             // forged INVITEs could keep real callers out.
             if !is_flood {
                 let room = rule.spec.room.config.as_deref();
-                let names_agent = room.is_some_and(|room| !room.agents.is_empty());
+                let routing = rule.spec.attributes.routing_policy();
+                let names_agent = room.is_some_and(|room| !room.agents.is_empty())
+                    || routing.is_some_and(|routing| !routing.agents.is_empty());
                 cx.services.capacity().add_call(names_agent);
                 trace::begun(call.profile(), &call.media, cx.services);
             }

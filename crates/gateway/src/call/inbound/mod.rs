@@ -1,8 +1,9 @@
 //! Inbound calls: `intake.rs` admits or refuses an INVITE, and this module sends the final response of an admitted
-//! call. Before that, `provisional.rs` lets it ring.
+//! call. Before that, `routing.rs` asks the callback of its rule, and `provisional.rs` lets it ring.
 
 pub(crate) mod intake;
 mod provisional;
+pub(crate) mod routing;
 
 use tandem_call::{Input, PinCheck};
 use tandem_call_log::VerdictRecord;
@@ -96,8 +97,15 @@ impl LiveCall {
         self.final_status = status;
     }
 
-    /// Asks the matcher again, now with the PIN.
+    /// Asks the matcher again, now with the PIN, unless a routing callback has set the PIN.
     pub(super) fn check_pin(&mut self, pin: Option<&str>, cx: &CallContext<'_>) -> PinCheck {
+        if let Side::Inbound(inbound) = &mut self.side
+            && let Some(check) = inbound.routing.check_pin(pin)
+        {
+            return check;
+        }
+        // A call that was taken over before it had a room is routed again.
+        self.facts.route_answer.clear();
         let pin = pin.map_or(PinInput::Skipped, |pin| {
             PinInput::Entered(cx.services.plane.vault().pin_tag(pin))
         });

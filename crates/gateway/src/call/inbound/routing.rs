@@ -1,0 +1,189 @@
+//! Follows the attributes `tandem.route.*` of a call's rule, before the call enters its room.
+//!
+//! The call gets a changed copy of its rule. If the callback fails in any way, the call keeps the rule itself.
+
+mod ask;
+mod failure;
+mod report;
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use bytes::Bytes;
+use tandem_call::{Input, PinCheck, RouteOutcome};
+use tandem_model::{CallId, DispatchRule, Pin, ReasonCode, RoutingPolicy};
+
+use self::ask::ask;
+use self::failure::Failure;
+use crate::call::{CallContext, Inbound, LiveCall, Side};
+use crate::callbacks::PendingCallback;
+use crate::command::RouteResponse;
+use crate::record;
+use crate::routing::answer::Answer;
+use crate::routing::derive;
+use crate::services::Services;
+
+/// How far a call has followed the routing policy of its rule.
+#[derive(Default)]
+pub(in crate::call) struct CallRouting(State);
+
+#[derive(Default)]
+enum State {
+    #[default]
+    Undecided,
+    Asking {
+        /// Aborted when the call is dropped, as after CANCEL.
+        _request: PendingCallback,
+        since: Instant,
+    },
+    /// The caller must dial the PIN of the answer.
+    AwaitsPin(Pin),
+    Decided,
+}
+
+impl CallRouting {
+    /// Continues a call of another process. `rule` becomes the rule that the call has had there.
+    pub(in crate::call) fn resume(
+        rule: &mut Arc<DispatchRule>,
+        answer: &[u8],
+        call: &CallId,
+    ) -> Self {
+        let answer = Answer::parse(answer).unwrap_or_default();
+        // The rule may have changed since, so that the answer no longer fits. The saved participant has its room anyway.
+        let changed = derive::with_answer(rule, &answer).unwrap_or_else(|_| Arc::clone(rule));
+        *rule = derive::with_chosen_agent(changed, call);
+        Self(answer.pin.map_or(State::Decided, State::AwaitsPin))
+    }
+
+    /// Compares a dialled PIN with that of the answer. `None` if the PIN selects a rule, whose policy then applies.
+    pub(super) fn check_pin(&mut self, dialled: Option<&str>) -> Option<PinCheck> {
+        match std::mem::take(&mut self.0) {
+            State::AwaitsPin(pin) if dialled == Some(pin.reveal()) => {
+                self.0 = State::Decided;
+                Some(PinCheck::Opens)
+            }
+            State::AwaitsPin(pin) => {
+                // A second entry that is already queued must not select a rule.
+                self.0 = State::AwaitsPin(pin);
+                Some(PinCheck::Wrong)
+            }
+            State::Undecided | State::Asking { .. } | State::Decided => None,
+        }
+    }
+}
+
+/// Begins to route a call that is about to enter its room. `None` if it may enter now.
+pub(in crate::call) fn begin(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<Input> {
+    let Side::Inbound(inbound) = &call.side else {
+        return None;
+    };
+    let policy = inbound.rule.spec.attributes.routing_policy()?;
+    if !matches!(inbound.routing.0, State::Undecided) {
+        return None;
+    }
+    let Some(url) = &policy.url else {
+        return decide(call, None, cx.services);
+    };
+    let timeout = policy.timeout.unwrap_or(RoutingPolicy::DEFAULT_TIMEOUT);
+    // Forged INVITEs must not become requests to the application.
+    let asked = if cx.edge.shares().is_flood(call.slot) {
+        Err(Failure::Flood)
+    } else {
+        ask(call.profile(), inbound, url, timeout, cx.node())
+    };
+    match asked {
+        Ok(request) => {
+            let state = State::Asking {
+                _request: request,
+                since: cx.now,
+            };
+            inbound_of(call)?.routing.0 = state;
+            report::asked(&call.id, cx.services);
+            Some(Input::Routing)
+        }
+        Err(failure) => {
+            report::failed(&call.id, &failure, Duration::ZERO, cx.services);
+            decide(call, None, cx.services)
+        }
+    }
+}
+
+/// Continues a call with the outcome of its request.
+pub(crate) fn handle_response(
+    call: &mut LiveCall,
+    response: RouteResponse,
+    cx: &mut CallContext<'_>,
+) {
+    let is_closing = call.closing.is_some();
+    let Some(inbound) = inbound_of(call).filter(|_| !is_closing) else {
+        return;
+    };
+    let State::Asking { since, .. } = inbound.routing.0 else {
+        return;
+    };
+    let duration = cx.now - since;
+    let answer = match follow(response, &mut inbound.rule, cx.services) {
+        Ok((answer, body)) => {
+            report::answered(&call.id, &answer, duration, cx.services);
+            call.facts.route_answer = body;
+            Some(answer)
+        }
+        Err(failure) => {
+            report::failed(&call.id, &failure, duration, cx.services);
+            None
+        }
+    };
+    let input = decide(call, answer, cx.services);
+    call.handle_inputs(input, cx.now);
+    call.drive(cx);
+}
+
+/// Changes the rule by the response, and returns the answer with its octets. A failure leaves the rule as it is.
+fn follow(
+    response: RouteResponse,
+    rule: &mut Arc<DispatchRule>,
+    services: &Services,
+) -> Result<(Answer, Bytes), Failure> {
+    let response = response.0?;
+    if !response.status().is_success() {
+        return Err(Failure::Status(response.status()));
+    }
+    let answer = Answer::parse(response.body())?;
+    let changed = derive::with_answer(rule, &answer)?;
+    derive::check_target(&changed, &answer, &services.plane.catalog())?;
+    *rule = changed;
+    // Copied, because the body would keep the read buffer of its connection for the whole call.
+    Ok((answer, Bytes::copy_from_slice(response.body())))
+}
+
+/// Chooses the agent, and returns the next step. The call's rule has the changes of the answer already.
+fn decide(call: &mut LiveCall, answer: Option<Answer>, services: &Services) -> Option<Input> {
+    let Side::Inbound(inbound) = &mut call.side else {
+        return None;
+    };
+    let answer = answer.unwrap_or_default();
+    inbound.routing.0 = State::Decided;
+    let policy = inbound.rule.spec.attributes.routing_policy();
+    let outcome = if let Some(status) = answer.refuse {
+        RouteOutcome::Refuse(status, ReasonCode::RefusedByCallback)
+    } else if let Some(status) = policy.and_then(|policy| policy.refuse) {
+        RouteOutcome::Refuse(status, ReasonCode::RefusedByRule)
+    } else if let Some(pin) = answer.pin {
+        inbound.routing.0 = State::AwaitsPin(pin);
+        RouteOutcome::AskPin
+    } else {
+        RouteOutcome::Enter
+    };
+    inbound.rule = derive::with_chosen_agent(Arc::clone(&inbound.rule), &call.id);
+    services.plane.calls().update(&call.id, |record| {
+        record::follow_rule(&mut record.details, &inbound.rule);
+    });
+    Some(Input::Routed(outcome))
+}
+
+fn inbound_of(call: &mut LiveCall) -> Option<&mut Inbound> {
+    match &mut call.side {
+        Side::Inbound(inbound) => Some(inbound),
+        Side::Outbound(_) => None,
+    }
+}

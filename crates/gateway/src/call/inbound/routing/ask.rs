@@ -1,0 +1,71 @@
+//! Sends the request of a call to its routing callback.
+
+use std::time::Duration;
+
+use tandem_model::WebhookUrl;
+
+use super::failure::Failure;
+use crate::call::Inbound;
+use crate::call::node::LocalNode;
+use crate::call::options::CallProfile;
+use crate::call::room::entry::first_entry;
+use crate::callbacks::PendingCallback;
+use crate::command::{GatewayCommand, RouteResponse};
+use crate::routing::answer::MAX_ANSWER_LEN;
+use crate::routing::request::{self, CallFacts};
+use crate::services::Services;
+
+/// The outcome reaches the call's thread as [`GatewayCommand::Routed`].
+pub(super) fn ask(
+    call: CallProfile<'_>,
+    inbound: &Inbound,
+    url: &WebhookUrl,
+    timeout: Duration,
+    node: LocalNode<'_>,
+) -> Result<PendingCallback, Failure> {
+    let callbacks = &node.services.callbacks;
+    let identity = first_entry(call, node).map(|entry| entry.identity);
+    let facts = facts(call, inbound, identity.as_deref(), node.services);
+    let key = callbacks.keys().choose(None);
+    let request = request::signed(url, &facts, key, tandem_telemetry::now())?;
+    tracing::debug!(call = %call.id, ?timeout, "the routing callback is asked");
+    let slot = call.slot.number();
+    let sender = node.command_sender.clone();
+    let on_done = move |result| {
+        let command = GatewayCommand::Routed(slot, Box::new(RouteResponse(result)));
+        if sender.post(command).is_err() && !sender.is_closed() {
+            tracing::error!("the answer of a routing callback was lost");
+        }
+    };
+    Ok(callbacks.send(request, timeout, MAX_ANSWER_LEN, on_done))
+}
+
+/// The callback learns no more of a hidden caller than the room does.
+fn facts<'a>(
+    call: CallProfile<'a>,
+    inbound: &'a Inbound,
+    identity: Option<&'a str>,
+    services: &Services,
+) -> CallFacts<'a> {
+    let is_hidden = call.hides_number();
+    let filter = call.header_filter(services);
+    let fields = call.facts.remote_headers.to_map(is_hidden).into_iter();
+    let shown = fields.filter_map(|(name, value)| {
+        let value = filter.shown(&name, &value)?;
+        Some((name.to_ascii_lowercase(), value))
+    });
+    let account = call.facts.account_id().filter(|_| !is_hidden);
+    CallFacts {
+        call_id: call.id.as_str(),
+        from: if is_hidden { "" } else { &call.facts.caller },
+        to: &call.facts.called,
+        number_is_hidden: is_hidden,
+        participant_identity: identity.unwrap_or_default(),
+        source_ip: (!is_hidden).then(|| call.flow.peer.ip().to_canonical()),
+        transport: call.flow.transport.as_str(),
+        trunk_id: inbound.trunk.as_ref().map_or("", |trunk| trunk.id.as_str()),
+        rule_id: inbound.rule.id.as_str(),
+        sip_account_id: account.map_or("", |id| id.as_str()),
+        headers: shown.collect(),
+    }
+}

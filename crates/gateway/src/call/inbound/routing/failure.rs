@@ -1,0 +1,44 @@
+//! The ways in which a routing callback gives no answer.
+
+use http::StatusCode;
+use tandem_http_client::RequestError;
+use tandem_model::ReasonCode;
+
+use crate::callbacks::CallbackError;
+use crate::routing::answer::BadAnswer;
+
+/// Why a call follows its rule. The text is for the call's record.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum Failure {
+    #[error("the server was not asked, because the call is part of a flood from unknown addresses")]
+    Flood,
+    #[error("tandem.route.url is invalid: {0}")]
+    Url(#[from] http::Error),
+    #[error(transparent)]
+    Request(#[from] CallbackError),
+    #[error("the server has responded with {0}")]
+    Status(StatusCode),
+    #[error(transparent)]
+    Answer(#[from] BadAnswer),
+}
+
+impl Failure {
+    /// The outcome for the metric and the record, and the notice.
+    pub(super) fn kind(&self) -> (&'static str, ReasonCode) {
+        match self {
+            Self::Flood => ("flood", ReasonCode::RouteUnreachable),
+            Self::Request(CallbackError::Busy) => ("busy", ReasonCode::RouteUnreachable),
+            Self::Request(CallbackError::Late(_)) => ("late", ReasonCode::RouteLate),
+            Self::Request(CallbackError::Request(RequestError::Forbidden)) => {
+                ("forbidden", ReasonCode::UrlForbidden)
+            }
+            Self::Request(CallbackError::Request(RequestError::Body)) => {
+                ("too-large", ReasonCode::RouteBadAnswer)
+            }
+            Self::Request(CallbackError::Request(RequestError::Io(_) | RequestError::Http(_)))
+            | Self::Url(_) => ("unreachable", ReasonCode::RouteUnreachable),
+            Self::Status(_) => ("error-status", ReasonCode::RouteUnreachable),
+            Self::Answer(_) => ("bad-answer", ReasonCode::RouteBadAnswer),
+        }
+    }
+}

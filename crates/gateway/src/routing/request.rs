@@ -1,0 +1,89 @@
+//! Writes the request of a routing callback, in the form of LiveKit's webhooks so that its SDKs can verify it.
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use bytes::Bytes;
+use http::Request;
+use http::header::{AUTHORIZATION, CONTENT_TYPE};
+use jsonwebtoken::{EncodingKey, Header};
+use ring::digest::{SHA256, digest};
+use serde::Serialize;
+use tandem_model::{SigningKey, Timestamp, WebhookUrl};
+
+/// The lifetime of the token in seconds, as in webhooks.
+const TOKEN_LIFETIME_S: u64 = 5 * 60;
+/// Not `application/json`, so that web frameworks leave the body unparsed for its verification.
+const WEBHOOK_JSON: &str = "application/webhook+json";
+
+/// The facts of a call, with the names of its record. Those that would show a hidden number are empty.
+#[derive(Serialize)]
+pub(crate) struct CallFacts<'a> {
+    pub(crate) call_id: &'a str,
+    pub(crate) from: &'a str,
+    pub(crate) to: &'a str,
+    pub(crate) number_is_hidden: bool,
+    pub(crate) participant_identity: &'a str,
+    pub(crate) source_ip: Option<IpAddr>,
+    pub(crate) transport: &'a str,
+    pub(crate) trunk_id: &'a str,
+    pub(crate) rule_id: &'a str,
+    pub(crate) sip_account_id: &'a str,
+    pub(crate) headers: BTreeMap<String, String>,
+}
+
+/// The SDKs read the first three fields as a `WebhookEvent`, and ignore the call.
+#[derive(Serialize)]
+struct Body<'a> {
+    event: &'static str,
+    id: &'a str,
+    /// A string, as JSON has the 64-bit numbers of protobuf.
+    created_at: String,
+    call: &'a CallFacts<'a>,
+}
+
+/// The hash binds the token to the body.
+#[derive(Serialize)]
+struct Claims<'a> {
+    iss: &'a str,
+    iat: u64,
+    nbf: u64,
+    exp: u64,
+    sha256: String,
+}
+
+/// Fails for a URL that HTTP cannot carry.
+pub(crate) fn signed(
+    url: &WebhookUrl,
+    call: &CallFacts<'_>,
+    key: &SigningKey,
+    now: Timestamp,
+) -> http::Result<Request<Bytes>> {
+    let now_s = now.unix_nanos / 1_000_000_000;
+    let body = Body {
+        event: "call_routing",
+        id: call.call_id,
+        created_at: now_s.to_string(),
+        call,
+    };
+    let body = serde_json::to_vec(&body).expect("all keys are strings");
+    let scheme = if url.is_secure() { "https" } else { "http" };
+    Request::post(format!("{scheme}://{}{}", url.authority(), url.target()))
+        .header(CONTENT_TYPE, WEBHOOK_JSON)
+        .header(AUTHORIZATION, token(&body, key, now_s))
+        .body(body.into())
+}
+
+fn token(body: &[u8], key: &SigningKey, now_s: u64) -> String {
+    let claims = Claims {
+        iss: key.name(),
+        iat: now_s,
+        nbf: now_s,
+        exp: now_s + TOKEN_LIFETIME_S,
+        sha256: STANDARD.encode(digest(&SHA256, body)),
+    };
+    let secret = EncodingKey::from_secret(key.secret().as_bytes());
+    jsonwebtoken::encode(&Header::default(), &claims, &secret).expect("HMAC takes any secret")
+}
