@@ -211,6 +211,10 @@ impl HostedRoom {
             "a participant joins"
         );
         let leg = join.leg.map(|leg| (leg, track));
+        let permissions = Permissions {
+            is_hidden: join.is_listening_stream(),
+            ..Permissions::default()
+        };
         let profile = Profile {
             sid: sid.clone(),
             identity: join.identity,
@@ -219,7 +223,7 @@ impl HostedRoom {
             attributes: join.attributes,
             kind: join.kind,
             joined_at: join.at,
-            permissions: Permissions::default(),
+            permissions,
             reception: Reception::Mix,
             client: ClientFeatures::default(),
         };

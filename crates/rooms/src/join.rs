@@ -14,6 +14,9 @@ use crate::{Checkpoint, ParticipantSink};
 /// The attribute that identifies a call at all its gateways.
 pub(crate) const CALL_ID: &str = "sip.callID";
 
+/// Marks a stream that only listens. It is hidden, so that it answers no call and attends to no waiting caller.
+pub const LISTENER_ATTRIBUTE: &str = "stream.listens";
+
 /// A request to join a room.
 #[derive(Clone)]
 pub struct Join {
@@ -43,6 +46,12 @@ pub struct Join {
     pub sink: Arc<dyn ParticipantSink>,
     /// The current wall-clock time.
     pub at: Timestamp,
+}
+
+impl Join {
+    pub(crate) fn is_listening_stream(&self) -> bool {
+        self.kind == ParticipantKind::Stream && self.attributes.contains_key(LISTENER_ATTRIBUTE)
+    }
 }
 
 /// Whom a new participant may remove from the room, if its identity is taken. Otherwise the new one is refused.

@@ -159,6 +159,21 @@ pub enum NotEntered {
     BackendRefused,
 }
 
+impl NotEntered {
+    /// The code for the record of a call.
+    #[must_use]
+    pub fn reason(self) -> ReasonCode {
+        match self {
+            Self::Full => ReasonCode::RoomFull,
+            Self::IdentityTaken => ReasonCode::IdentityTaken,
+            Self::OutsideResidency => ReasonCode::OutsideRegions,
+            Self::Unreachable => ReasonCode::RoomLost,
+            Self::BackendUnreachable => ReasonCode::LiveKitUnreachable,
+            Self::BackendRefused => ReasonCode::LiveKitRefused,
+        }
+    }
+}
+
 impl From<JoinError> for NotEntered {
     fn from(error: JoinError) -> Self {
         match error {

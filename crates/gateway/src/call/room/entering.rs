@@ -130,7 +130,7 @@ impl LiveCall {
     ) -> Option<Input> {
         let pending = self.side.take_pending_join();
         let Some(mut join) = pending.filter(|_| refusal == NotEntered::IdentityTaken) else {
-            return Some(Input::NotEntered(refusal_reason(refusal)));
+            return Some(Input::NotEntered(refusal.reason()));
         };
         tracing::debug!(call = %self.id, "the identity of a caller is taken, so it gets its own");
         if let RoomParticipant::Remote(refused) = std::mem::take(&mut self.participant) {
@@ -166,16 +166,5 @@ impl LiveCall {
         {
             call.expect_callees();
         }
-    }
-}
-
-fn refusal_reason(refusal: NotEntered) -> ReasonCode {
-    match refusal {
-        NotEntered::Full => ReasonCode::RoomFull,
-        NotEntered::IdentityTaken => ReasonCode::IdentityTaken,
-        NotEntered::OutsideResidency => ReasonCode::OutsideRegions,
-        NotEntered::Unreachable => ReasonCode::RoomLost,
-        NotEntered::BackendUnreachable => ReasonCode::LiveKitUnreachable,
-        NotEntered::BackendRefused => ReasonCode::LiveKitRefused,
     }
 }
