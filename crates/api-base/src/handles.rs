@@ -7,6 +7,7 @@ use tandem_control_plane::ControlPlane;
 use tandem_coordination::Coordination;
 use tandem_rooms::Cluster;
 use tandem_sip_proto::RefusedNetworks;
+use tandem_streams::Streams;
 
 use crate::commands::Commands;
 use crate::endpoints::Endpoints;
@@ -24,6 +25,8 @@ pub struct Handles {
     pub coordination: Coordination,
     /// The rooms of all nodes.
     pub rooms: Cluster,
+    /// The media streams of this node.
+    pub streams: Streams,
     /// Writes to the catalog.
     pub commands: Commands,
     /// Requests to other nodes.

@@ -295,6 +295,7 @@ fn handles(
         secrets: Secrets::new(plane.vault().clone(), config.reveal_secrets),
         warnings: RuleWarnings::new(plane.clone(), workers.clone(), config.sounds.clone()),
         workers,
+        streams: config.streams.clone(),
         signing_keys: SigningKeyGenerator::default(),
         plane,
         coordination,

@@ -13,6 +13,7 @@ use tandem_rooms::Rooms;
 use tandem_rtp_io::Media;
 use tandem_sip_proto::{Flow, Message, RefusedNetworks};
 use tandem_sip_trace::Capture;
+use tandem_streams::Streams;
 
 use crate::callbacks::Callbacks;
 use crate::record::{repair, steps};
@@ -31,6 +32,8 @@ pub struct Services {
     pub media: Media,
     /// Requests to the servers of applications.
     pub callbacks: Callbacks,
+    /// Media streams to bots.
+    pub streams: Streams,
     /// Traces of calls.
     pub capture: Capture,
     /// Networks that a peer cannot make this node send to.

@@ -22,6 +22,7 @@ use tandem_rtp_io::{
 use tandem_rtp_proto::Codec;
 use tandem_sip_io::{Listener, SipIo};
 use tandem_sip_proto::{RefusedNetworks, Transport};
+use tandem_streams::{StreamLimits, Streams};
 use tandem_test_kit::{Phone, TIMEOUT, media_ports, talk, talk_until};
 use tokio::net::TcpListener;
 use tokio_stream::wrappers::TcpListenerStream;
@@ -69,13 +70,25 @@ impl Node {
             tokio::spawn(async move { reporting.keep_reporting().await });
             (cluster, peers)
         });
-        let http = tandem_webhooks::http_client(Networks::public_and(Vec::new()), None);
-        let http = http.expect("the public authorities");
+        let http = || {
+            let http = tandem_webhooks::http_client(Networks::public_and(Vec::new()), None);
+            http.expect("the public authorities")
+        };
         // The tasks end with the runtime.
+        let (streams, _) = runtime.block_on(async {
+            Streams::new(
+                StreamLimits::default(),
+                http(),
+                SigningKeys::default(),
+                cluster.clone(),
+                media.clone(),
+            )
+        });
         let (callbacks, _) =
-            runtime.block_on(async { Callbacks::start(http, SigningKeys::default()) });
+            runtime.block_on(async { Callbacks::start(http(), SigningKeys::default()) });
         let services = Services {
             callbacks,
+            streams,
             capture: tandem_sip_trace::Capture::new(tandem_sip_trace::Bounds::default()),
             plane: coordination.plane().clone(),
             coordination: coordination.clone(),

@@ -25,6 +25,7 @@ use tandem_node::config::{Config, Threads, sections};
 use tandem_rooms::RoomMover;
 use tandem_sip_io::{SipIo, Tls};
 use tandem_sip_proto::OwnPort;
+use tandem_streams::{Streams, StreamsOwner};
 use tandem_telemetry::{LogConfig, LogFormat, TraceExport, instruments};
 use tokio::task::JoinHandle;
 
@@ -98,6 +99,7 @@ struct Node {
     api: Running,
     signalling: Signalling,
     callbacks: CallbacksOwner,
+    streams: StreamsOwner,
     /// SIP certificates; `None` without TLS.
     tls: Option<Tls>,
     capture: SipCapture,
@@ -136,8 +138,23 @@ impl Node {
         )
         .await?;
         let capture = SipCapture::start(&config.capture).context("the capture")?;
+        let http = || config.webhooks.http_client().context("webhooks.ca");
+        let keys = config.webhooks.signing_keys(&config.api);
+        let (streams, streams_owner) = Streams::new(
+            (&config.streams).into(),
+            http()?,
+            keys.clone(),
+            rooms.all().clone(),
+            media.handle().clone(),
+        );
 
-        let mut api = api::api_config(config, tls.as_ref(), capture.handle(), rooms.webrtc())?;
+        let mut api = api::api_config(
+            config,
+            tls.as_ref(),
+            capture.handle(),
+            rooms.webrtc(),
+            &streams,
+        )?;
         let test_phone = api::start_test_phone(config, media.handle(), &mut api)?;
         let api = tandem_api::serve(
             api,
@@ -150,10 +167,7 @@ impl Node {
         // The leader reaches this node through the server for other nodes, so that must run first.
         state.wait_for_recovery().await;
 
-        let (callbacks, callbacks_owner) = Callbacks::start(
-            config.webhooks.http_client().context("webhooks.ca")?,
-            config.webhooks.signing_keys(&config.api),
-        );
+        let (callbacks, callbacks_owner) = Callbacks::start(http()?, keys);
         // With port 0 in the configuration, the ports of the API are known only now.
         let api_ports = [api.http, api.grpc].map(OwnPort::not_sip);
         let services = Services {
@@ -162,6 +176,7 @@ impl Node {
             rooms: rooms.here().clone(),
             media: media.handle().clone(),
             callbacks,
+            streams,
             capture: capture.handle().clone(),
             refused: refused_networks(config).with_own_ports(api_ports),
         };
@@ -202,6 +217,7 @@ impl Node {
             api,
             signalling,
             callbacks: callbacks_owner,
+            streams: streams_owner,
             tls,
             capture,
             media,
@@ -306,6 +322,7 @@ impl Node {
         tracing::debug!("stopping the servers");
         self.periodic_tasks.abort();
         self.api.shutdown(SHUTDOWN_TIMEOUT).await;
+        self.streams.shutdown(SHUTDOWN_TIMEOUT).await;
         self.callbacks.shutdown(SHUTDOWN_TIMEOUT).await;
         if let Some(peers) = self.peers {
             peers.shutdown().await;

@@ -19,6 +19,7 @@ mod process;
 mod recordings;
 mod records;
 mod routing;
+mod streams;
 mod threads;
 mod trunks;
 mod webhook;
@@ -40,6 +41,7 @@ pub use phones::{phone_bindings, phone_registration, phone_subscriptions};
 pub use recordings::{recording_fault, recordings_active};
 pub use records::{records, records_failing, records_waiting};
 pub use routing::route_callback;
+pub use streams::{ActiveStream, stream_ended};
 pub use threads::thread_load;
 pub use trunks::{DEFAULT_MAX_TRUNKS, TrunkCall, TrunkSeries, limit_trunks};
 pub use webhook::{
@@ -169,6 +171,7 @@ fn describe() {
     routing::describe();
     api::describe();
     process::describe();
+    streams::describe();
     threads::describe();
     trunks::describe();
     describe_gauge!(TASKS, Unit::Count, "Asynchronous tasks in this process");

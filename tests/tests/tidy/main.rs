@@ -47,6 +47,7 @@ const LAYERS: [(&str, &[&str]); 5] = [
             "rtc-io",
             "turn",
             "rooms",
+            "streams",
             "recorder",
             "webhooks",
             "livekit-client",

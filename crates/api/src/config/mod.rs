@@ -21,6 +21,7 @@ use tandem_rooms::Rtc;
 use tandem_signalling::{IceServers, RelayedParticipants, SignallingConfig};
 use tandem_sip_proto::RefusedNetworks;
 use tandem_sip_trace::Capture;
+use tandem_streams::Streams;
 use tandem_webhooks::WebhooksConfig;
 
 use access::AccessConfig;
@@ -53,6 +54,8 @@ pub struct ApiConfig {
     pub records: StoreConfig,
     /// SIP traces of calls.
     pub capture: Capture,
+    /// The media streams of this node.
+    pub streams: Streams,
     /// Storage and delivery of all webhook events.
     pub webhooks: WebhooksConfig,
     /// The receivers of webhooks in LiveKit's form.

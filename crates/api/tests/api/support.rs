@@ -19,14 +19,15 @@ use tandem_api::{
 use tandem_control_plane::{Config, ControlPlane, ControlPlaneOwner, Vault};
 use tandem_coordination::{Coordination, CoordinationOwner};
 use tandem_http_client::Networks;
-use tandem_model::{IdSuffix, Residency, RoomName};
+use tandem_model::{IdSuffix, Residency, RoomName, SigningKeys};
 use tandem_recorder::{Format, PauseKeys, RecorderConfig, SampleRate};
 use tandem_rooms::{
     Bridge, Cluster, Join, Joined, ParticipantKind, ParticipantSink, Replaces, RoomDefaults,
     RoomEvent, Rooms,
 };
-use tandem_rtp_io::{LegId, MixId};
+use tandem_rtp_io::{LegId, MediaConfig, MediaEvent, MediaEvents, MediaOwner, MixId};
 use tandem_sip_proto::RefusedNetworks;
+use tandem_streams::{StreamLimits, Streams};
 use tandem_telemetry::instruments::{self, MetricsPage};
 use tandem_test_kit::{TIMEOUT, until_async};
 use tandem_webhooks::WebhooksConfig;
@@ -45,6 +46,7 @@ pub(crate) struct Servers {
     running: Running,
     owner: ControlPlaneOwner,
     coordination_owner: CoordinationOwner,
+    media_owner: MediaOwner,
     pub(crate) plane: ControlPlane,
     pub(crate) coordination: Coordination,
     pub(crate) rooms: Rooms,
@@ -66,6 +68,10 @@ impl Bridge for Silent {
     fn join(&self, _: LegId, _: MixId) {}
     fn leave(&self, _: LegId) {}
     fn echo(&self, _: LegId) {}
+}
+
+impl MediaEvents for Silent {
+    fn media_event(&self, _: u64, _: MediaEvent) {}
 }
 
 impl ParticipantSink for Silent {
@@ -110,6 +116,15 @@ impl Servers {
         let networks = Networks::public_and(loopback);
         let webhooks = WebhooksConfig::new(dir.path().join("webhooks"), networks.clone(), None)
             .expect("the web's authorities");
+        let media = tandem_rtp_io::start(MediaConfig::default(), Arc::new(Silent));
+        let (media, media_owner) = media.expect("the engine starts");
+        let (streams, _) = Streams::new(
+            StreamLimits::default(),
+            tandem_webhooks::http_client(networks.clone(), None).expect("the web's authorities"),
+            SigningKeys::default(),
+            Cluster::alone(rooms.clone()),
+            media,
+        );
         let config = ApiConfig {
             http: any,
             grpc: any,
@@ -150,6 +165,7 @@ impl Servers {
             },
             records: tandem_call_store::StoreConfig::new(dir.path().join("records")),
             capture: tandem_sip_trace::Capture::new(tandem_sip_trace::Bounds::default()),
+            streams,
             webhooks,
             livekit_webhooks: tandem_api::LiveKitWebhooks::default(),
             refused: RefusedNetworks::default(),
@@ -180,6 +196,7 @@ impl Servers {
             running: running.expect("serves"),
             owner,
             coordination_owner,
+            media_owner,
             plane,
             coordination,
             rooms,
@@ -215,6 +232,7 @@ impl Servers {
         drop((self.plane, self.coordination, self.client));
         self.coordination_owner.shutdown().await;
         self.owner.shutdown().await;
+        self.media_owner.shutdown();
     }
 
     pub(crate) async fn send(

@@ -27,6 +27,7 @@ use tandem_sip_io::{
 };
 use tandem_sip_proto::digest::{DigestClient, Login};
 use tandem_sip_proto::{Endpoint, Event, HeaderName, Message, Method, RefusedNetworks, Transport};
+use tandem_streams::{StreamLimits, Streams};
 use tandem_test_kit::{SipSocket, media_ports, until};
 
 const HOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
@@ -148,13 +149,25 @@ impl Bench {
         let post = Arc::new(MediaEventForwarder::default());
         let (media, media_owner) = start_media(config, post.clone()).expect("the engine starts");
         let rooms = Rooms::new(Arc::new(media.clone()), RoomDefaults::default());
-        let http = tandem_webhooks::http_client(Networks::public_and(Vec::new()), None);
-        let http = http.expect("the public authorities");
+        let http = || {
+            let http = tandem_webhooks::http_client(Networks::public_and(Vec::new()), None);
+            http.expect("the public authorities")
+        };
         // The tasks end with the runtime.
+        let (streams, _) = runtime.block_on(async {
+            Streams::new(
+                StreamLimits::default(),
+                http(),
+                SigningKeys::default(),
+                Cluster::alone(rooms.clone()),
+                media.clone(),
+            )
+        });
         let (callbacks, _) =
-            runtime.block_on(async { Callbacks::start(http, SigningKeys::default()) });
+            runtime.block_on(async { Callbacks::start(http(), SigningKeys::default()) });
         let services = Services {
             callbacks,
+            streams,
             plane: plane.clone(),
             coordination: coordination.clone(),
             rooms: rooms.clone(),

@@ -31,7 +31,7 @@ pub use self::mistakes::{ConfigError, Mistake, Position};
 use self::schema::Schema;
 use self::sections::{
     Api, Capture, Cluster, Failover, Grpc, Http, Limits, Metrics, Node, Recordings, Records, Rooms,
-    Rtp, Secrets, Sip, Siprec, Storage, Telemetry, WebRtc, Webhooks,
+    Rtp, Secrets, Sip, Siprec, Storage, Streams, Telemetry, WebRtc, Webhooks,
 };
 pub use self::threads::Threads;
 
@@ -121,6 +121,8 @@ pub struct Config {
     pub metrics: Metrics,
     /// Delivery of call events over HTTP.
     pub webhooks: Webhooks,
+    /// Media streams to bots over WebSockets. Their URLs, certificates and signatures follow `[webhooks]`.
+    pub streams: Streams,
     /// Access to the API.
     pub api: Api,
 }

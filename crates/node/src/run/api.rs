@@ -10,6 +10,7 @@ use tandem_node::config::{Config, DEV_KEY};
 use tandem_rtp_io::Media;
 use tandem_sip_io::{SipIo, Tls};
 use tandem_sip_trace::Capture;
+use tandem_streams::Streams;
 
 use super::own_ports::refused_networks;
 use super::rooms::WebRtc;
@@ -19,6 +20,7 @@ pub(super) fn api_config(
     tls: Option<&Tls>,
     capture: &Capture,
     webrtc: Option<&WebRtc>,
+    streams: &Streams,
 ) -> Result<ApiConfig> {
     let server = |has_tls: bool, protocols: &[&[u8]]| {
         tls.filter(|_| has_tls)
@@ -49,6 +51,7 @@ pub(super) fn api_config(
             .to_store(&config.storage, &config.limits, &config.failover)
             .context("records.postgres_url")?,
         capture: capture.clone(),
+        streams: streams.clone(),
         webhooks: config
             .webhooks
             .delivery(config.webhook_journal())

@@ -20,6 +20,7 @@ mod servers;
 mod sip;
 mod siprec;
 mod storage;
+mod streams;
 mod telemetry;
 mod webhooks;
 mod webrtc;
@@ -43,6 +44,7 @@ pub use self::sip::{
 };
 pub use self::siprec::Siprec;
 pub use self::storage::{Secrets, Storage};
+pub use self::streams::Streams;
 pub use self::telemetry::{LogFormat, Telemetry};
 pub use self::webhooks::{ReceiverUrl, Webhooks};
 pub use self::webrtc::{Turn, WebRtc};

@@ -1,0 +1,218 @@
+//! Moves the messages of a stream between its socket and its session.
+
+use std::future::poll_fn;
+use std::ops::ControlFlow::{self, Break, Continue};
+use std::sync::Arc;
+use std::task::{Context, Poll, ready};
+use std::time::Duration;
+
+use futures::{SinkExt as _, StreamExt as _};
+use tandem_model::{ReasonCode, StreamFormat, StreamSpec};
+use tandem_stream_proto::{Command, Fault, Watchdog};
+use tokio::time::{Instant, Interval, MissedTickBehavior, interval_at, timeout};
+use tokio_tungstenite::tungstenite::protocol::CloseFrame;
+use tokio_tungstenite::tungstenite::protocol::frame::coding::CloseCode;
+use tokio_tungstenite::tungstenite::{self, Message};
+
+use crate::Socket;
+use crate::pipe::Pipe;
+
+/// How long a bot may take to read the last messages, and to confirm the end.
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// The WebSocket of one bot.
+pub(crate) struct Connection {
+    socket: Socket,
+    pipe: Arc<Pipe>,
+    format: StreamFormat,
+    listens: bool,
+    watchdog: Watchdog,
+    ticks: Interval,
+    is_ping_due: bool,
+    writing: Writing,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Writing {
+    Idle,
+    Unflushed,
+    /// Reading goes on: a bot that closes at once after its last message resets the connection, but has finished.
+    Failed,
+}
+
+/// Why a bot's side of a stream has ended.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum BotEnd {
+    #[error("the bot has finished")]
+    Finished,
+    #[error(transparent)]
+    Fault(Fault),
+    #[error("a message is longer than 2 MiB, or is no valid UTF-8")]
+    BadFrame,
+    #[error("the bot has closed the socket with the code {0}")]
+    Closed(CloseCode),
+    #[error("the connection has ended without a close frame")]
+    Lost,
+}
+
+impl Connection {
+    pub(crate) fn new(
+        socket: Socket,
+        pipe: Arc<Pipe>,
+        spec: &StreamSpec,
+        stall_timeout: Duration,
+    ) -> Self {
+        let mut ticks = interval_at(Instant::now() + Watchdog::TICK, Watchdog::TICK);
+        // After a pause of this process, a burst of ticks would blame the bot.
+        ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        Self {
+            socket,
+            pipe,
+            format: spec.format,
+            listens: spec.listen.is_some(),
+            watchdog: Watchdog::new(stall_timeout),
+            ticks,
+            is_ping_due: false,
+            writing: Writing::Idle,
+        }
+    }
+
+    /// Reads and writes until the bot ends the stream, or fails. May be cancelled and called again.
+    pub(crate) async fn exchange(&mut self) -> BotEnd {
+        poll_fn(|cx| match self.advance(cx) {
+            Break(end) => Poll::Ready(end),
+            Continue(()) => Poll::Pending,
+        })
+        .await
+    }
+
+    /// Writes the last messages, and closes the socket. The close frame names the reason of a failure.
+    pub(crate) async fn close(mut self, failure: Option<ReasonCode>) {
+        let frame = CloseFrame {
+            code: failure.map_or(CloseCode::Normal, |_| CloseCode::Policy),
+            reason: failure.map_or("", ReasonCode::code).into(),
+        };
+        let closing = async {
+            // These fail if the bot has closed first. Reading then sends the confirmation.
+            let _ = poll_fn(|cx| self.poll_write(cx)).await;
+            let _ = self.socket.close(Some(frame)).await;
+            // Unread data would turn the end into a TCP reset, which may discard `stop` at the bot.
+            while let Some(Ok(_)) = self.socket.next().await {}
+        };
+        // The stream has ended either way.
+        let _ = timeout(CLOSE_TIMEOUT, closing).await;
+    }
+
+    /// Neither direction waits for the other: a bot may read nothing until its own long message is written.
+    fn advance(&mut self, cx: &mut Context<'_>) -> ControlFlow<BotEnd> {
+        while self.ticks.poll_tick(cx).is_ready() {
+            self.tick()?;
+        }
+        while self.watchdog.may_read()
+            && let Poll::Ready(read) = self.socket.poll_next_unpin(cx)
+        {
+            match read {
+                Some(Ok(message)) => self.receive(message)?,
+                Some(Err(error)) => return Break(BotEnd::from(&error)),
+                None => return Break(BotEnd::Lost),
+            }
+        }
+        if self.writing != Writing::Failed && matches!(self.poll_write(cx), Poll::Ready(Err(_))) {
+            self.writing = Writing::Failed;
+        }
+        Continue(())
+    }
+
+    fn tick(&mut self) -> ControlFlow<BotEnd> {
+        if self.pipe.session().has_overflowed() {
+            return Break(BotEnd::Fault(Fault::Stalled));
+        }
+        match self.watchdog.handle_tick() {
+            Ok(is_due) => self.is_ping_due |= is_due,
+            Err(fault) => return Break(BotEnd::Fault(fault)),
+        }
+        Continue(())
+    }
+
+    fn receive(&mut self, message: Message) -> ControlFlow<BotEnd> {
+        self.watchdog.count_message(message.len());
+        match message {
+            Message::Text(text) => self.obey(Command::from_text(self.format, &text)),
+            Message::Binary(octets) => self.obey(Command::from_binary(self.format, &octets)),
+            Message::Close(Some(frame)) if frame.code != CloseCode::Normal => {
+                Break(BotEnd::Closed(frame.code))
+            }
+            Message::Close(_) => Break(BotEnd::Finished),
+            Message::Pong(_) => {
+                self.watchdog.handle_pong();
+                Continue(())
+            }
+            // The library answers pings.
+            Message::Ping(_) | Message::Frame(_) => Continue(()),
+        }
+    }
+
+    fn obey(&self, command: Result<Command, Fault>) -> ControlFlow<BotEnd> {
+        let result = match command {
+            Ok(Command::Disconnect) => return Break(BotEnd::Finished),
+            Ok(command) => self.pipe.session().handle_command(command),
+            // A transcriber may send its results in any form.
+            Err(_) if self.listens => Ok(()),
+            Err(fault) => Err(fault),
+        };
+        result.map_or_else(|fault| Break(BotEnd::Fault(fault)), Continue)
+    }
+
+    /// Ready when all messages are in the kernel.
+    fn poll_write(&mut self, cx: &mut Context<'_>) -> Poll<tungstenite::Result<()>> {
+        self.pipe.wake_for_messages(cx.waker());
+        loop {
+            ready!(self.socket.poll_ready_unpin(cx))?;
+            let Some(message) = self.next_message() else {
+                break;
+            };
+            self.writing = Writing::Unflushed;
+            self.socket.start_send_unpin(message)?;
+        }
+        if self.writing == Writing::Unflushed {
+            ready!(self.socket.poll_flush_unpin(cx))?;
+            self.writing = Writing::Idle;
+        }
+        Poll::Ready(Ok(()))
+    }
+
+    fn next_message(&mut self) -> Option<Message> {
+        if std::mem::take(&mut self.is_ping_due) {
+            return Some(Message::Ping(Vec::new().into()));
+        }
+        Some(match self.pipe.session().poll_message()? {
+            tandem_stream_proto::Message::Text(text) => Message::text(text),
+            tandem_stream_proto::Message::Binary(octets) => Message::binary(octets),
+        })
+    }
+}
+
+impl BotEnd {
+    /// `None` if the bot has finished.
+    pub(crate) fn failure(&self) -> Option<ReasonCode> {
+        match self {
+            Self::Finished => None,
+            Self::Fault(fault) => Some(fault.reason()),
+            Self::BadFrame => Some(ReasonCode::StreamBadMessage),
+            Self::Closed(_) | Self::Lost => Some(ReasonCode::StreamLost),
+        }
+    }
+}
+
+impl From<&tungstenite::Error> for BotEnd {
+    fn from(error: &tungstenite::Error) -> Self {
+        if matches!(
+            error,
+            tungstenite::Error::Capacity(_) | tungstenite::Error::Utf8(_)
+        ) {
+            Self::BadFrame
+        } else {
+            Self::Lost
+        }
+    }
+}

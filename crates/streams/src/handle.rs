@@ -1,0 +1,50 @@
+use std::convert::Infallible;
+use std::sync::Arc;
+
+use tandem_stream_proto::Session;
+use tokio::sync::oneshot;
+
+use crate::pipe::Pipe;
+
+/// A running stream. Dropping it sends `stop`, closes the socket and leaves the room. No method blocks.
+pub struct StreamHandle {
+    sid: Box<str>,
+    pipe: Arc<Pipe>,
+    _keeps_task: oneshot::Sender<Infallible>,
+}
+
+impl StreamHandle {
+    /// The receiver completes when the handle is dropped.
+    pub(crate) fn new(sid: Box<str>, pipe: Arc<Pipe>) -> (Self, oneshot::Receiver<Infallible>) {
+        let (sender, dropped) = oneshot::channel();
+        let handle = Self {
+            sid,
+            pipe,
+            _keeps_task: sender,
+        };
+        (handle, dropped)
+    }
+
+    /// The `streamSid`: `MZ` and 32 hexadecimal digits.
+    #[must_use]
+    pub fn sid(&self) -> &str {
+        &self.sid
+    }
+
+    /// The identity of the stream's participant, if it has one.
+    #[must_use]
+    pub fn identity(&self) -> Box<str> {
+        crate::participant::identity(&self.sid)
+    }
+
+    /// Sends the first messages, at once or as soon as the bot is connected. Until then, the bot gets nothing and is not
+    /// heard. A call begins its streams when it is answered, so that no greeting is lost. May be repeated.
+    pub fn begin(&self) {
+        self.pipe.update(Session::begin);
+    }
+
+    /// Sends a key of the caller to a stream that only listens. Participants get the keys from their room.
+    pub fn key(&self, key: char) {
+        self.pipe.update(|session| session.handle_key(key));
+    }
+}

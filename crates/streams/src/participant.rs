@@ -1,0 +1,234 @@
+//! The participant of a stream in its room.
+
+use std::sync::Arc;
+
+use tandem_model::{Attributes, ReasonCode, Residency, StreamFormat};
+use tandem_rooms::{
+    Checkpoint, Cluster, Entering, Join, LISTENER_ATTRIBUTE, NotEntered, ParticipantHandle,
+    ParticipantKind, ParticipantSink, RelayedAudio, RemoteParticipant, Replaces, RoomEvent,
+    RoomUpdate,
+};
+use tandem_rtp_io::{StreamAudio, StreamLeg};
+use tandem_stream_proto::Track;
+use tokio::sync::mpsc;
+
+use crate::config::Context;
+use crate::pipe::Pipe;
+use crate::{StreamEvent, StreamRequest};
+
+/// The news that may wait for the task. A room has at most two for a participant: its admission, and its end or move.
+const NEWS_BOUND: usize = 8;
+
+/// A stream in a room, which may be on another node. Dropping it leaves the room, and closes the leg.
+pub(crate) struct Participant {
+    place: Place,
+    rooms: Cluster,
+    residency: Residency,
+    sink: Arc<dyn ParticipantSink>,
+    news: mpsc::Receiver<News>,
+    leg: StreamLeg,
+}
+
+enum Place {
+    Absent,
+    Local(ParticipantHandle),
+    /// Dropping it leaves the room.
+    Remote(RemoteParticipant),
+}
+
+enum News {
+    Entered,
+    Moved(Box<Checkpoint>),
+    Ended(StreamEvent),
+}
+
+/// Passes the events of the room to the stream's task, and keys straight to its session.
+struct Inbox {
+    news: mpsc::Sender<News>,
+    pipe: Arc<Pipe>,
+}
+
+impl Participant {
+    /// Opens a leg, and waits until the room has admitted it. The error is the last event of the stream.
+    pub(crate) async fn enter(
+        sid: &str,
+        request: &StreamRequest,
+        pipe: &Arc<Pipe>,
+        context: &Context,
+    ) -> Result<Self, StreamEvent> {
+        let mut participant = Self::new(request, pipe, context);
+        let join = participant.join(sid, request);
+        match context.rooms.enter(join, participant.relayed_audio()) {
+            Entering::Now(Ok(joined)) => participant.place = Place::Local(joined.handle),
+            Entering::Now(Err(error)) => return Err(refusal(error.into())),
+            Entering::Later(remote) => {
+                participant.place = Place::Remote(remote);
+                participant.follow_news().await?;
+            }
+        }
+        Ok(participant)
+    }
+
+    /// Stays in the room, also when that moves, and returns the last event of the stream. May be cancelled and called again.
+    pub(crate) async fn stay(&mut self) -> StreamEvent {
+        loop {
+            if let Err(last) = self.follow_news().await {
+                return last;
+            }
+        }
+    }
+
+    fn new(request: &StreamRequest, pipe: &Arc<Pipe>, context: &Context) -> Self {
+        let (sender, news) = mpsc::channel(NEWS_BOUND);
+        let inbox = Inbox {
+            news: sender,
+            pipe: Arc::clone(pipe),
+        };
+        let audio = stream_audio(request.spec.format);
+        let source = Arc::clone(pipe);
+        Self {
+            place: Place::Absent,
+            rooms: context.rooms.clone(),
+            residency: request.residency.clone(),
+            sink: Arc::new(inbox),
+            news,
+            leg: context
+                .media
+                .open_stream(audio, pipe.sink(Track::Inbound), source),
+        }
+    }
+
+    fn join(&self, sid: &str, request: &StreamRequest) -> Join {
+        Join {
+            room: request.room.clone(),
+            identity: identity(sid),
+            name: request.spec.name.clone(),
+            metadata: Box::default(),
+            attributes: attributes(sid, request),
+            kind: ParticipantKind::Stream,
+            leg: Some(self.leg.leg()),
+            client: None,
+            room_config: None,
+            former_room: None,
+            // The identity is new, so only this stream can have it, at a node that it has entered before.
+            replaces: Replaces::Anybody,
+            residency: self.residency.clone(),
+            sink: Arc::clone(&self.sink),
+            at: tandem_telemetry::now(),
+        }
+    }
+
+    fn relayed_audio(&self) -> RelayedAudio {
+        RelayedAudio {
+            codec: self.leg.codec(),
+            suppresses_noise: false,
+        }
+    }
+
+    async fn follow_news(&mut self) -> Result<(), StreamEvent> {
+        match self
+            .news
+            .recv()
+            .await
+            .expect("this participant has the sender")
+        {
+            News::Entered => self.become_local(),
+            News::Moved(checkpoint) => self.follow_room(*checkpoint),
+            News::Ended(last) => return Err(last),
+        }
+        Ok(())
+    }
+
+    /// The search for the room may have ended on this node.
+    fn become_local(&mut self) {
+        if let Place::Remote(remote) = &mut self.place
+            && let Some(handle) = remote.take_local()
+        {
+            self.place = Place::Local(handle);
+        }
+    }
+
+    /// The old room is not left: it carries the audio until the new path is ready.
+    fn follow_room(&mut self, checkpoint: Checkpoint) {
+        let remote = self.rooms.reenter(
+            checkpoint,
+            self.residency.clone(),
+            self.leg.leg(),
+            self.relayed_audio(),
+            Arc::clone(&self.sink),
+            tandem_telemetry::now(),
+        );
+        self.place = remote.map_or(Place::Absent, Place::Remote);
+    }
+}
+
+impl Drop for Participant {
+    fn drop(&mut self) {
+        if let Place::Local(handle) = &self.place {
+            self.rooms.here().leave(handle);
+        }
+    }
+}
+
+impl Inbox {
+    fn post(&self, news: News) {
+        // Fails only if the stream has ended.
+        let _ = self.news.try_send(news);
+    }
+}
+
+impl ParticipantSink for Inbox {
+    fn room_event(&self, event: RoomEvent) {
+        match event {
+            RoomEvent::Entered { .. } => self.post(News::Entered),
+            RoomEvent::NotEntered(why) => self.post(News::Ended(refusal(why))),
+            RoomEvent::Lost => self.post(News::Ended(StreamEvent::Failed(ReasonCode::RoomLost))),
+            RoomEvent::Removed(_) => self.post(News::Ended(StreamEvent::Removed)),
+            RoomEvent::Heard
+            | RoomEvent::Unattended
+            | RoomEvent::Recorded
+            | RoomEvent::Fault(_) => {}
+        }
+    }
+
+    fn room_update(&self, update: &RoomUpdate) {
+        if let RoomUpdate::Data(data) = update
+            && let Some(key) = data.key
+        {
+            self.pipe.update(|session| session.handle_key(key));
+        }
+    }
+
+    fn room_moved(&self, checkpoint: Checkpoint) {
+        self.post(News::Moved(Box::new(checkpoint)));
+    }
+}
+
+/// Every connection has its own identity. After a take-over, the old stream must not take the new one for its removal.
+pub(crate) fn identity(sid: &str) -> Box<str> {
+    format!("stream_{sid}").into()
+}
+
+pub(crate) fn stream_audio(format: StreamFormat) -> StreamAudio {
+    match format {
+        StreamFormat::Twilio => StreamAudio::Pcmu,
+        StreamFormat::Pcm(rate) => StreamAudio::Linear(rate),
+    }
+}
+
+/// The URL and the parameters are not shown, because they may have tokens.
+fn attributes(sid: &str, request: &StreamRequest) -> Attributes {
+    let mut attributes = Attributes::new();
+    attributes.insert("stream.sid".into(), sid.into());
+    if let Some(call) = &request.call {
+        attributes.insert("stream.callID".into(), call.id.as_str().into());
+    }
+    if request.spec.listen.is_some() {
+        attributes.insert(LISTENER_ATTRIBUTE.into(), "true".into());
+    }
+    attributes
+}
+
+fn refusal(why: NotEntered) -> StreamEvent {
+    StreamEvent::Failed(why.reason())
+}

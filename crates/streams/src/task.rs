@@ -1,0 +1,240 @@
+//! The course of one stream: connect, attach to the audio, exchange messages, end.
+
+use std::convert::Infallible;
+use std::future::pending;
+use std::sync::Arc;
+use std::time::Duration;
+
+use http::{HeaderMap, HeaderValue};
+use tandem_model::{ReasonCode, StreamSides};
+use tandem_rtp_io::{FrameSink, LegId, TapSide};
+use tandem_stream_proto::Track;
+use tandem_telemetry::instruments::{self, ActiveStream};
+use tandem_twiml::{SIGNATURE_HEADER, signature};
+use tokio::sync::{oneshot, watch};
+use tokio::time::{sleep, timeout};
+use tracing::debug;
+use tracing::field::{DisplayValue, display};
+
+use crate::config::Context;
+use crate::connect::connect_with;
+use crate::connection::Connection;
+use crate::participant::{Participant, stream_audio};
+use crate::pipe::Pipe;
+use crate::{StreamEvent, StreamRequest};
+
+/// The time that the last word needs through the jitter buffers, so that it precedes the BYE.
+const LAST_WORD_DELAY: Duration = Duration::from_millis(200);
+
+/// Runs one stream.
+pub(crate) struct StreamTask {
+    sid: Box<str>,
+    request: StreamRequest,
+    pipe: Arc<Pipe>,
+    on_event: Box<dyn Fn(StreamEvent) + Send + Sync>,
+    context: Arc<Context>,
+    /// `None` before the handshake, and once the bot has finished.
+    connection: Option<Connection>,
+    audio: Attachment,
+}
+
+/// The way in which a stream gets its audio. Dropping it ends that.
+enum Attachment {
+    None,
+    Room(Box<Participant>),
+    Taps { _sinks: Vec<Arc<dyn FrameSink>> },
+}
+
+/// The two orders that end a stream without an event.
+pub(crate) struct Stop {
+    handle_dropped: oneshot::Receiver<Infallible>,
+    is_stopping: watch::Receiver<bool>,
+}
+
+impl StreamTask {
+    pub(crate) fn new(
+        sid: Box<str>,
+        request: StreamRequest,
+        pipe: Arc<Pipe>,
+        on_event: Box<dyn Fn(StreamEvent) + Send + Sync>,
+        context: Arc<Context>,
+    ) -> Self {
+        Self {
+            sid,
+            request,
+            pipe,
+            on_event,
+            context,
+            connection: None,
+            audio: Attachment::None,
+        }
+    }
+
+    pub(crate) async fn run(mut self, stop: Stop) {
+        let context = Arc::clone(&self.context);
+        let Ok(_permit) = context.capacity.try_acquire() else {
+            return self.report_end(Some(StreamEvent::Failed(ReasonCode::TooManyStreams)));
+        };
+        let _active = ActiveStream::begin();
+        let last = tokio::select! {
+            biased;
+            () = stop.requested() => None,
+            Err(last) = self.serve() => Some(last),
+        };
+        self.pipe.session().stop();
+        self.report_end(last);
+        self.audio = Attachment::None;
+        if let Some(connection) = self.connection.take() {
+            connection.close(last.and_then(StreamEvent::failure)).await;
+        }
+    }
+
+    /// The error is the last event of the stream.
+    async fn serve(&mut self) -> Result<Infallible, StreamEvent> {
+        let connection = self.connect().await.map_err(StreamEvent::Failed)?;
+        self.connection = Some(connection);
+        self.audio = self.attach().await?;
+        (self.on_event)(StreamEvent::Started);
+        self.converse().await?;
+        self.play_last_speech().await?;
+        Err(StreamEvent::Finished)
+    }
+
+    async fn connect(&self) -> Result<Connection, ReasonCode> {
+        let limits = &self.context.limits;
+        let spec = &self.request.spec;
+        debug!(call = self.call(), stream = %self.sid, url = ?spec.url, "a stream connects to its bot");
+        let connecting = connect_with(
+            &self.context.http,
+            &spec.url,
+            self.signed_headers(),
+            Some(limits.ack_timeout()),
+        );
+        // Boxed, because the state of TLS would otherwise stay in the task for the whole call.
+        let connected = timeout(limits.connect_timeout, Box::pin(connecting)).await;
+        let socket = connected.map_err(|_| ReasonCode::StreamUnreachable)?.map_err(|error| {
+            debug!(call = self.call(), stream = %self.sid, %error, "the bot of a stream cannot be used");
+            error.reason()
+        })?;
+        Ok(Connection::new(
+            socket,
+            Arc::clone(&self.pipe),
+            spec,
+            limits.stall_timeout,
+        ))
+    }
+
+    fn signed_headers(&self) -> HeaderMap {
+        let key = self.context.keys.choose(self.request.key.as_deref());
+        let signature = signature(key.secret(), self.request.spec.url.as_str(), &[]);
+        let mut headers = HeaderMap::new();
+        headers.insert(
+            SIGNATURE_HEADER,
+            HeaderValue::try_from(signature).expect("Base64 is ASCII"),
+        );
+        headers
+    }
+
+    async fn attach(&self) -> Result<Attachment, StreamEvent> {
+        if let (Some(call), Some(sides)) = (&self.request.call, self.request.spec.listen) {
+            return Ok(self.tap(call.leg, sides));
+        }
+        let participant =
+            Participant::enter(&self.sid, &self.request, &self.pipe, &self.context).await?;
+        Ok(Attachment::Room(Box::new(participant)))
+    }
+
+    fn tap(&self, leg: LegId, sides: StreamSides) -> Attachment {
+        let audio = stream_audio(self.request.spec.format);
+        let tap = |side, track| {
+            let sink = self.pipe.sink(track);
+            self.context
+                .media
+                .tap(leg, side, audio, Arc::downgrade(&sink));
+            sink
+        };
+        let mut sinks = Vec::new();
+        if sides != StreamSides::Outbound {
+            sinks.push(tap(TapSide::Received, Track::Inbound));
+        }
+        if sides != StreamSides::Inbound {
+            sinks.push(tap(TapSide::Sent, Track::Outbound));
+        }
+        Attachment::Taps { _sinks: sinks }
+    }
+
+    /// Succeeds when the bot has finished.
+    async fn converse(&mut self) -> Result<(), StreamEvent> {
+        let connection = self.connection.as_mut().expect("the bot is connected");
+        let end = tokio::select! {
+            biased;
+            last = self.audio.ended() => return Err(last),
+            end = connection.exchange() => end,
+        };
+        debug!(call = self.call(), stream = %self.sid, %end, "the bot of a stream is gone");
+        end.failure()
+            .map_or(Ok(()), |reason| Err(StreamEvent::Failed(reason)))
+    }
+
+    /// The socket is closed meanwhile, because the bot waits for the confirmation.
+    async fn play_last_speech(&mut self) -> Result<(), StreamEvent> {
+        let speech = self.pipe.session().finish();
+        let connection = self.connection.take().expect("the bot is connected");
+        let closing = async {
+            connection.close(None).await;
+            pending().await
+        };
+        tokio::select! {
+            () = sleep(speech + LAST_WORD_DELAY) => Ok(()),
+            last = self.audio.ended() => Err(last),
+            never = closing => never,
+        }
+    }
+
+    /// `None` if the stream was stopped.
+    fn report_end(&self, last: Option<StreamEvent>) {
+        let outcome = last.map_or("stopped", StreamEvent::label);
+        debug!(call = self.call(), stream = %self.sid, outcome, "a stream has ended");
+        instruments::stream_ended(outcome);
+        if let Some(last) = last {
+            (self.on_event)(last);
+        }
+    }
+
+    /// The field `call` of a log line.
+    fn call(&self) -> Option<DisplayValue<&str>> {
+        let call = self.request.call.as_ref()?;
+        Some(display(call.id.as_str()))
+    }
+}
+
+impl Attachment {
+    /// Waits until the room ends the stream. Taps end with their call, which then drops the handle.
+    async fn ended(&mut self) -> StreamEvent {
+        match self {
+            Self::Room(participant) => participant.stay().await,
+            Self::None | Self::Taps { .. } => pending().await,
+        }
+    }
+}
+
+impl Stop {
+    pub(crate) fn new(
+        handle_dropped: oneshot::Receiver<Infallible>,
+        is_stopping: watch::Receiver<bool>,
+    ) -> Self {
+        Self {
+            handle_dropped,
+            is_stopping,
+        }
+    }
+
+    async fn requested(mut self) {
+        tokio::select! {
+            biased;
+            _ = self.handle_dropped => {}
+            // An error means that the owner was dropped, which stops nothing.
+            true = async { self.is_stopping.wait_for(|is_stopping| *is_stopping).await.is_ok() } => {}
+        }
+    }
+}
