@@ -55,6 +55,7 @@ mod siprec;
 mod source_call;
 mod spans;
 mod strangers;
+mod stream_bots;
 mod support;
 mod toll_fraud;
 mod torture;

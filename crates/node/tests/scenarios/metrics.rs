@@ -16,7 +16,7 @@ fn page(node: &Node) -> String {
     page
 }
 
-fn value(node: &Node, series: &str) -> Option<f64> {
+pub(crate) fn value(node: &Node, series: &str) -> Option<f64> {
     let page = page(node);
     let mut lines = page.lines();
     lines.find_map(|line| line.strip_prefix(series)?.strip_prefix(' ')?.parse().ok())
