@@ -211,8 +211,9 @@ impl HostedRoom {
             "a participant joins"
         );
         let leg = join.leg.map(|leg| (leg, track));
+        let only_listens = join.is_listening_stream();
         let permissions = Permissions {
-            is_hidden: join.is_listening_stream(),
+            is_hidden: only_listens,
             ..Permissions::default()
         };
         let profile = Profile {
@@ -252,7 +253,8 @@ impl HostedRoom {
         if let Some((leg, track)) = &leg {
             self.router.add(sid.clone(), track.id.clone(), *leg);
         }
-        let tracks = leg.into_iter().map(|(_, track)| track).collect();
+        let published = leg.filter(|_| !only_listens);
+        let tracks = published.into_iter().map(|(_, track)| track).collect();
         let joined = self.update(|room| room.join(profile, tracks));
         if let Err(error) = &joined {
             debug!(room = %self.state.sid(), participant = %sid, ?error, "a participant is refused");

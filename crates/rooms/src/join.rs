@@ -14,7 +14,7 @@ use crate::{Checkpoint, ParticipantSink};
 /// The attribute that identifies a call at all its gateways.
 pub(crate) const CALL_ID: &str = "sip.callID";
 
-/// Marks a stream that only listens. It is hidden, so that it answers no call and attends to no waiting caller.
+/// Marks a stream that only listens. It is hidden and has no track, so that it answers no call and attends to no waiting caller.
 pub const LISTENER_ATTRIBUTE: &str = "stream.listens";
 
 /// A request to join a room.

@@ -39,6 +39,10 @@ impl CallService {
         context.caller.check(Grant::MoveTo { from, to })?;
         let (room, destination) = two_rooms(from, to)?;
         let participant = participant_of(&self.rooms, &room, &request.identity).await?;
+        if participant.kind == ParticipantKind::Stream {
+            let text = "identity names a media stream, which cannot move: add a stream to destination_room";
+            return Err(ApiError::new(Code::FailedPrecondition, text));
+        }
         if participant.kind != ParticipantKind::Sip {
             check_own_rooms(&self.rooms)?;
             if !self.rooms.here().has(&room) {
