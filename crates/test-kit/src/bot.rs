@@ -9,6 +9,7 @@ use std::time::Duration;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
+use socket2::{SockFilter, SockRef};
 use tungstenite::handshake::server::{Request, Response};
 use tungstenite::protocol::CloseFrame;
 use tungstenite::{Error, Message, WebSocket};
@@ -153,6 +154,15 @@ impl BotStream {
     /// Reads nothing from now on, and so answers no ping.
     pub fn stop_reading(&self) {
         self.state().is_reading = false;
+    }
+
+    /// Drops all packets of the node from now on, like a host that has lost its power.
+    pub fn vanish(&self) {
+        // BPF's `ret #0`, which accepts no octet of a packet.
+        let drop_all = [SockFilter::new(0x06, 0, 0, 0)];
+        let state = self.state();
+        let socket = SockRef::from(state.socket.get_ref());
+        socket.attach_filter(&drop_all).expect("a filter");
     }
 
     fn send(&self, message: Message) {

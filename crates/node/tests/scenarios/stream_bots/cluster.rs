@@ -29,3 +29,21 @@ fn stream_follows_its_room_from_another_node() {
     stream.close(1000);
     talk_until_bye(&mut phone);
 }
+
+#[test]
+fn stream_outlives_the_node_of_its_room() {
+    let mut cluster = Cluster::start();
+    let bot = Bot::start();
+    let attributes = json!({"tandem.stream.url": bot.url()});
+    create_rule_everywhere(&cluster, &rule("100", &attributes));
+    cluster.open_room(2, &json!({"name": "100"}));
+    let mut phone = Phone::new(cluster.sip(1), "anna", "100", Codec::Pcmu, CALLER_TONE);
+    phone.call();
+    let stream = bot.stream();
+    expect_conversation(&mut phone, &stream);
+
+    cluster.kill(2);
+    expect_conversation(&mut phone, &stream);
+    phone.bye();
+    assert_eq!(stream.expect_close(), 1000);
+}

@@ -114,6 +114,19 @@ fn bot_that_never_reads() {
 }
 
 #[test]
+fn bot_that_vanishes() {
+    // The kernel needs half a second more than its timeout, which must still end before the wait for a pong.
+    let desk = Desk::with_limits("stall_timeout = '4s'");
+    let bot = Bot::start();
+    let mut kept = None;
+    expect_failure(&desk, "100", "stream-lost", || {
+        let phone = call(&desk, "100", bot.url());
+        kept.insert(bot.stream()).vanish();
+        phone
+    });
+}
+
+#[test]
 fn node_limits_its_streams() {
     let desk = Desk::with_limits("max_streams = 1");
     let bot = Bot::start();

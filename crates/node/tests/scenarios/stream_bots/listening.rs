@@ -87,24 +87,27 @@ fn both_sides_in_stereo() {
 fn listener_of_a_room_is_hidden_and_hears_the_mix() {
     let desk = Desk::with_limits("");
     let bot = Bot::start();
-    let mut phones = two_phones(&desk, &json!({}));
     let token = token_for_room("100");
+    let create = "/twirp/livekit.RoomService/CreateRoom";
+    desk.node.post_as(&token, create, &json!({"name": "100"}));
     let request = json!({"room": "100", "url": bot.url(), "name": "notes", "listen": "inbound"});
     let (status, answer) =
         desk.node
             .post_as(&token, "/twirp/tandem.admin.v1.Admin/AddStream", &request);
     assert_eq!(status, 200, "{answer}");
     let stream = bot.stream();
+    let mut phones = two_phones(&desk, &json!({}));
     talk_until_heard(&mut phones, || {
         hears(&stream, "inbound", CALLER_TONE, BOT_TONE)
             && hears(&stream, "inbound", PARTNER_TONE, BOT_TONE)
     });
     let path = "/twirp/livekit.RoomService/ListParticipants";
     let (_, listed) = desk.node.post_as(&token, path, &json!({"room": "100"}));
-    let listener = &listed["participants"][2];
+    let listener = &listed["participants"][0];
     assert_eq!(listener["permission"]["hidden"], true, "{listed}");
     assert_eq!(listener["tracks"], json!([]));
 
-    phones.iter().for_each(Phone::bye);
+    let delete = "/twirp/livekit.RoomService/DeleteRoom";
+    desk.node.post_as(&token, delete, &json!({"room": "100"}));
     stream.expect("stop");
 }

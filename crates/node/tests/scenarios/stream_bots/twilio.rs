@@ -167,6 +167,9 @@ fn removed_participant_stops_its_stream() {
     let listed = room_api("ListParticipants", json!({"room": "100"}));
     assert!(!listed.to_string().contains("ws://"), "{listed}");
     let identity = &listed["participants"][1]["identity"];
+    let to_office = json!({"room": "100", "identity": identity, "destination_room": "office"});
+    let refusal = room_api("MoveParticipant", to_office);
+    assert_eq!(refusal["code"], "failed_precondition");
     room_api(
         "RemoveParticipant",
         json!({"room": "100", "identity": identity}),
