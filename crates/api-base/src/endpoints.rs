@@ -4,7 +4,7 @@
 use prost::Message as _;
 use tandem_control_plane::Vault;
 use tandem_http_client::Networks;
-use tandem_model::{DispatchRuleId, DispatchRuleSpec, Sealed};
+use tandem_model::{DispatchRuleId, DispatchRuleSpec, Sealed, SocketUrl};
 use tandem_provisioning::{Catalog, Command, Object};
 use tandem_recorder::Request;
 use tandem_wire::livekit as wire;
@@ -29,6 +29,9 @@ impl Endpoints {
 
     /// Checks the request of the `Egress` service.
     pub async fn check_request(&self, request: &Request) -> Result<(), ApiError> {
+        if let Some(url) = &request.socket {
+            return self.check_socket(url).await;
+        }
         match &request.bucket {
             Some(bucket) => self.check_with_dns(&bucket.endpoint).await,
             None => Ok(()),
@@ -111,6 +114,19 @@ impl Endpoints {
     async fn check_with_dns(&self, endpoint: &str) -> Result<(), ApiError> {
         match &self.networks {
             Some(networks) if networks.forbids(endpoint).await => Err(refusal(endpoint)),
+            Some(_) | None => Ok(()),
+        }
+    }
+
+    async fn check_socket(&self, url: &SocketUrl) -> Result<(), ApiError> {
+        match &self.networks {
+            Some(networks) if networks.forbids(url.as_str()).await => {
+                tracing::debug!("a request is refused: its WebSocket is in a forbidden network");
+                let text = format!(
+                    "websocket_url is {url:?}, which is in a forbidden network: use a public server, or add the network to webhooks.allowed_networks"
+                );
+                Err(ApiError::invalid(text).with("field", "websocket_url"))
+            }
             Some(_) | None => Ok(()),
         }
     }

@@ -147,6 +147,9 @@ impl Archive {
 
     /// Ends a recording whose file is no longer written. Without `ended_at`, the last write counts as its end.
     pub(crate) async fn end(&self, recording: &mut Recording) {
+        if recording.is_streamed {
+            return self.end_streamed(recording).await;
+        }
         let metadata = tokio::fs::metadata(&recording.location).await.ok();
         recording.size = metadata.as_ref().map_or(0, fs::Metadata::len);
         let modified_at = metadata
@@ -174,6 +177,15 @@ impl Archive {
                 .push(format!("the end is missing: {error}"));
         }
         self.publish(event, recording).await;
+    }
+
+    async fn end_streamed(&self, recording: &mut Recording) {
+        recording.ended_at.get_or_insert(recording.started_at);
+        recording.status = match recording.error {
+            Some(_) => Status::Failed,
+            None => Status::Complete,
+        };
+        self.publish(RecordingEvent::Ended, recording).await;
     }
 
     /// Does the remaining work for a recording without a session, after a crash or a failed step. Returns its upload if one
@@ -385,17 +397,21 @@ impl Archive {
     }
 
     async fn connect(&self, recording: &Recording) -> io::Result<OpenBucket> {
-        let create = || {
-            let networks = self.config.networks.clone();
-            blocking(move || new_client(networks))
-        };
-        let client = Arc::clone(self.http.get_or_try_init(create).await?);
+        let client = Arc::clone(self.http_client().await?);
         let chosen_by = match recording.store {
             Store::RequestedBucket(_) => ChosenBy::ApiClient,
             Store::NodeBucket | Store::Directory => ChosenBy::Operator,
         };
         self.bucket(recording)?
             .connect(Transport::new(client, chosen_by))
+    }
+
+    pub(crate) async fn http_client(&self) -> io::Result<&Arc<HttpClient>> {
+        let create = || {
+            let networks = self.config.networks.clone();
+            blocking(move || new_client(networks))
+        };
+        self.http.get_or_try_init(create).await
     }
 
     pub(crate) fn close_idle_connections(&self) {

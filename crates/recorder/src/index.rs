@@ -228,6 +228,7 @@ mod tests {
             format: Format::Wav,
             stem: String::new(),
             is_encrypted: false,
+            is_streamed: false,
             store: Store::Directory,
             location: String::new(),
             size: 0,

@@ -6,7 +6,7 @@
 //! ```
 //!
 //! A recorder is a hidden participant of a room on this node. `tandem-api` decides which recordings start. Read
-//! [`Recorder`] and `session.rs` first.
+//! [`Recorder`] and `session.rs` first. A track may go to a WebSocket in place of a file: `socket_session.rs`.
 
 mod archive;
 mod audio_file;
@@ -21,12 +21,14 @@ mod http_client;
 mod id;
 mod index;
 mod participant;
+mod pcm_socket;
 mod publisher;
 mod recorder;
 mod recording;
 mod route;
 mod sample_rate;
 mod session;
+mod socket_session;
 mod timeline;
 mod upload_queue;
 mod uploads;

@@ -3,7 +3,8 @@ use std::time::Instant;
 
 use tandem_model::{ParticipantSid, TrackId};
 use tandem_rooms::{
-    ParticipantKind, ParticipantSink, RecorderSink, RoomEvent, RoomUpdate, VoiceSource,
+    ParticipantInfo, ParticipantKind, ParticipantSink, RecorderSink, RoomEvent, RoomUpdate,
+    VoiceSource,
 };
 use tokio::sync::Notify;
 
@@ -43,6 +44,13 @@ impl Layout {
         }
     }
 
+    /// `None` unless the layout is one track, and this participant publishes it.
+    pub(crate) fn is_muted_by(&self, participant: &ParticipantInfo) -> Option<bool> {
+        let Self::Track(id) = self else { return None };
+        let track = participant.tracks.iter().find(|track| track.id == *id)?;
+        Some(track.is_muted)
+    }
+
     fn channels_of(&self, source: &VoiceSource) -> Channels {
         use Channels::{Both, Left, Neither, Right};
         match self {
@@ -79,6 +87,8 @@ pub(crate) struct State {
     /// Whether the pause came from keys, which concern the whole room.
     is_paused_by_keys: bool,
     pub(crate) ended_at: Option<Instant>,
+    /// Only for [`Layout::Track`]; `None` until it is known.
+    pub(crate) is_track_muted: Option<bool>,
     /// The last keys, if they are the beginning of the sequence that pauses or resumes.
     pressed: String,
 }
@@ -95,6 +105,7 @@ impl Participant {
             is_paused: is_paused_by_keys,
             is_paused_by_keys,
             ended_at: None,
+            is_track_muted: None,
             pressed: String::new(),
         };
         Self {
@@ -150,6 +161,11 @@ impl ParticipantSink for Participant {
             && let Some(key) = data.key
         {
             self.press(key);
+        }
+        if let RoomUpdate::Changed(participant) = update
+            && let Some(is_muted) = self.layout.is_muted_by(participant)
+        {
+            self.state().is_track_muted = Some(is_muted);
         }
     }
 }

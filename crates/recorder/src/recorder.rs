@@ -14,8 +14,9 @@ use crate::archive::Archive;
 use crate::config::MAX_RECORDINGS;
 use crate::index::Index;
 use crate::participant::Participant;
-use crate::recording::now;
+use crate::recording::{Store, now};
 use crate::session::Session;
+use crate::socket_session::SocketSession;
 use crate::upload_queue::{Endpoint, Upload};
 use crate::uploads::Uploads;
 use crate::{
@@ -129,6 +130,11 @@ impl Recorder {
         };
         tracing::debug!(recording = %id, participant = %handle.participant, is_paused, "a recording begins");
         let bucket_location = archive.config.location_of(request.bucket.as_ref()).cloned();
+        let store = match request.socket {
+            // Earlier releases cannot read the entry of a new kind of store.
+            Some(_) => Store::Directory,
+            None => archive.store(request.bucket.as_ref()),
+        };
         let saved = watch::Sender::new(Recording {
             id,
             room: request.room.to_string(),
@@ -139,7 +145,8 @@ impl Recorder {
             format: request.format,
             stem: request.stem,
             is_encrypted: archive.config.encrypts,
-            store: archive.store(request.bucket.as_ref()),
+            store,
+            is_streamed: request.socket.is_some(),
             location: String::new(),
             size: 0,
             error: None,
@@ -162,6 +169,7 @@ impl Recorder {
             handle,
             participant,
             sample_rate: request.sample_rate,
+            socket: request.socket,
             started_at,
             saved,
         });
@@ -308,7 +316,7 @@ impl RecorderOwner {
                     self.sessions.close();
                     self.recorder.live().values().for_each(|live| live.participant.end());
                 }
-                Some(session) = self.sessions.recv() => drop(sessions.spawn(session.run())),
+                Some(session) = self.sessions.recv() => drop(sessions.spawn(run_session(session))),
                 Some(ended) = sessions.join_next() => {
                     // `has_changed` fails once a session has ended and dropped its sender.
                     self.recorder.live().retain(|_, live| live.saved.has_changed().is_ok());
@@ -328,6 +336,16 @@ impl RecorderOwner {
             tracing::debug!(%error, "the next start publishes the latest recordings");
         }
     }
+}
+
+/// Returns the ended recording.
+async fn run_session(session: Session) -> Recording {
+    let mut recording = session.saved.borrow().clone();
+    match &session.socket {
+        Some(url) => SocketSession::new(&session, &mut recording).run(url).await,
+        None => session.write_file(&mut recording).await,
+    }
+    session.end(recording).await
 }
 
 /// Completes the recordings that a crash or a failed upload has left, at the start and periodically.

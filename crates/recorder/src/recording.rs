@@ -2,7 +2,7 @@ use std::time::SystemTime;
 
 use futures::future::BoxFuture;
 use serde::{Deserialize, Serialize};
-use tandem_model::{Region, Residency, RoomName};
+use tandem_model::{Region, Residency, RoomName, SocketUrl};
 use tandem_rooms::Subject;
 use tandem_telemetry::instruments;
 
@@ -21,6 +21,8 @@ pub struct Request {
     pub stem: String,
     /// Replaces the store of the node.
     pub bucket: Option<Bucket>,
+    /// Gets the audio of [`Layout::Track`] in place of a file. The settings of files then have no effect.
+    pub socket: Option<SocketUrl>,
     pub labels: Labels,
 }
 
@@ -38,7 +40,7 @@ pub struct Labels {
     pub notices: Vec<String>,
 }
 
-/// One recording, which has one file. Its JSON form is the format of the index: new fields need a default.
+/// One recording, which has one file unless it is streamed. Its JSON form is the format of the index: new fields need a default.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Recording {
     pub id: RecordingId,
@@ -54,6 +56,9 @@ pub struct Recording {
     pub(crate) stem: String,
     pub(crate) is_encrypted: bool,
     pub(crate) store: Store,
+    /// Whether the audio goes to a WebSocket, so that there is no file. The URL is not kept, as it may contain a token.
+    #[serde(default)]
+    pub is_streamed: bool,
     /// The path or URL at which the file is now.
     pub location: String,
     /// The octets of the stored file; 0 until the recording has ended.
@@ -79,7 +84,7 @@ pub enum Status {
     /// The file is complete and waits in the directory for its upload.
     Uploading,
     Complete,
-    /// No audio could be written.
+    /// No audio could be written, or the WebSocket has failed.
     Failed,
 }
 

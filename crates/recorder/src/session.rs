@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures::FutureExt as _;
-use tandem_model::Region;
+use tandem_model::{Region, SocketUrl};
 use tandem_rooms::{ParticipantHandle, RecorderSink as _, Rooms};
 use tokio::sync::watch;
 
@@ -13,12 +13,11 @@ use crate::audio_file::AudioFile;
 use crate::error::blocking;
 use crate::participant::Participant;
 use crate::recording::Store;
+use crate::timeline::MEDIA_DELAY;
 use crate::{Recording, RecordingEvent, SampleRate, Status};
 
 /// How often audio is written. With [`MEDIA_DELAY`], this is the most that a killed process loses.
 const WRITE_INTERVAL: Duration = Duration::from_millis(500);
-/// Audio is written when it is this old, because a media thread catches up on 200 ms after a stall.
-const MEDIA_DELAY: Duration = Duration::from_millis(220);
 
 /// How long the rest of an ended recording waits for a full disk. Shorter than the timeout of a request to stop.
 const END_TIMEOUT: Duration = Duration::from_secs(20);
@@ -32,6 +31,8 @@ pub(crate) struct Session {
     pub(crate) handle: ParticipantHandle,
     pub(crate) participant: Arc<Participant>,
     pub(crate) sample_rate: SampleRate,
+    /// Gets the audio in place of a file.
+    pub(crate) socket: Option<SocketUrl>,
     /// The region of the recording's bucket; `None` if it is unknown.
     pub(crate) bucket_location: Option<Region>,
     pub(crate) started_at: Instant,
@@ -40,12 +41,11 @@ pub(crate) struct Session {
 }
 
 impl Session {
-    /// Returns the ended recording, which may still need its upload.
-    pub(crate) async fn run(self) -> Recording {
-        let mut recording = self.saved.borrow().clone();
-        self.keep_within_regions(&mut recording);
-        match self.archive.create_file(&mut recording).await {
-            Ok(file) => self.record(Arc::new(file), &mut recording).await,
+    /// Writes until the end, and leaves any fault in the recording.
+    pub(crate) async fn write_file(&self, recording: &mut Recording) {
+        self.keep_within_regions(recording);
+        match self.archive.create_file(recording).await {
+            Ok(file) => self.record(Arc::new(file), recording).await,
             Err(error) => {
                 recording.report_fault("start", &error);
                 recording.error = Some(format!(
@@ -53,6 +53,10 @@ impl Session {
                 ));
             }
         }
+    }
+
+    /// Returns the ended recording, which may still need its upload.
+    pub(crate) async fn end(self, mut recording: Recording) -> Recording {
         self.rooms.leave(&self.handle);
         if self.participant.state().timeline.has_dropped() {
             recording
@@ -156,21 +160,26 @@ impl Session {
             if let (Some(error), None) = (&error, &recording.error) {
                 recording.report_fault("write", error);
             }
-            let event = if recording.status == Status::Starting {
-                RecordingEvent::Started
-            } else {
-                RecordingEvent::Updated
-            };
             recording.error = error.map(|error| format!("the file cannot be written: {error}"));
-            recording.status = if self.participant.state().is_paused {
-                Status::Paused
-            } else {
-                Status::Active
-            };
-            if *self.saved.borrow() != *recording {
-                self.archive.publish(event, recording).await;
-                self.saved.send_replace(recording.clone());
-            }
+            self.publish_changes(recording).await;
+        }
+    }
+
+    /// Updates the status of a running recording, and publishes the recording if it has changed.
+    pub(crate) async fn publish_changes(&self, recording: &mut Recording) {
+        let event = if recording.status == Status::Starting {
+            RecordingEvent::Started
+        } else {
+            RecordingEvent::Updated
+        };
+        recording.status = if self.participant.state().is_paused {
+            Status::Paused
+        } else {
+            Status::Active
+        };
+        if *self.saved.borrow() != *recording {
+            self.archive.publish(event, recording).await;
+            self.saved.send_replace(recording.clone());
         }
     }
 }

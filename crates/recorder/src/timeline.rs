@@ -1,8 +1,10 @@
 use std::collections::VecDeque;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use crate::voices::Voices;
 
+/// Audio is complete when it is this old, because a media thread catches up on 200 ms after a stall.
+pub(crate) const MEDIA_DELAY: Duration = Duration::from_millis(220);
 const FRAME_MS: u128 = 20;
 /// Frames that may wait for a slow disk: 30 s, or 1 MB at 8 kHz and 6 MB at 48 kHz. Later ones are dropped.
 const MAX_FRAMES: usize = 1_500;
@@ -49,6 +51,15 @@ impl Timeline {
         Some(self.frames.pop_front().unwrap_or_default())
     }
 
+    /// [`Self::pop`] for one track. Its frames arrive in order and nothing is added to them, so only silence waits.
+    pub(crate) fn pop_single_voice(&mut self, until: Instant) -> Option<Frame> {
+        let Some(frame) = self.frames.pop_front() else {
+            return self.pop(until);
+        };
+        self.taken += 1;
+        Some(frame)
+    }
+
     /// Whether audio was lost because too much was waiting.
     pub(crate) fn has_dropped(&self) -> bool {
         self.has_dropped
@@ -63,8 +74,6 @@ impl Timeline {
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
     use super::*;
     use crate::SampleRate;
     use crate::voices::Mixdown;
@@ -95,6 +104,16 @@ mod tests {
         // Too late for its frame.
         timeline.add(0, at(67), &[5; 160]);
         assert_eq!(timeline.pop(at(100)).map(|frame| first(&frame[0])), Some(9));
+    }
+
+    #[test]
+    fn single_voice_does_not_wait() {
+        let start = Instant::now();
+        let mut timeline = Timeline::new(start);
+        timeline.add(0, start + Duration::from_millis(27), &[5; 160]);
+        let frames = std::iter::from_fn(|| timeline.pop_single_voice(start));
+        let firsts: Vec<_> = frames.map(|[left, _]| first(&left)).collect();
+        assert_eq!(firsts, [0, 5]);
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use chrono::DateTime;
 use tandem_api_base::ApiError;
-use tandem_model::TrackId;
+use tandem_model::{SocketUrl, TrackId};
 use tandem_recorder::{Bucket, Format, Labels, Layout, Request, SampleRate};
 use tandem_rooms::{ParticipantInfo, ParticipantKind, RoomInfo, Subject};
 use tandem_wire::livekit as wire;
@@ -35,6 +35,7 @@ impl Plan {
             sample_rate: SampleRate::FULLBAND,
             stem: template.to_owned(),
             bucket: None,
+            socket: None,
             labels: Labels {
                 room_sid: room.sid.to_string(),
                 ..Labels::default()
@@ -139,7 +140,7 @@ impl Plan {
                     None => {}
                 }
             }
-            Some(Output::WebsocketUrl(url)) => plan.refuse_outputs("websocket_url", &[url]),
+            Some(Output::WebsocketUrl(url)) => plan.read_socket(url),
             None => {}
         }
         plan.note_webhooks(&request.webhooks);
@@ -290,6 +291,13 @@ impl Plan {
                     "proxy and assume_role_arn are not supported: leave them out",
                 ),
             Ok(()) => self.request.bucket = Some(bucket),
+        }
+    }
+
+    fn read_socket(&mut self, url: &str) {
+        match SocketUrl::try_new(url) {
+            Ok(url) => self.request.socket = Some(url),
+            Err(fault) => self.mark_unsupported("websocket_url", &format!("the URL {fault}")),
         }
     }
 

@@ -308,7 +308,7 @@ impl EgressService {
             .ok_or_else(|| recording_failed(RecordingError::Unknown))
     }
 
-    /// Starts a recording on the node of its room. The answer waits until the file exists.
+    /// Starts a recording on the node of its room. The answer waits until the file exists, or the WebSocket is open.
     async fn start_recording<R: StartRequest>(&self, context: &Context, request: &R) -> Outcome {
         context.caller.check(Grant::RoomRecord)?;
         let name = room_name("room_name", request.room_name())?;

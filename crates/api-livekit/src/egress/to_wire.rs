@@ -22,6 +22,7 @@ pub(super) fn egress_info(recording: &Recording, links: &Links) -> wire::EgressI
         size: recording.size.cast_signed(),
         location: recording.location.clone(),
     };
+    let file = (!recording.is_streamed).then_some(file);
     let status = match recording.status {
         Status::Starting => wire::EgressStatus::EgressStarting,
         // LiveKit has no status for a pause. The field `paused` shows it.
@@ -40,8 +41,8 @@ pub(super) fn egress_info(recording: &Recording, links: &Links) -> wire::EgressI
         ended_at,
         updated_at: started_at.max(ended_at),
         request: Some(request(recording)),
-        file: Some(file.clone()),
-        file_results: vec![file],
+        file_results: file.iter().cloned().collect(),
+        file,
         error: recording.error.clone().unwrap_or_default(),
         details: labels.notices.join("; "),
         paused: recording.status == Status::Paused,

@@ -60,6 +60,7 @@ mod support;
 mod toll_fraud;
 mod torture;
 mod trace;
+mod track_socket;
 mod transfer;
 mod trunk_monitoring;
 mod trunkless;

@@ -1,0 +1,128 @@
+use std::io;
+use std::time::{Duration, Instant};
+
+use http::{HeaderMap, HeaderValue, header};
+use tandem_model::SocketUrl;
+use tandem_streams::{ConnectError, Socket};
+use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::time::{MissedTickBehavior, timeout};
+
+use crate::Recording;
+use crate::pcm_socket::{CONTENT_TYPE, PcmSocket, SocketFault};
+use crate::recording::now;
+use crate::session::Session;
+use crate::timeline::{Frame, MEDIA_DELAY};
+
+/// How long the server may take for DNS, TCP, TLS and the opening handshake together.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
+/// The length of a frame.
+const SEND_INTERVAL: Duration = Duration::from_millis(20);
+
+/// Sends the audio of a session to a WebSocket, in place of a file.
+pub(crate) struct SocketSession<'a> {
+    session: &'a Session,
+    recording: &'a mut Recording,
+}
+
+impl<'a> SocketSession<'a> {
+    pub(crate) fn new(session: &'a Session, recording: &'a mut Recording) -> Self {
+        Self { session, recording }
+    }
+
+    /// Sends until the end, and leaves its time and any fault in the recording.
+    pub(crate) async fn run(mut self, url: &SocketUrl) {
+        if let Err(fault) = self.connect_and_send(url).await {
+            tracing::debug!(recording = %self.recording.id, %fault, "a track is not sent to its WebSocket");
+            self.recording.error = Some(fault.to_string());
+            self.recording
+                .report_fault("write", &io::Error::other(fault));
+        }
+        self.recording.ended_at = Some(now());
+    }
+
+    async fn connect_and_send(&mut self, url: &SocketUrl) -> Result<(), SocketFault> {
+        self.check_residency()?;
+        self.read_first_muting();
+        let mut socket = PcmSocket::new(self.connect(url).await?);
+        self.send_to_end(&mut socket).await?;
+        socket.close().await;
+        Ok(())
+    }
+
+    async fn connect(&self, url: &SocketUrl) -> Result<Socket, SocketFault> {
+        let http = self.session.archive.http_client().await;
+        let http = http.map_err(|error| ConnectError::Connection(error.into()))?;
+        let content_type = HeaderValue::from_static(CONTENT_TYPE);
+        let headers = HeaderMap::from_iter([(header::CONTENT_TYPE, content_type)]);
+        let connecting = tandem_streams::connect(http, url, headers);
+        let connected = timeout(CONNECT_TIMEOUT, connecting).await;
+        Ok(connected.map_err(|_| SocketFault::Unanswered(CONNECT_TIMEOUT))??)
+    }
+
+    async fn send_to_end(
+        &mut self,
+        socket: &mut PcmSocket<impl AsyncRead + AsyncWrite + Unpin>,
+    ) -> Result<(), SocketFault> {
+        let mut ticks = tokio::time::interval(SEND_INTERVAL);
+        ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
+        loop {
+            self.session.publish_changes(self.recording).await;
+            let due = self.take_due();
+            // After the audio was taken, because a call that is bound to regions may enter the room at any time.
+            self.check_residency()?;
+            socket.send(&due.frames, due.is_muted).await?;
+            if due.is_last {
+                return Ok(());
+            }
+            tokio::select! {
+                _ = ticks.tick() => {}
+                closed = socket.closed() => {
+                    closed?;
+                    self.recording.labels.notices.push("the server has closed the WebSocket".to_owned());
+                    return Ok(());
+                }
+            }
+        }
+    }
+
+    fn take_due(&self) -> DueAudio {
+        let mut state = self.session.participant.state();
+        let ended_at = state.ended_at;
+        let until = ended_at.unwrap_or_else(|| Instant::now() - MEDIA_DELAY);
+        DueAudio {
+            frames: std::iter::from_fn(|| state.timeline.pop_single_voice(until)).collect(),
+            is_muted: state.is_track_muted.unwrap_or_default(),
+            is_last: ended_at.is_some(),
+        }
+    }
+
+    /// The room reports only changes.
+    fn read_first_muting(&self) {
+        let Some(room) = self.session.rooms.snapshot(&self.session.handle.room) else {
+            return;
+        };
+        let participant = &self.session.participant;
+        let mut publishers = room.participants.iter();
+        let is_muted = publishers.find_map(|one| participant.layout.is_muted_by(one));
+        let mut state = participant.state();
+        state.is_track_muted = state.is_track_muted.or(is_muted);
+    }
+
+    fn check_residency(&mut self) -> Result<(), SocketFault> {
+        let Some(residency) = self.session.rooms.residency(&self.session.handle.room) else {
+            return Ok(());
+        };
+        self.recording.bind_to(&residency);
+        if residency.allows(None) {
+            return Ok(());
+        }
+        Err(SocketFault::OutsideResidency(residency.to_string()))
+    }
+}
+
+/// The next messages for the server.
+struct DueAudio {
+    frames: Vec<Frame>,
+    is_muted: bool,
+    is_last: bool,
+}
