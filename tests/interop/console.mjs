@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import {once} from "node:events";
 import {createServer} from "node:http";
 import {until} from "./clients.mjs";
+import {startSilentBot} from "./console/bot.mjs";
 import {
   browser,
   button,
@@ -299,6 +300,50 @@ async function agentRule() {
   await row("Reception").getByText("receptionist").waitFor();
 }
 
+async function listAllParticipants() {
+  await button("List all").click();
+  await field("Secret of the API key devkey").fill("secret");
+  await button("List", dialog).click();
+  await button("List all").waitFor({state: "detached"});
+}
+
+async function botRule() {
+  const trunk = {name: "Bot line", numbers: ["+12125550104"], allowed_addresses: ["127.0.0.0/8"]};
+  const {sip_trunk_id} = await api("CreateSIPInboundTrunk", {trunk});
+  const url = await startSilentBot();
+  const stream = {"tandem.stream.url": url, "tandem.stream.parameter.team": "sales"};
+  await api("CreateSIPDispatchRule", {
+    dispatch_rule: {name: "Bot", trunk_ids: [sip_trunk_id], rule: {dispatch_rule_direct: {room_name: "bot"}}, attributes: stream},
+  });
+  const call = await startCall(members[0], "+12125550104");
+  await follow("Rooms");
+  await follow("bot");
+  await listAllParticipants();
+  await field("Participants").getByText("Stream", {exact: true}).waitFor();
+  await row(url).getByText("Talks").waitFor();
+  await inspect("room-with-stream");
+  await api("HangUpCall", {call_id: call.call_id});
+
+  await openObject("Rules", "Bot");
+  await follow("Edit");
+  await field("Stream format").selectOption("pcm");
+  await field("Sample rate").fill("16000");
+  assert.equal(await field("Voice URL").isVisible(), false);
+  await page.getByText("Callback, refusal and weights").click();
+  await field("Callback URL").fill("https://crm.example/route");
+  await field("Agents by weight").fill("old=9,new=1");
+  await inspect("bot-rule-editor");
+  await review();
+  await confirm("Save", "Compare with now");
+  assert.deepEqual((await storedRule("Bot")).attributes, {
+    ...stream,
+    "tandem.stream.format": "pcm",
+    "tandem.stream.sample_rate": "16000",
+    "tandem.route.url": "https://crm.example/route",
+    "tandem.route.agents": "old=9,new=1",
+  });
+}
+
 /** Follows one call through the pages of agents, rooms, recordings and webhooks. */
 async function recordedCall() {
   let deliveries = 0;
@@ -314,10 +359,7 @@ async function recordedCall() {
   await inspect("jobs");
   await follow("lobby");
   await row(call.participant_identity).getByText("Phone").waitFor();
-  await button("List all").click();
-  await field("Secret of the API key devkey").fill("secret");
-  await button("List", dialog).click();
-  await button("List all").waitFor({state: "detached"});
+  await listAllParticipants();
   await inspect("room");
   assert.doesNotMatch(await storage(), /secret/);
   await follow(call.participant_identity);
@@ -444,6 +486,7 @@ const parts = [
   accounts,
   nestedSettings,
   agentRule,
+  botRule,
   recordedCall,
   drain,
   faults,

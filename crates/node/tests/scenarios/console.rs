@@ -47,6 +47,7 @@ fn every_page_on_a_cluster_with_calls() {
         "editing",
         "history",
         "agentRule",
+        "botRule",
         "recordedCall",
         "tokens",
     ];

@@ -299,6 +299,15 @@ export interface Participant {
   attributes: Record<string, string>;
 }
 
+export interface MediaStream {
+  name: string;
+  call_id: string;
+  url: string;
+  format: string;
+  sample_rate: number;
+  listen: string;
+}
+
 export interface AgentWorker {
   id: string;
   agent_name: string;

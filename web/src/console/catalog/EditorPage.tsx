@@ -1,5 +1,5 @@
 import {useState} from "preact/hooks";
-import {Badge, Button, Card, Empty, Field, Form, Segments} from "../../shared/components";
+import {Badge, Button, Card, Empty, Field, Form, Segments, type Parent} from "../../shared/components";
 import type {CatalogObject, Problem} from "../api/messages";
 import {useAction, useQuery} from "../api/query";
 import {link} from "../shell/location";
@@ -7,7 +7,7 @@ import {CommentField, Confirm} from "../ui/dialogs";
 import {Failure, Loaded, problemsOf, toast} from "../ui/feedback";
 import {Page} from "../ui/layout";
 import {finish, parseDraft, toText, useDraft, type Draft} from "./draft";
-import {isWithin, objectLink, valueOf, withValue, type Kind} from "./kinds";
+import {FOLDED_GROUPS, isWithin, objectLink, valueOf, withValue, type Kind} from "./kinds";
 import {loadObject, titleOf, useTrunkNames} from "./objects";
 import {ReviewView, review, save, type Review} from "./Review";
 import {SettingField} from "./SettingField";
@@ -16,6 +16,25 @@ import {SettingField} from "./SettingField";
 interface Target {
   kind: Kind;
   id: string;
+}
+
+function Group({title, hasValue, children}: Parent & {title?: string; hasValue: boolean}) {
+  // Only the first value counts, or the group would close while the user empties its field.
+  const [isOpen] = useState(hasValue);
+  const tiles = <div class="tiles align-items-start w-100">{children}</div>;
+  if (title && FOLDED_GROUPS.includes(title))
+    return (
+      <details class="border-top pt-3" open={isOpen}>
+        <summary class="h6 mb-0">{title}</summary>
+        <div class="mt-3">{tiles}</div>
+      </details>
+    );
+  return (
+    <fieldset class={title && "border-top pt-3"}>
+      {title && <legend class="h6 mb-3">{title}</legend>}
+      {tiles}
+    </fieldset>
+  );
 }
 
 function SettingFields({
@@ -32,24 +51,22 @@ function SettingFields({
     ? kind.settings.filter(({name}) => name !== kind.idField)
     : [{...first, required: true}, ...others];
   const groups = [...new Set(editable.map(({group}) => group))];
-  return groups.map((group) => (
-    <fieldset class={group && "border-top pt-3"}>
-      {group && <legend class="h6 mb-3">{group}</legend>}
-      <div class="tiles align-items-start w-100">
-        {editable
-          .filter((setting) => setting.group === group)
-          .map((setting) => (
-            <SettingField
-              setting={setting}
-              trunks={trunks}
-              value={valueOf(kind, object, setting)}
-              error={problems.find(({field}) => isWithin(field ?? "", setting))?.text}
-              onValue={(value) => onChange(withValue(kind, object, setting, value))}
-            />
-          ))}
-      </div>
-    </fieldset>
-  ));
+  return groups.map((group) => {
+    const settings = editable.filter((setting) => setting.group === group);
+    return (
+      <Group title={group} hasValue={settings.some((setting) => valueOf(kind, object, setting))}>
+        {settings.map((setting) => (
+          <SettingField
+            setting={setting}
+            trunks={trunks}
+            value={valueOf(kind, object, setting)}
+            error={problems.find(({field}) => isWithin(field ?? "", setting))?.text}
+            onValue={(value) => onChange(withValue(kind, object, setting, value))}
+          />
+        ))}
+      </Group>
+    );
+  });
 }
 
 function Editor({kind, id, draft, keep, discard}: Target & {draft: Draft; keep(draft: Draft): void; discard(): void}) {

@@ -139,6 +139,90 @@ const WAITING: Setting[] = [
   },
 ];
 
+const STREAM = {parent: "attributes", group: "Media stream to a bot"};
+const STREAMING: Setting[] = [
+  {
+    ...STREAM,
+    name: "tandem.stream.url",
+    label: "Stream URL",
+    hint: "The bot's WebSocket, such as wss://bot.example/ws.",
+  },
+  {
+    ...STREAM,
+    name: "tandem.stream.format",
+    label: "Stream format",
+    options: {"": "Default", twilio: "Twilio's Media Streams", pcm: "Binary PCM, as jambonz"},
+    hint: "Twilio's by default.",
+  },
+  {
+    ...STREAM,
+    name: "tandem.stream.sample_rate",
+    label: "Sample rate",
+    hint: "8000 by default. PCM also allows 16000 and 24000.",
+  },
+  {
+    ...STREAM,
+    name: "tandem.stream.listen",
+    label: "Only listen to",
+    options: {"": "No, the bot talks", inbound: "The caller", outbound: "The others", both: "Both sides"},
+  },
+  {...STREAM, name: "tandem.stream.name", label: "Stream name", hint: "Tells the streams of a call apart."},
+  {
+    ...STREAM,
+    name: "tandem.stream.status_url",
+    label: "Stream status URL",
+    hint: "Is told when the stream starts, stops or fails.",
+  },
+];
+
+const VOICE = {parent: "attributes", group: "Application for Twilio"};
+const TWILIO: Setting[] = [
+  {...VOICE, name: "tandem.voice.url", label: "Voice URL", hint: "Gets Twilio's webhook, and responds with TwiML."},
+  {
+    ...VOICE,
+    name: "tandem.voice.method",
+    label: "Voice method",
+    options: {"": "Default", POST: "POST", GET: "GET"},
+    hint: "POST by default.",
+  },
+  {...VOICE, name: "tandem.voice.trunk", label: "Trunk for Dial", hint: "The name or id of an outbound trunk."},
+  {...VOICE, name: "tandem.voice.status_url", label: "Call status URL", hint: "Gets Twilio's status callbacks."},
+  {
+    ...VOICE,
+    name: "tandem.voice.status_events",
+    label: "Status events",
+    hint: "Of initiated, ringing, answered and completed. By default, the last.",
+  },
+];
+
+const ROUTE = {parent: "attributes", group: "Callback, refusal and weights"};
+const ROUTING: Setting[] = [
+  {
+    ...ROUTE,
+    name: "tandem.route.url",
+    label: "Callback URL",
+    hint: "Decides each call. Without its answer, this rule applies.",
+  },
+  {...ROUTE, name: "tandem.route.timeout", label: "Callback timeout", hint: "From 100ms to 10s. 2s by default."},
+  {...ROUTE, name: "tandem.route.refuse", label: "Refuse with", hint: "A SIP status, such as 486 or 603."},
+  {
+    ...ROUTE,
+    name: "tandem.route.agents",
+    label: "Agents by weight",
+    hint: "Each call gets one of them, such as old=9,new=1.",
+  },
+  {...ROUTE, name: "tandem.route.forward", label: "Forward to", hint: "account:USER or number:NUMBER."},
+  {
+    ...ROUTE,
+    name: "tandem.route.trunk",
+    label: "Trunk for forwarding",
+    hint: "The name or id of the outbound trunk for a number.",
+  },
+];
+
+/** Most rules use none of these groups, so the form folds those that have no value. */
+export const FOLDED_GROUPS = [STREAM.group, VOICE.group, ROUTE.group];
+
 export const ACCOUNT: Kind = {
   name: "account",
   label: "account",
@@ -240,6 +324,9 @@ export const KINDS: Kind[] = [
       REGIONS,
       ...WAITING,
       ...RINGING,
+      ...STREAMING,
+      ...TWILIO,
+      ...ROUTING,
     ],
   },
   {

@@ -13,6 +13,7 @@ import {Loaded} from "../ui/feedback";
 import {Age, capitalized, count} from "../ui/format";
 import {Page, Table, type Column} from "../ui/layout";
 import {loadParticipants, loadPhonesAndAgents, type Attendee} from "./participants";
+import {Streams} from "./Streams";
 
 const COLUMNS: Column<Attendee>[] = [
   {
@@ -79,16 +80,20 @@ function Participants({room}: {room: Room}) {
   const query = useQuery("live", load, [roomToken]);
   const unlisted = query.data && !roomToken ? room.num_participants - query.data.length : 0;
   return (
-    <Card title="Participants" aside={!roomToken && <UnlockButton room={name} onToken={setSigned} />} flush>
-      <Loaded query={query}>
-        {(rows) => <Table label="Participants" columns={COLUMNS} rows={rows} empty="No participant is listed." />}
-      </Loaded>
-      {unlisted > 0 && (
-        <small class="card-footer">
-          Not listed: {count(unlisted, "participant")}. Listing WebRTC clients needs the grant roomAdmin for this room.
-        </small>
-      )}
-    </Card>
+    <>
+      <Card title="Participants" aside={!roomToken && <UnlockButton room={name} onToken={setSigned} />} flush>
+        <Loaded query={query}>
+          {(rows) => <Table label="Participants" columns={COLUMNS} rows={rows} empty="No participant is listed." />}
+        </Loaded>
+        {unlisted > 0 && (
+          <small class="card-footer">
+            Not listed: {count(unlisted, "participant")}. Listing WebRTC clients and streams needs the grant roomAdmin
+            for this room.
+          </small>
+        )}
+      </Card>
+      {roomToken && <Streams room={name} roomToken={roomToken} />}
+    </>
   );
 }
 

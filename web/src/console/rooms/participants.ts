@@ -7,7 +7,13 @@ import {millisecondsOf} from "../ui/format";
 
 /** The most phones that a room's page lists. */
 const MAX_CALLS = 1000;
-const KINDS: Record<string, string> = {STANDARD: "WebRTC client", SIP: "Phone", AGENT: "Agent", EGRESS: "Recorder"};
+const KINDS: Record<string, string> = {
+  STANDARD: "WebRTC client",
+  SIP: "Phone",
+  AGENT: "Agent",
+  EGRESS: "Recorder",
+  CONNECTOR: "Stream",
+};
 
 export interface Attendee {
   identity: string;
