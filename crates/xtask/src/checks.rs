@@ -110,6 +110,7 @@ pub(crate) fn ci(_: &[&str]) -> bool {
     // These depend on audio, rates and timeouts in real time, which even a build of idle priority disturbs.
     report.step("regions", command("tests/regions/run"));
     report.step("agents", command("tests/agents/run"));
+    report.step("bots", command("tests/bots/run"));
     report.step("guests", command("tests/guests/run"));
     report.step("packages", command("tests/packages"));
     // The corpus and a short search with a fixed seed, so that the result depends on the change and not on chance.

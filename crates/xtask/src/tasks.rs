@@ -72,6 +72,11 @@ const GROUPS: &[Group] = &[
                 "Calls with livekit-agents for Python and Node",
             ),
             Task::script(
+                "test bots",
+                "tests/bots/run",
+                "Media streams with Pipecat and OpenAI's Twilio transport",
+            ),
+            Task::script(
                 "test guests",
                 "tests/guests/run",
                 "The attacks of hostile guests, until each meets its limit",
