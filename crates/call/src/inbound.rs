@@ -212,6 +212,15 @@ impl InboundCall {
             }
             Input::Transferred => self.end(480, ReasonCode::Transferred),
             Input::Rung(outcome) => self.on_rung(outcome),
+            Input::Dialling(is_dialling) => {
+                if let Some(wait) = &mut self.wait {
+                    wait.suspend(is_dialling, now);
+                }
+            }
+            Input::BotFailed(reason) => self.on_bot_failed(reason, now),
+            Input::End { status, reason } => self.end(status, reason),
+            Input::AnswerRequested if self.is_answered() => {}
+            Input::AnswerRequested => self.answer(),
             // Only outbound calls receive these.
             Input::Ringing | Input::EarlyMedia | Input::Answered | Input::UnusableAnswer(_) => {}
             Input::Refused(_) | Input::DtmfSent | Input::Connect => {}
@@ -353,6 +362,18 @@ impl InboundCall {
             // The caller has waited with music, and talks to an agent or a person by now.
             RingOutcome::Failed(..) if is_heard && self.is_answered() && self.wait.is_some() => {}
             RingOutcome::Failed(status, reason) => self.end(status, reason),
+        }
+    }
+
+    fn on_bot_failed(&mut self, reason: ReasonCode, now: Instant) {
+        if self
+            .wait
+            .as_mut()
+            .is_some_and(|wait| wait.take_fallback(now))
+        {
+            self.outputs.push_back(Output::FallBack);
+        } else {
+            self.end(480, reason);
         }
     }
 

@@ -64,6 +64,19 @@ pub enum Input {
     Connect,
     /// The outcome of [`Output::RingCallees`].
     Rung(RingOutcome),
+    /// The call's script needs an answered call.
+    AnswerRequested,
+    /// The call's script begins or ceases to ring a second party. The timeout of a wait does not run meanwhile.
+    Dialling(bool),
+    /// The call's bot has failed. The fallback of the wait policy is used at once; without one, the call ends.
+    BotFailed(ReasonCode),
+    /// The call's script ends the call.
+    End {
+        /// For an inbound call that still rings; 400 to 699.
+        status: u16,
+        /// For the `Reason` header and the record.
+        reason: ReasonCode,
+    },
 }
 
 /// The result of ringing the callees of an inbound call.

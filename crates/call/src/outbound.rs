@@ -154,8 +154,15 @@ impl OutboundCall {
             // Our 200 to a re-INVITE was never acknowledged (RFC 3261 §14.2).
             Input::AckTimedOut => self.end(ReasonCode::NoAck),
             Input::Transferred => self.end(ReasonCode::Transferred),
+            Input::Dialling(is_dialling) => {
+                if let Some(wait) = &mut self.wait {
+                    wait.suspend(is_dialling, now);
+                }
+            }
+            Input::BotFailed(reason) => self.on_bot_failed(reason, now),
+            Input::End { reason, .. } => self.end(reason),
             // Only inbound calls receive these.
-            Input::Cancelled | Input::Acked => {}
+            Input::Cancelled | Input::Acked | Input::AnswerRequested => {}
             Input::Routing | Input::Routed(_) => {}
             Input::TransportFailed | Input::Digit(_) => {}
             Input::PromptPlayed(_) | Input::PinChecked(_) | Input::Rung(_) => {}
@@ -265,6 +272,18 @@ impl OutboundCall {
             State::Refused { .. } | State::Unsettled { .. } | State::Over => return,
         };
         self.outputs.push_back(Output::Status(status));
+    }
+
+    fn on_bot_failed(&mut self, reason: ReasonCode, now: Instant) {
+        if self
+            .wait
+            .as_mut()
+            .is_some_and(|wait| wait.take_fallback(now))
+        {
+            self.outputs.push_back(Output::FallBack);
+        } else {
+            self.end(reason);
+        }
     }
 
     fn on_ringing(&mut self) {

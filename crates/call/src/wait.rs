@@ -4,13 +4,19 @@ use std::time::{Duration, Instant};
 
 use tandem_model::WaitPolicy;
 
+/// How long a caller without music waits for the fallback of a failed bot. It must not hear silence without end.
+const LAST_TIMEOUT: Duration = Duration::from_secs(60);
+
 /// The wait of a caller for an agent or a person.
 pub(crate) struct Wait {
     /// The call must be answered, so that the caller hears the rule's sounds.
     pub(crate) has_sound: bool,
+    has_music: bool,
     has_fallback: bool,
     /// `None` once it has passed: a call has one fallback.
     timeout: Option<Duration>,
+    /// A second party rings, which has a timeout of its own.
+    is_suspended: bool,
     state: State,
 }
 
@@ -31,6 +37,8 @@ impl Wait {
     pub(crate) fn new(policy: &WaitPolicy) -> Self {
         Self {
             has_sound: policy.announcement.is_some() || policy.music.is_some(),
+            has_music: policy.music.is_some(),
+            is_suspended: false,
             has_fallback: policy.fallback.is_some(),
             timeout: policy.timeout,
             state: State::Entering,
@@ -55,6 +63,22 @@ impl Wait {
         )
     }
 
+    /// Stops the timeout, or lets it begin anew.
+    pub(crate) fn suspend(&mut self, is_suspended: bool, now: Instant) {
+        self.is_suspended = is_suspended;
+        self.restart(now);
+    }
+
+    /// Uses the fallback before the timeout. Returns `false` if there is none, or if it has been used.
+    pub(crate) fn take_fallback(&mut self, now: Instant) -> bool {
+        if self.timeout.is_none() || !std::mem::take(&mut self.has_fallback) {
+            return false;
+        }
+        self.timeout = (!self.has_music).then_some(LAST_TIMEOUT);
+        self.restart(now);
+        true
+    }
+
     /// Reports once that the wait has reached its timeout.
     pub(crate) fn handle_timeout(&mut self, now: Instant) -> Option<WaitTimeout> {
         self.deadline().filter(|at| *at <= now)?;
@@ -68,8 +92,14 @@ impl Wait {
 
     pub(crate) fn deadline(&self) -> Option<Instant> {
         match self.state {
-            State::WaitingSince(since) => Some(since + self.timeout?),
-            State::Entering | State::Attended => None,
+            State::WaitingSince(since) if !self.is_suspended => Some(since + self.timeout?),
+            State::WaitingSince(_) | State::Entering | State::Attended => None,
+        }
+    }
+
+    fn restart(&mut self, now: Instant) {
+        if let State::WaitingSince(since) = &mut self.state {
+            *since = now;
         }
     }
 

@@ -20,6 +20,7 @@ use crate::call::outbound::placing;
 use crate::call::ringing::revocation::Revocations;
 use crate::call::ringing::{Ringing, revocation};
 use crate::call::room::events;
+use crate::call::script;
 use crate::call::table::CallTable;
 use crate::call::transfer::{refer_in, replaces};
 use crate::call::wait::fallback_call;
@@ -471,6 +472,9 @@ impl TransactionUser for Gateway {
                 // The shutdown may have given up waiting.
                 let _ = requester.send(hand_over::leave_all(&ending, cx));
             }
+            GatewayCommand::Script(slot, event) => cx.with_call(Slot::of(slot), |call, cx| {
+                script::handle_event(call, *event, cx)
+            }),
             GatewayCommand::Ring(command) => ringing::handle_command(*command, cx),
             GatewayCommand::Move(order) => route::move_order(*order, cx),
             GatewayCommand::Transfer(order) => route::transfer_order(*order, cx),

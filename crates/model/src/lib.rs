@@ -62,8 +62,8 @@ pub use residency::Residency;
 pub use revision::{Revision, Stamps, Timestamp};
 pub use room::{
     AGENT_DIALLED_ATTRIBUTE, ANNOUNCEMENT_ATTRIBUTE, AgentDispatch, BRIDGE_ATTRIBUTE,
-    InvalidRoomName, RECORDING_ATTRIBUTE, REFERRER_ATTRIBUTE, RESERVED_ATTRIBUTES, RoomConfig,
-    RoomName,
+    InvalidRoomName, OUTLASTS_BRIDGE_ATTRIBUTE, RECORDING_ATTRIBUTE, REFERRER_ATTRIBUTE,
+    RESERVED_ATTRIBUTES, RoomConfig, RoomName,
 };
 pub use route::{CountryRoute, CountryRouteSpec, Destination, RoutePolicy};
 pub use rule::{DispatchRule, DispatchRuleSpec, RoomOptions, RuleKind, RuleScope};

@@ -7,15 +7,18 @@ pub const RECORDING_ATTRIBUTE: &str = "sip.recording";
 /// The participant attribute of calls that end together. Calls with the same value form a *bridge*: when all but one
 /// have left it, the last one is hung up.
 pub const BRIDGE_ATTRIBUTE: &str = "sip.bridgeID";
+/// The attribute of a call that stays in its room when it is the last one of its bridge, because its TwiML goes on.
+pub const OUTLASTS_BRIDGE_ATTRIBUTE: &str = "sip.outlastsBridge";
 
 /// The participant attribute of a transfer target in a bridge: the `sip.callID` of the referrer. The two calls count as
 /// one party of the bridge.
 pub const REFERRER_ATTRIBUTE: &str = "sip.referrerCallID";
 
 /// The attributes that tie a participant to a call or an account. No request and no header field sets them.
-pub const RESERVED_ATTRIBUTES: [&str; 5] = [
+pub const RESERVED_ATTRIBUTES: [&str; 6] = [
     "sip.callID",
     BRIDGE_ATTRIBUTE,
+    OUTLASTS_BRIDGE_ATTRIBUTE,
     REFERRER_ATTRIBUTE,
     "sip.accountID",
     "sip.accountUser",

@@ -62,6 +62,8 @@ pub enum Notification {
     EncryptedAudio,
     /// The agent of a caller with a wait policy has left. [`Self::Heard`] may follow again.
     Unattended,
+    /// The other party has left the bridge of a call that outlasts it.
+    BridgeEnded,
     /// The participant's permissions no longer allow this track, which has been unpublished.
     Unpublished(TrackId),
     /// The publisher of a track denies it to the participant, or allows it again.

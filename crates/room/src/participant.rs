@@ -1,6 +1,6 @@
 use tandem_model::{
-    BRIDGE_ATTRIBUTE, CallStatus, Hold, ParticipantSid, RECORDING_ATTRIBUTE, REFERRER_ATTRIBUTE,
-    TrackId, is_listening,
+    BRIDGE_ATTRIBUTE, CallStatus, Hold, OUTLASTS_BRIDGE_ATTRIBUTE, ParticipantSid,
+    RECORDING_ATTRIBUTE, REFERRER_ATTRIBUTE, TrackId, is_listening,
 };
 
 use crate::output::Outputs;
@@ -141,6 +141,10 @@ impl Participant {
     pub(crate) fn bridge(&self) -> Option<&str> {
         let profile = Some(&self.profile).filter(|profile| profile.kind == ParticipantKind::Sip)?;
         profile.attributes.get(BRIDGE_ATTRIBUTE).map(|id| &**id)
+    }
+
+    pub(crate) fn outlasts_bridge(&self) -> bool {
+        self.attribute(OUTLASTS_BRIDGE_ATTRIBUTE).is_some()
     }
 
     pub(crate) fn is_referred_by(&self, other: &Self) -> bool {

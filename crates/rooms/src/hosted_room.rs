@@ -453,6 +453,7 @@ impl HostedRoom {
             Notification::EncryptedAudio => {
                 sink.room_event(RoomEvent::Fault(ReasonCode::EncryptedAudio))
             }
+            Notification::BridgeEnded => sink.room_event(RoomEvent::BridgeEnded),
             Notification::Unattended => sink.room_event(RoomEvent::Unattended),
             Notification::Removed { reason, attributes } => {
                 sink.last_attributes(&attributes);
@@ -484,6 +485,7 @@ impl HostedRoom {
             Notification::Heard => {
                 debug!(%room, %participant, "a participant has somebody to hear")
             }
+            Notification::BridgeEnded => debug!(%room, %participant, "a call outlasts its bridge"),
             Notification::Unattended => debug!(%room, %participant, "a participant is unattended"),
             Notification::EncryptedAudio => {
                 debug!(%room, %participant, "a phone cannot hear an encrypted track");

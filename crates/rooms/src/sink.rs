@@ -124,6 +124,8 @@ pub enum RoomEvent {
     Heard,
     /// The agent of a caller with a wait policy has left.
     Unattended,
+    /// The other party has left the bridge of a call that outlasts it.
+    BridgeEnded,
     /// The call is answered, and a recorder is in its room.
     Recorded,
     /// A fault for the call's record, such as a missing agent worker. May be repeated.

@@ -74,6 +74,7 @@ const AGENT_WORKERS: &str = "tandem_agent_workers";
 const AGENT_JOBS: &str = "tandem_agent_jobs";
 const AGENT_JOB_FAULTS: &str = "tandem_agent_job_faults_total";
 const WAIT_FALLBACKS: &str = "tandem_wait_fallbacks_total";
+const SCRIPT_FAULTS: &str = "tandem_script_faults_total";
 const SIPREC_SESSIONS: &str = "tandem_siprec_sessions_total";
 const WEBRTC_CLIENTS: &str = "tandem_webrtc_clients";
 const WEBRTC_LIMITED: &str = "tandem_webrtc_limited_total";
@@ -225,6 +226,11 @@ fn describe_calls() {
 
 fn describe_clients() {
     describe_counter!(WAIT_FALLBACKS, Unit::Count, "Fallbacks, by kind");
+    describe_counter!(
+        SCRIPT_FAULTS,
+        Unit::Count,
+        "Faults of voice URLs, TwiML and the streams of calls, by reason"
+    );
     describe_counter!(SIPREC_SESSIONS, Unit::Count, "SIPREC sessions, by outcome");
     describe_gauge!(AGENT_WORKERS, Unit::Count, "Agent workers of all nodes");
     describe_gauge!(
@@ -553,6 +559,11 @@ pub fn agents(workers: usize, waiting: usize, assigned: usize) {
 /// Counts a caller that has waited too long. Kinds: `agent`, `account`, `number` and `room`.
 pub fn wait_fallback(kind: &'static str) {
     counter!(WAIT_FALLBACKS, "kind" => kind).increment(1);
+}
+
+/// Counts a fault in the script of a call, by its reason code.
+pub fn script_fault(reason: &'static str) {
+    counter!(SCRIPT_FAULTS, "reason" => reason).increment(1);
 }
 
 /// Counts an ended SIPREC session. `docs/siprec.md` lists the outcomes.

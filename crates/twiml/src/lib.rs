@@ -10,7 +10,7 @@ mod status;
 mod verb;
 mod write;
 
-pub use parse::{InvalidTwiml, MAX_DOCUMENT_LEN, parse};
+pub use parse::{InvalidTwiml, MAX_DOCUMENT_LEN, check_inline, parse};
 pub use request::{SIGNATURE_HEADER, form, signature};
 pub use script::{Action, DialOutcome, Script, ScriptChange, ScriptError, StreamEnd, StreamId};
 pub use status::end_status;

@@ -6,7 +6,7 @@ use std::time::Duration;
 use roxmltree::{Document, Node, ParsingOptions};
 use tandem_model::{
     ACCOUNTS_TRUNK, HttpMethod, PhoneNumber, SocketUrl, StreamFormat, StreamSides, StreamSpec,
-    WebhookUrl,
+    VoicePolicy, WebhookUrl,
 };
 use url::Url;
 
@@ -55,6 +55,20 @@ pub fn parse(text: &str, base: Option<&WebhookUrl>) -> Result<Vec<Verb>, Invalid
         return Err(root.fault("the root must be <Response>"));
     }
     root.children().map(Element::verb).collect()
+}
+
+/// Checks the TwiML of the attribute `tandem.voice.twiml`, if the policy has any.
+///
+/// # Errors
+/// A text that names the attribute and the remedy.
+pub fn check_inline(policy: &VoicePolicy) -> Result<(), String> {
+    let Some(text) = &policy.twiml else {
+        return Ok(());
+    };
+    match parse(text, None) {
+        Ok(_) => Ok(()),
+        Err(fault) => Err(format!("attribute tandem.voice.twiml: {fault}")),
+    }
 }
 
 #[derive(Clone, Copy)]

@@ -18,6 +18,7 @@ const LAYERS: [(&str, &[&str]); 5] = [
         "core",
         &[
             "limits",
+            "twiml",
             "provisioning",
             "dispatch",
             "sip-proto",
@@ -28,7 +29,6 @@ const LAYERS: [(&str, &[&str]); 5] = [
             "agents",
             "registrar",
             "failover",
-            "twiml",
             "stream-proto",
         ],
     ),

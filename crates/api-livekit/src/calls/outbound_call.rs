@@ -16,7 +16,7 @@ use tandem_dispatch::residency;
 use tandem_model::{
     ACCOUNTS_TRUNK, Account, Attributes, CallId, CountryCode, DispatchRuleId, IncludeHeaders,
     MediaConfig, MediaEncryption, OutboundTrunkSpec, PhoneNumber, ReasonCode, Region, Revision,
-    TrunkId, WaitPolicy, international_prefix,
+    StreamSpec, TrunkId, VoicePolicy, WaitPolicy, international_prefix,
 };
 use tandem_provisioning::{check_call, check_inline_trunk, texts};
 use tandem_wire::livekit as wire;
@@ -296,13 +296,20 @@ fn merge(
     Ok(())
 }
 
+fn check_policies(attributes: &Attributes) -> Result<(), String> {
+    WaitPolicy::of(attributes).map_err(|fault| fault.to_string())?;
+    StreamSpec::of(attributes).map_err(|fault| fault.to_string())?;
+    let voice = VoicePolicy::of(attributes).map_err(|fault| fault.to_string())?;
+    voice.as_ref().map_or(Ok(()), tandem_twiml::check_inline)
+}
+
 /// Checks the fields in the same order as LiveKit.
 fn check(request: &wire::CreateSipParticipantRequest) -> Result<(), ApiError> {
     let no_trunk = request.sip_trunk_id.is_empty() && request.trunk.is_none();
     if no_trunk {
         return Err(ApiError::invalid("missing sip trunk id and sip number"));
     }
-    WaitPolicy::of(&map(request.participant_attributes.clone()))
+    check_policies(&map(request.participant_attributes.clone()))
         .map_err(|error| ApiError::invalid(format!("participant_attributes: {error}")))?;
     check_call_attributes(
         "participant_attributes",

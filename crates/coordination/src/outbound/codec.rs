@@ -4,6 +4,7 @@ use bytes::Bytes;
 use prost::Message as _;
 
 use super::{OutboundRequest, from_wire, to_wire};
+use crate::usage::CallOwner;
 
 impl OutboundRequest {
     /// Encodes the request as another node would receive it. The password stays sealed.
@@ -16,5 +17,19 @@ impl OutboundRequest {
     #[must_use]
     pub fn decode(octets: Bytes) -> Option<Self> {
         from_wire::request(prost::Message::decode(octets).ok()?).ok()
+    }
+}
+
+impl CallOwner {
+    /// Encodes the owner for the copy of a call.
+    #[must_use]
+    pub fn encode(&self) -> Bytes {
+        to_wire::call_owner(self).encode_to_vec().into()
+    }
+
+    /// Decodes the output of [`Self::encode`]; `None` if this release cannot read it.
+    #[must_use]
+    pub fn decode(octets: Bytes) -> Option<Self> {
+        from_wire::call_owner(prost::Message::decode(octets).ok()?)
     }
 }

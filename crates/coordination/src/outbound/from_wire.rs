@@ -85,7 +85,7 @@ pub(super) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
     })
 }
 
-fn call_owner(owner: wire::Sponsor) -> Option<CallOwner> {
+pub(super) fn call_owner(owner: wire::Sponsor) -> Option<CallOwner> {
     Some(CallOwner {
         key: owner.key.into(),
         account: AccountId::try_new(owner.account_id).ok(),

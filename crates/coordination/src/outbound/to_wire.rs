@@ -76,7 +76,7 @@ pub(super) fn request(from: NodeId, request: &OutboundRequest) -> wire::PlaceReq
     }
 }
 
-fn call_owner(owner: &CallOwner) -> wire::Sponsor {
+pub(super) fn call_owner(owner: &CallOwner) -> wire::Sponsor {
     let quota = owner.limits.quota;
     wire::Sponsor {
         key: owner.key.to_string(),

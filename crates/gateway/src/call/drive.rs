@@ -16,7 +16,7 @@ use super::media::trace;
 use super::outbound::responses;
 use super::session_timer::SessionStep;
 use super::wait::fallback_call;
-use super::{CallContext, LiveCall, Side, failover, recording, ringing, wait};
+use super::{CallContext, LiveCall, Side, failover, recording, ringing, script, wait};
 use crate::figures::count_attempt;
 use crate::forwarders::media_cookie;
 use crate::record;
@@ -122,6 +122,9 @@ impl LiveCall {
                 return;
             } else if let Some(inputs) = responses::next_inputs(self, cx) {
                 self.handle_inputs(inputs, cx.now);
+            } else if let Some(action) = script::poll_action(self, cx.now) {
+                let input = script::carry_out(self, action, cx);
+                self.handle_inputs(input, cx.now);
             } else {
                 return self.settle(cx);
             }
@@ -161,6 +164,7 @@ impl LiveCall {
             self.media.poll_timeout(),
             self.failover.poll_timeout(),
             self.announcement.poll_timeout(),
+            self.script.poll_timeout().filter(|_| script::may_run(self)),
         ]
         .into_iter()
         .flatten()
@@ -257,6 +261,7 @@ impl LiveCall {
         // Not at the answer: the tones of a PIN must not be recorded.
         if status == CallStatus::Active {
             recording::begin(self.profile(), cx.node(), cx.siprec);
+            self.script.handle_active();
         }
     }
 
@@ -323,6 +328,7 @@ impl LiveCall {
         self.failover
             .end(&self.id, self.slot, cx.failover, cx.services);
         cx.siprec.end(&self.id, cx.endpoint, cx.now);
+        script::end(self, cx.node());
         fallback_call::end(self, reason, cx);
         ringing::end(self, cx);
         cx.calls.set_deadline(self.slot, &mut self.deadline, None);

@@ -100,6 +100,7 @@ fn handle_key(call: &mut LiveCall, source: DtmfSource, key: char, cx: &mut CallC
     // Before the call is in a room, keys belong to its PIN.
     if call.participant.exists() {
         call.participant.send_key(key, cx.services);
+        call.script.handle_key(key);
         cx.services
             .plane
             .calls()

@@ -31,6 +31,7 @@ mod recording;
 pub(crate) mod ringing;
 pub(crate) mod room;
 pub(crate) mod route;
+pub(crate) mod script;
 mod session_timer;
 mod spans;
 pub(crate) mod table;
@@ -65,6 +66,7 @@ use self::ringing::revocation::Revocations;
 use self::room::RoomParticipant;
 use self::room::announcement::Announcement;
 use self::room::rpc::EndRequest;
+use self::script::CallScript;
 use self::session_timer::SessionRefresh;
 use self::spans::CallSpans;
 use self::table::CallTable;
@@ -104,6 +106,7 @@ pub(crate) struct LiveCall {
     hold: CallHold,
     announcement: Announcement,
     end_request: EndRequest,
+    script: CallScript,
     /// The last transfer of the peer, requested by an API client.
     transfer: OutgoingTransfer,
     /// The last call that the peer requested by REFER.
@@ -398,6 +401,7 @@ impl LiveCall {
             hold: CallHold::default(),
             announcement: Announcement::default(),
             end_request: EndRequest::default(),
+            script: CallScript::default(),
             transfer: OutgoingTransfer::default(),
             referral: IncomingTransfer::default(),
             failover: CallFailover::default(),

@@ -4,7 +4,8 @@ use tandem_coordination::phones::{DialogRole, DialogState};
 use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::{Attempt, BuiltInRule, HiddenParty, PinInput, merged_media};
 use tandem_model::{
-    Attributes, CallId, HeaderRules, MediaConfig, Residency, RingPolicy, TrunkOptions, WaitPolicy,
+    Attributes, CallId, HeaderRules, MediaConfig, Residency, RingPolicy, StreamSpec, TrunkOptions,
+    VoicePolicy, WaitPolicy,
 };
 use tandem_sip_proto::Flow;
 use tracing::Span;
@@ -107,6 +108,24 @@ impl<'a> CallProfile<'a> {
             // The API has refused requests with a malformed policy.
             Side::Outbound(outbound) => {
                 WaitPolicy::of(&outbound.request().participant.attributes).ok()?
+            }
+        }
+    }
+
+    pub(super) fn stream(&self) -> Option<StreamSpec> {
+        match self.side {
+            Side::Inbound(inbound) => inbound.rule.spec.attributes.stream().cloned(),
+            Side::Outbound(outbound) => {
+                StreamSpec::of(&outbound.request().participant.attributes).ok()?
+            }
+        }
+    }
+
+    pub(super) fn voice_policy(&self) -> Option<VoicePolicy> {
+        match self.side {
+            Side::Inbound(inbound) => inbound.rule.spec.attributes.voice_policy().cloned(),
+            Side::Outbound(outbound) => {
+                VoicePolicy::of(&outbound.request().participant.attributes).ok()?
             }
         }
     }

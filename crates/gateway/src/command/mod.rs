@@ -16,11 +16,14 @@ use tandem_rooms::{RoomEvent, RpcRequest};
 use tandem_rtp_io::MediaEvent;
 use tandem_sip_io::{CommandSender, LookupResult, Resolver};
 use tandem_sip_proto::Flow;
+use tandem_streams::StreamEvent;
+use tandem_twiml::{StreamId, Verb};
 use tokio::sync::oneshot;
 
 use self::orders::{CallOrder, MoveOrder, Referred, ReferredBridge, TransferOrder};
 use crate::callbacks::CallbackError;
 use crate::saved_call::{RingingCall, SavedCall};
+use crate::slot::Slot;
 
 /// A command or an event from another thread. A leading `u64` is the number of the call's slot.
 #[derive(Debug)]
@@ -49,6 +52,8 @@ pub enum GatewayCommand {
     Originate(Box<CallOrder>),
     /// Place the call to the fallback number of a waiting caller.
     FallbackCall(u64, Box<CallOrder>),
+    /// An event for the script of a call.
+    Script(u64, Box<ScriptEvent>),
     /// A step of ringing the phones of accounts.
     Ring(Box<RingCommand>),
     /// The looked-up addresses of the SIPREC recorder, for this call.
@@ -98,6 +103,24 @@ pub struct RouteResponse(pub(crate) Result<Response<Bytes>, CallbackError>);
 impl fmt::Debug for RouteResponse {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str("RouteResponse")
+    }
+}
+
+/// An event for the script of a call.
+#[derive(Debug)]
+pub enum ScriptEvent {
+    /// The outcome of the voice webhook with this sequence number.
+    Document(u32, Result<Vec<Verb>, ReasonCode>),
+    /// A stream has started or ended.
+    Stream(StreamId, StreamEvent),
+}
+
+impl ScriptEvent {
+    pub(crate) fn post(self, call: Slot, sender: &CommandSender<GatewayCommand>) {
+        let command = GatewayCommand::Script(call.number(), Box::new(self));
+        if sender.post(command).is_err() && !sender.is_closed() {
+            tracing::error!("an event for the script of a call was lost");
+        }
     }
 }
 

@@ -11,6 +11,7 @@ use tandem_call_log::{
     CallDetails, CallRecord, CallState, Direction, Parties, Times, VerdictRecord,
 };
 use tandem_coordination::outbound::OutboundRequest;
+use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::{Entry, PinInput};
 use tandem_model::{
     AccountId, BRIDGE_ATTRIBUTE, CallId, DispatchRuleId, PhoneNumber, PinTag, ReasonCode, Region,
@@ -25,7 +26,7 @@ use tandem_sip_io::Locals;
 use tandem_sip_proto::{PendingInvite, SavedDialog, Transport};
 use tandem_wire::internal as wire;
 
-use super::{RingingCall, SavedCall, details};
+use super::{RingingCall, SavedCall, SavedScript, details};
 use crate::facts::Facts;
 use crate::record;
 use crate::sip::headers;
@@ -95,6 +96,14 @@ pub(crate) fn call(id: &CallId, facts: Bytes) -> Option<SavedCall> {
             others: phone.others,
         }),
         has_login: call.has_login,
+        script: optional(call.script, script)?,
+    })
+}
+
+fn script(saved: wire::SavedScript) -> Option<SavedScript> {
+    Some(SavedScript {
+        verbs: tandem_twiml::parse(&saved.twiml, None).ok()?,
+        owner: optional(saved.owner, CallOwner::decode)?,
     })
 }
 

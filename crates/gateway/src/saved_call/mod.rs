@@ -12,6 +12,7 @@ use std::time::Duration;
 
 use tandem_call_log::CallRecord;
 use tandem_coordination::outbound::OutboundRequest;
+use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::Entry;
 use tandem_registrar::SavedPhone;
 use tandem_rooms::SavedRoom;
@@ -19,6 +20,7 @@ use tandem_rtp_proto::Trust;
 use tandem_rtp_proto::sdp::SavedSession;
 use tandem_sip_io::Locals;
 use tandem_sip_proto::{Flow, PendingInvite, SavedDialog};
+use tandem_twiml::Verb;
 
 use crate::facts::Facts;
 
@@ -53,6 +55,15 @@ pub(crate) struct SavedCall {
     pub(crate) relay: Option<u64>,
     /// Whether the peer may receive the credentials of the outbound trunk. The target of a redirection may not.
     pub(crate) has_login: bool,
+    /// `None` for a call without streams and TwiML.
+    pub(crate) script: Option<SavedScript>,
+}
+
+/// The state from which another process continues the script of a call.
+pub(crate) struct SavedScript {
+    pub(crate) verbs: Vec<Verb>,
+    /// The API client that has last replaced the verbs.
+    pub(crate) owner: Option<CallOwner>,
 }
 
 impl SavedCall {

@@ -63,6 +63,10 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
         from_account,
         to_account,
         ringing: None,
+        script: call.script.map(|script| wire::SavedScript {
+            twiml: tandem_twiml::write(&script.verbs),
+            owner: script.owner.map(|owner| owner.encode()),
+        }),
     };
     message.encode_to_vec().into()
 }

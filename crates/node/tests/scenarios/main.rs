@@ -64,6 +64,7 @@ mod track_socket;
 mod transfer;
 mod trunk_monitoring;
 mod trunkless;
+mod twiml;
 mod unusual;
 mod upgrades;
 mod videosdk;

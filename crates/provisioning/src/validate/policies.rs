@@ -1,6 +1,7 @@
 //! Checks the policies in the attributes of a rule, such as `tandem.wait.*`.
 
 use tandem_model::{DispatchRuleSpec, Fallback, RuleAttributes, RuleDirection, TrunkId};
+use tandem_twiml::check_inline;
 
 use crate::{Catalog, Refusal};
 
@@ -24,7 +25,11 @@ pub(crate) fn check(catalog: &Catalog, attributes: &RuleAttributes) -> Result<()
 pub(crate) fn check_syntax(attributes: &RuleAttributes) -> Result<(), Refusal> {
     attributes
         .check()
-        .map_err(|fault| Refusal::invalid(FIELD, fault.to_string()))
+        .map_err(|fault| Refusal::invalid(FIELD, fault.to_string()))?;
+    match attributes.voice_policy() {
+        Some(policy) => check_inline(policy).map_err(|fault| Refusal::invalid(FIELD, fault)),
+        None => Ok(()),
+    }
 }
 
 /// Checks that only a rule for inbound calls decides about them.

@@ -500,11 +500,15 @@ impl Room {
         if parties > 1 {
             return;
         }
+        for staying in members().filter(|one| one.outlasts_bridge()) {
+            let sid = staying.sid().clone();
+            self.outputs.notify(sid, Notification::BridgeEnded);
+        }
         // Each removal changes the indexes, so the search starts again.
         while let Some(index) = self
             .participants
             .iter()
-            .position(|one| one.bridge() == Some(bridge))
+            .position(|one| one.bridge() == Some(bridge) && !one.outlasts_bridge())
         {
             self.remove_at(index, RemovalReason::BridgeEnded);
         }

@@ -182,6 +182,7 @@ pub(crate) fn event(message: wire::RoomNotice) -> Option<RoomEvent> {
     match message.notice? {
         Notice::Heard(_) => Some(RoomEvent::Heard),
         Notice::Unattended(_) => Some(RoomEvent::Unattended),
+        Notice::BridgeEnded(_) => Some(RoomEvent::BridgeEnded),
         Notice::Recorded(_) => Some(RoomEvent::Recorded),
         Notice::Fault(code) => ReasonCode::of_code(&code).map(RoomEvent::Fault),
         Notice::Removed(removed) => Some(RoomEvent::Removed(removal_reason(removed))),

@@ -717,6 +717,7 @@ impl JoinTask {
             Some(
                 Notice::Heard(_)
                 | Notice::Unattended(_)
+                | Notice::BridgeEnded(_)
                 | Notice::Fault(_)
                 | Notice::Recorded(_)
                 | Notice::Agent(_)

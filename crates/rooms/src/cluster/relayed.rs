@@ -371,6 +371,7 @@ impl RelayedParticipant {
                 Notice::Unattended(wire::Done {})
             }
             ParticipantEvent::Agent(name) => Notice::Agent(name),
+            ParticipantEvent::BridgeEnded => Notice::BridgeEnded(wire::Done {}),
             ParticipantEvent::Recorded => Notice::Recorded(wire::Done {}),
             ParticipantEvent::Fault(reason) => Notice::Fault(reason.code().into()),
             ParticipantEvent::Moved(node, last) => {
@@ -441,6 +442,7 @@ enum ParticipantEvent {
     Rpc(Arc<Data>),
     Heard,
     Unattended,
+    BridgeEnded,
     Recorded,
     Agent(String),
     Fault(ReasonCode),
@@ -467,6 +469,7 @@ impl ParticipantSink for EventForwarder {
         match event {
             RoomEvent::Heard => self.forward(ParticipantEvent::Heard),
             RoomEvent::Unattended => self.forward(ParticipantEvent::Unattended),
+            RoomEvent::BridgeEnded => self.forward(ParticipantEvent::BridgeEnded),
             RoomEvent::Recorded => self.forward(ParticipantEvent::Recorded),
             RoomEvent::Fault(_) if self.0.capacity() <= RESERVED_NOTICES => {}
             RoomEvent::Fault(reason) => self.forward(ParticipantEvent::Fault(reason)),

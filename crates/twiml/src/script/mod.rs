@@ -99,6 +99,12 @@ impl Script {
         self.streams.all()
     }
 
+    /// Whether the callee of a `<Dial>` rings or talks.
+    #[must_use]
+    pub fn is_dialling(&self) -> bool {
+        matches!(self.step, Step::Dialling { .. })
+    }
+
     /// Gives the call its first verbs or streams, or changes them for an API client.
     ///
     /// # Errors
@@ -157,10 +163,10 @@ impl Script {
         if !self.streams.stop(id, &mut self.actions) {
             return;
         }
-        if let StreamEnd::Failed(reason) = end {
-            self.actions.push_back(Action::Notice(reason));
-        }
         if !self.is_connected_to(id) {
+            if let StreamEnd::Failed(reason) = end {
+                self.actions.push_back(Action::Notice(reason));
+            }
             return;
         }
         let Step::Connected { action, since, .. } = std::mem::take(&mut self.step) else {
@@ -171,7 +177,7 @@ impl Script {
             // The remover has plans for the caller, such as another agent.
             StreamEnd::Removed => return self.verbs.clear(),
             StreamEnd::Failed(reason) if !has_successor => return self.fail(reason),
-            StreamEnd::Failed(_) => {}
+            StreamEnd::Failed(reason) => self.actions.push_back(Action::Notice(reason)),
             StreamEnd::Finished => self.note_conversation(since, now),
         }
         if !has_successor {
@@ -206,6 +212,8 @@ impl Script {
         }
         if let Some(target) = action {
             self.fetch(target, Some(outcome));
+        } else if outcome == DialOutcome::Completed && !self.verbs.iter().any(Verb::can_connect) {
+            self.end(UNANSWERED_STATUS, ReasonCode::OtherPartyHangup);
         }
     }
 
@@ -301,6 +309,7 @@ impl Script {
 
     fn fail(&mut self, reason: ReasonCode) {
         self.verbs.clear();
+        self.actions.push_back(Action::Notice(reason));
         self.actions.push_back(Action::Fail(reason));
     }
 

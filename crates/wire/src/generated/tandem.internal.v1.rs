@@ -2860,6 +2860,18 @@ pub struct SavedCall {
     /// Present in place of the dialog and the media while the call is not answered.
     #[prost(message, optional, tag = "60")]
     pub ringing: ::core::option::Option<SavedRinging>,
+    /// Absent for a call without streams and TwiML.
+    #[prost(message, optional, tag = "36")]
+    pub script: ::core::option::Option<SavedScript>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SavedScript {
+    /// TwiML with the running streams, the current verb and the remaining ones.
+    #[prost(string, tag = "1")]
+    pub twiml: ::prost::alloc::string::String,
+    /// A Sponsor: the API client that has last replaced the verbs.
+    #[prost(bytes = "bytes", optional, tag = "2")]
+    pub owner: ::core::option::Option<::prost::bytes::Bytes>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SavedPhone {
@@ -4375,7 +4387,7 @@ pub struct AgentSettings {
 pub struct RoomNotice {
     #[prost(
         oneof = "room_notice::Notice",
-        tags = "1, 2, 40, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 45"
+        tags = "1, 2, 40, 3, 4, 5, 6, 7, 36, 8, 9, 10, 11, 12, 13, 45"
     )]
     pub notice: ::core::option::Option<room_notice::Notice>,
 }
@@ -4404,6 +4416,9 @@ pub mod room_notice {
         /// The caller's agent has left, and the caller waits again.
         #[prost(message, tag = "7")]
         Unattended(super::Done),
+        /// The other party has left the bridge of a call that outlasts it.
+        #[prost(message, tag = "36")]
+        BridgeEnded(super::Done),
         /// A reason code for the call's record.
         #[prost(string, tag = "8")]
         Fault(::prost::alloc::string::String),

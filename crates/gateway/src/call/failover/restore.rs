@@ -24,6 +24,7 @@ use crate::call::inbound::intake;
 use crate::call::inbound::routing::CallRouting;
 use crate::call::media::{CallMedia, trace};
 use crate::call::outbound::Outbound;
+use crate::call::script::CallScript;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::spans::CallSpans;
 use crate::call::{CallContext, Inbound, NewCall, Side};
@@ -74,6 +75,9 @@ pub(super) fn restore(
     if flow.transport.is_reliable() && saved.dialog.route_set.is_empty() {
         attempts.await_reconnection();
     }
+    // The rule of a caller in a room has had its turn, and may have been changed since.
+    let has_used_rule = saved.request.is_none() && saved.entry.is_some();
+    let script = CallScript::resumed(saved.script.take(), has_used_rule);
     let saved_phone = saved.phone.take();
     let relay = saved.relay;
     let failover = CallFailover {
@@ -100,6 +104,7 @@ pub(super) fn restore(
     let call = restore_call(saved, side, media, flow, cx);
     cx.add_call(call, |call, cx| {
         call.failover = failover;
+        call.script = script;
         call.details = DetailsWriter::resumed();
         call.final_status = 200;
         call.peer.add_addresses(&peer_addresses);

@@ -1,6 +1,7 @@
 //! Saves the facts of calls: all of an answered one, and of a ringing one those that are needed to end it.
 
 use std::sync::Arc;
+use std::time::Instant;
 
 use bytes::Bytes;
 use tandem_call_log::CallRecord;
@@ -51,7 +52,7 @@ pub(in crate::call) fn save_now(call: &mut LiveCall, cx: &CallContext<'_>) -> bo
     let facts = if is_ringing {
         ringing_facts(&call.id, &call.side, cx.endpoint, cx.node())
     } else {
-        answered_call(call, cx.node()).map(to_wire::call)
+        answered_call(call, cx.node(), cx.now).map(to_wire::call)
     };
     let Some(facts) = facts else {
         return false;
@@ -101,7 +102,7 @@ fn ringing_facts(
 }
 
 /// `None` if the call has no agreed media, or its participant was removed.
-fn answered_call(call: &mut LiveCall, node: LocalNode<'_>) -> Option<SavedCall> {
+fn answered_call(call: &mut LiveCall, node: LocalNode<'_>, now: Instant) -> Option<SavedCall> {
     let session = call.media.session().save(call.media.local())?;
     let dialog = call.side.dialog()?.save();
     let relay = call.side.dialog()?.flow().relay();
@@ -141,6 +142,7 @@ fn answered_call(call: &mut LiveCall, node: LocalNode<'_>) -> Option<SavedCall> 
         phone: call.peer.phone().map(PhoneRoute::save),
         relay,
         has_login: !call.requests.has_no_login(),
+        script: call.script.save(now),
     })
 }
 

@@ -5,12 +5,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_coordination::outbound::{Dial, OutboundRequest, OwnAddresses, RingStep, RingSteps};
+use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::BuiltInRule;
 use tandem_model::{
-    Account, BRIDGE_ATTRIBUTE, Fallback, OutboundTrunkSpec, PhoneNumber, RingPolicy, RingStrategy,
-    RoomName, TrunkId, international, international_prefix,
+    Account, BRIDGE_ATTRIBUTE, Dialtone, Fallback, OutboundTrunkSpec, PhoneNumber, RingPolicy,
+    RingStrategy, RoomName, TrunkId, international, international_prefix,
 };
 use tandem_provisioning::Catalog;
+use tandem_twiml as twiml;
 
 use crate::call::Side;
 use crate::call::node::LocalNode;
@@ -100,6 +102,72 @@ impl Callees<'_> {
         };
         steps.extend(fallback.map(alone));
         steps
+    }
+
+    /// The callee of a `<Dial>`. `None` if the account is unknown, or if there is no trunk that `owner` may use.
+    pub(super) fn dialled(
+        mut self,
+        dial: &twiml::Dial,
+        owner: CallOwner,
+    ) -> Option<OutboundRequest> {
+        self.timeout = Some(dial.timeout);
+        let mut request = match &dial.callee {
+            twiml::Callee::Account(name) => self.named(name)?,
+            twiml::Callee::Number(number) => {
+                self.dialled_number(number, dial.caller_id.as_ref(), owner)?
+            }
+        };
+        // The caller has been answered, so its own network plays no ringback.
+        request.participant.dialtone = Some(Dialtone::Etsi);
+        Some(request)
+    }
+
+    fn dialled_number(
+        &self,
+        number: &PhoneNumber,
+        caller_id: Option<&PhoneNumber>,
+        owner: CallOwner,
+    ) -> Option<OutboundRequest> {
+        let own = PhoneNumber::new(match self.call.side {
+            Side::Inbound(_) => &self.call.facts.called,
+            Side::Outbound(_) => &self.call.facts.caller,
+        });
+        let trunk = self.dial_trunk(&own)?;
+        if !owner.trunks.is_empty() && !owner.trunks.iter().any(|id| id == trunk.as_str()) {
+            return None;
+        }
+        let mut request = self.number(number, &trunk)?;
+        // An application may show only numbers that the operator has given the trunk.
+        let mut wanted = caller_id.into_iter().chain([&own]);
+        if let Some(shown) = wanted.find(|number| request.dial.trunk.numbers.contains(number)) {
+            request.dial.from_number = shown.clone();
+        }
+        request.owner = CallOwner {
+            account: request.owner.account.or(owner.account),
+            ..owner
+        };
+        Some(request)
+    }
+
+    /// The trunk of `tandem.voice.trunk`, of the call itself, of its transfers, or of its own number.
+    fn dial_trunk(&self, own: &PhoneNumber) -> Option<TrunkId> {
+        let of_call = match self.call.side {
+            Side::Inbound(_) => None,
+            Side::Outbound(outbound) => outbound.request().dial.trunk_id.clone(),
+        };
+        let of_policy = self.call.voice_policy().and_then(|policy| policy.trunk);
+        of_policy
+            .or(of_call)
+            .or_else(|| self.call.options()?.refer_trunk.clone())
+            .or_else(|| {
+                Some(
+                    self.catalog
+                        .outbound_trunks_of_number(own)
+                        .next()?
+                        .id
+                        .clone(),
+                )
+            })
     }
 
     /// The call to the account with this id, user or number.

@@ -16,8 +16,10 @@ use tandem_coordination::outbound::{
     Branch, PlaceError, PlacedCall, RingHandle, RingStep, RingSteps, Settlement, TransferError,
     Transferred,
 };
+use tandem_coordination::usage::CallOwner;
 use tandem_model::{Fallback, ParticipantSid, ReasonCode, RoomName};
 use tandem_rtp_io::Music;
+use tandem_twiml::Dial;
 use tokio::sync::oneshot;
 
 use self::callees::Callees;
@@ -25,6 +27,7 @@ use super::media::CallMedia;
 use super::node::LocalNode;
 use super::options::CallProfile;
 use super::room::move_room;
+use super::script::dial;
 use super::table::CallTable;
 use super::{CallContext, LiveCall};
 use crate::command::RingCommand;
@@ -72,6 +75,14 @@ impl Ringing {
         {
             // The outcome is still needed: one of these phones may have ended the wait.
             handle.stop();
+        }
+    }
+
+    /// Stops the callee of a `<Dial>`, if it still rings.
+    pub(super) fn stop_dial(&mut self, slot: Slot) {
+        let ring = self.callers.get(slot);
+        if ring.is_some_and(|ring| matches!(ring.purpose, Purpose::Dial)) {
+            self.callers.remove(slot);
         }
     }
 
@@ -160,6 +171,8 @@ enum Purpose {
     Rule,
     /// They are the fallback of a wait policy.
     WaitFallback,
+    /// The TwiML of the call names them.
+    Dial,
     /// An API client transfers the peer.
     Transfer(Box<AccountTransfer>),
 }
@@ -217,6 +230,25 @@ pub(super) fn ring_wait_fallback(
         Purpose::WaitFallback,
         cx.node(),
     );
+    true
+}
+
+/// Rings the callee of a `<Dial>`, within the limits of `owner`. Returns `false` if it cannot be called.
+pub(super) fn ring_dialled(
+    call: &LiveCall,
+    dial: &Dial,
+    owner: CallOwner,
+    cx: &mut CallContext<'_>,
+) -> bool {
+    let request = Callees::of(call.profile(), cx.node())
+        .filter(|_| !cx.ringing.is_looping(call.profile(), cx.calls))
+        .and_then(|callees| callees.dialled(dial, owner));
+    let Some(request) = request else {
+        return false;
+    };
+    let steps = vec![RingStep::All(vec![request])];
+    cx.ringing
+        .start(call.profile(), steps, Purpose::Dial, cx.node());
     true
 }
 
@@ -312,6 +344,7 @@ fn handle_outcome(
         }
         (Purpose::WaitFallback, Err(error)) if error.reason() == ReasonCode::Cancelled => {}
         (Purpose::WaitFallback, Err(_)) => cx.services.notice(&call.id, ReasonCode::FallbackFailed),
+        (Purpose::Dial, result) => dial::handle_outcome(call, result, cx),
         (Purpose::Transfer(transfer), result) => transfer::finish(call, *transfer, result, cx),
     }
 }

@@ -6,6 +6,7 @@ use tandem_rooms::{Checkpoint, RemovalReason, RoomEvent, RpcRequest};
 
 use super::rpc::PhoneMethod;
 use super::{RoomParticipant, relayed_audio, rpc};
+use crate::call::script::dial;
 use crate::call::{CallContext, LiveCall, recording};
 use crate::forwarders::sink;
 
@@ -14,6 +15,10 @@ pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext
     let input = match event {
         RoomEvent::Heard => Input::Heard,
         RoomEvent::Unattended => Input::Unattended,
+        RoomEvent::BridgeEnded => match dial::handle_bridge_end(call, cx) {
+            Some(input) => input,
+            None => return,
+        },
         RoomEvent::Recorded => return announce_recording(call, cx),
         RoomEvent::Fault(reason) => return cx.services.notice(&call.id, reason),
         RoomEvent::Entered { heard } => {

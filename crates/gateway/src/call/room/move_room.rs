@@ -144,6 +144,7 @@ fn change_room(
     let calls = cx.services.plane.calls();
     calls.update(&call.id, |record| record.room = Some(request.room));
     call.failover.note_move();
+    call.script.handle_move();
     let now = Instant::now();
     call.announcement = announcement;
     if call.is_answered() {

@@ -29,6 +29,7 @@ pub(super) fn fall_back(call: &mut LiveCall, cx: &mut CallContext<'_>) {
         return;
     };
     cx.services.notice(&call.id, ReasonCode::WaitTimeout);
+    call.script.handle_move();
     let (kind, has_begun) = match fallback {
         Fallback::Agent(name) => (
             "agent",

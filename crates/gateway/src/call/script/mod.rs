@@ -1,0 +1,298 @@
+//! Runs the script of a call: its media streams, its TwiML, and the calls of `<Dial>`.
+//!
+//! [`Script`] decides. Its actions are carried out here, after the outputs of the call's state machine.
+
+pub(super) mod dial;
+mod fields;
+mod streams;
+mod webhook;
+
+use std::time::Instant;
+
+use tandem_call::Input;
+use tandem_coordination::usage::CallOwner;
+use tandem_model::{ReasonCode, StreamSpec, VoicePolicy};
+use tandem_telemetry::instruments;
+use tandem_twiml::{Action, Script, ScriptChange, ScriptError, StreamEnd, StreamId, Target, Verb};
+
+use self::streams::CallStreams;
+use self::webhook::VoiceWebhook;
+use super::node::LocalNode;
+use super::options::CallProfile;
+use super::{CallContext, LiveCall, Side};
+use crate::command::ScriptEvent;
+use crate::saved_call::SavedScript;
+
+/// The script of one call. Most calls have none.
+#[derive(Default)]
+pub(crate) struct CallScript {
+    /// Whether the attributes of the call's rule or request have been read.
+    has_begun: bool,
+    is_active: bool,
+    running: Option<Box<Running>>,
+}
+
+#[derive(Default)]
+struct Running {
+    script: Script,
+    /// The API client that has last replaced the verbs. Its key signs, and its limits apply to `<Dial>`.
+    owner: Option<CallOwner>,
+    webhook: VoiceWebhook,
+    streams: CallStreams,
+}
+
+impl CallScript {
+    /// The script of a call that another process has answered. `has_begun` if the call's rule must not be read again.
+    pub(super) fn resumed(saved: Option<SavedScript>, has_begun: bool) -> Self {
+        let running = saved.map(|saved| Running {
+            script: Script::resumed(saved.verbs),
+            owner: saved.owner,
+            ..Running::default()
+        });
+        Self {
+            has_begun: has_begun || running.is_some(),
+            is_active: false,
+            running: running.map(Box::new),
+        }
+    }
+
+    pub(super) fn save(&self, now: Instant) -> Option<SavedScript> {
+        let running = self.running.as_ref()?;
+        Some(SavedScript {
+            verbs: running.script.save(now),
+            owner: running.owner.clone(),
+        })
+    }
+
+    /// The call is answered, and its audio flows, so that bots may greet.
+    pub(super) fn handle_active(&mut self) {
+        self.is_active = true;
+        if let Some(running) = &mut self.running {
+            running.script.handle_active();
+            running.streams.begin();
+        }
+    }
+
+    /// The call has moved to another room, or to its fallback.
+    pub(super) fn handle_move(&mut self) {
+        if let Some(running) = &mut self.running {
+            running.script.handle_move();
+        }
+    }
+
+    /// Passes a key of the peer to the streams that only listen. The others get it from the room.
+    pub(super) fn handle_key(&self, key: char) {
+        if let Some(running) = &self.running {
+            running.streams.send_key(key);
+        }
+    }
+
+    pub(super) fn poll_timeout(&self) -> Option<Instant> {
+        self.running.as_ref()?.script.poll_timeout()
+    }
+
+    /// Takes the verbs and the listener of a rule or a request.
+    fn begin(&mut self, call: CallProfile<'_>) {
+        self.has_begun = true;
+        let mut verbs = Vec::new();
+        match call.stream() {
+            // The first stream of a call is never refused.
+            Some(stream) if stream.listen.is_some() => {
+                let _ = self
+                    .running()
+                    .script
+                    .change(ScriptChange::AddStream(stream));
+            }
+            Some(stream) => verbs.push(Verb::Connect {
+                stream,
+                action: None,
+            }),
+            None => {}
+        }
+        let of_policy = call.voice_policy().and_then(first_verbs);
+        if of_policy.is_some() || !verbs.is_empty() {
+            verbs.extend(of_policy.unwrap_or_default());
+            // Verbs are never refused.
+            let _ = self.running().script.change(ScriptChange::Replace(verbs));
+        }
+    }
+
+    fn running(&mut self) -> &mut Running {
+        self.running.get_or_insert_with(|| {
+            let mut running = Box::<Running>::default();
+            if self.is_active {
+                running.script.handle_active();
+                running.streams.begin();
+            }
+            running
+        })
+    }
+
+    fn owner(&self, call: CallProfile<'_>) -> CallOwner {
+        let of_change = self
+            .running
+            .as_ref()
+            .and_then(|running| running.owner.clone());
+        of_change.unwrap_or_else(|| call.call_owner())
+    }
+}
+
+/// `None` if the policy only asks for status callbacks.
+fn first_verbs(policy: VoicePolicy) -> Option<Vec<Verb>> {
+    if let Some(url) = policy.url {
+        let method = policy.method;
+        return Some(vec![Verb::Redirect(Target { url, method })]);
+    }
+    // Rules and requests with malformed TwiML have been refused.
+    Some(tandem_twiml::parse(&policy.twiml?, None).unwrap_or_default())
+}
+
+/// Whether the script of a call may run now: in its room, and for a callee after the answer.
+pub(super) fn may_run(call: &LiveCall) -> bool {
+    let is_reached = call.script.is_active || matches!(call.side, Side::Inbound(_));
+    is_reached && call.closing.is_none() && call.participant.id().is_some()
+}
+
+/// The next action of a call's script.
+pub(super) fn poll_action(call: &mut LiveCall, now: Instant) -> Option<Action> {
+    if !may_run(call) {
+        return None;
+    }
+    if !call.script.has_begun {
+        lend(call, CallScript::begin);
+    }
+    call.script.running.as_mut()?.script.poll_action(now)
+}
+
+/// Carries out one action. Returns the resulting input for the call's state machine.
+pub(super) fn carry_out(
+    call: &mut LiveCall,
+    action: Action,
+    cx: &mut CallContext<'_>,
+) -> Option<Input> {
+    let node = cx.node();
+    match action {
+        Action::Fetch { target, dialled } => {
+            tracing::debug!(call = %call.id, url = ?target.url, "a script asks for TwiML");
+            lend(call, |script, call| {
+                let key = script.owner(call).key;
+                let fields = fields::of_webhook(call, &key, dialled, node.services);
+                script
+                    .running()
+                    .webhook
+                    .send(target, &fields, &key, call, node);
+            });
+        }
+        Action::CancelFetch => call.script.running().webhook.cancel(),
+        Action::StartStream {
+            id,
+            stream,
+            is_continued,
+        } => start_stream(call, id, *stream, is_continued, node),
+        Action::StopStream(id) => call
+            .script
+            .running()
+            .streams
+            .stop(id, &call.id, node.services),
+        Action::Dial(settings) => return dial::begin(call, &settings, cx),
+        Action::CancelDial => return Some(dial::leave(call, cx)),
+        Action::Answer => return Some(Input::AnswerRequested),
+        Action::Notice(reason) => note(call, reason, node),
+        Action::Fail(reason) => return Some(Input::BotFailed(reason)),
+        Action::End { status, reason } => return Some(Input::End { status, reason }),
+    }
+    None
+}
+
+/// Passes the result of a request, or an event of a stream, to the script.
+pub(crate) fn handle_event(call: &mut LiveCall, event: ScriptEvent, cx: &mut CallContext<'_>) {
+    let Some(running) = &mut call.script.running else {
+        return;
+    };
+    match event {
+        ScriptEvent::Document(request, document) => {
+            if running.webhook.finish(request) {
+                running.script.handle_document(document);
+            }
+        }
+        ScriptEvent::Stream(id, event) => {
+            let end = running
+                .streams
+                .handle_event(id, event, &call.id, cx.services);
+            if let Some(end) = end {
+                running.script.handle_stream_end(id, end, cx.now);
+            }
+        }
+    }
+    call.drive(cx);
+}
+
+/// Changes the script of a call for an API client, whose limits are those of `owner`.
+pub(crate) fn change(
+    call: &mut LiveCall,
+    change: ScriptChange,
+    owner: Option<CallOwner>,
+    cx: &mut CallContext<'_>,
+) -> Result<(), ScriptError> {
+    // The gateway that is taking a frozen call would run the script of its copy.
+    if !call.script.has_begun || !may_run(call) || call.failover.is_frozen() {
+        return Err(ScriptError::NotInProgress);
+    }
+    let running = call.script.running();
+    let replaces_verbs = matches!(change, ScriptChange::Replace(_));
+    running.script.change(change)?;
+    tracing::debug!(call = %call.id, replaces_verbs, "an API client has changed a script");
+    if replaces_verbs {
+        running.owner = owner;
+    }
+    call.drive(cx);
+    Ok(())
+}
+
+/// Closes the streams of an ended call, and drops its pending request.
+pub(super) fn end(call: &mut LiveCall, node: LocalNode<'_>) {
+    if let Some(running) = call.script.running.take() {
+        running.streams.stop_all(&call.id, node.services);
+    }
+}
+
+fn start_stream(
+    call: &mut LiveCall,
+    id: StreamId,
+    stream: StreamSpec,
+    is_continued: bool,
+    node: LocalNode<'_>,
+) {
+    let leg = call.media.leg();
+    let key = call.script.owner(call.profile()).key;
+    let request = leg.and_then(|leg| {
+        streams::request(
+            call.profile(),
+            stream,
+            leg,
+            key,
+            is_continued,
+            node.services,
+        )
+    });
+    let running = call.script.running();
+    match request {
+        Some(request) => running.streams.start(id, request, call.slot, node),
+        None => {
+            let end = StreamEnd::Failed(ReasonCode::Internal);
+            running.script.handle_stream_end(id, end, Instant::now());
+        }
+    }
+}
+
+fn note(call: &LiveCall, reason: ReasonCode, node: LocalNode<'_>) {
+    instruments::script_fault(reason.code());
+    node.services.notice(&call.id, reason);
+}
+
+/// Runs `work` on the script of a call, with a view of the rest.
+fn lend(call: &mut LiveCall, work: impl FnOnce(&mut CallScript, CallProfile<'_>)) {
+    let mut script = std::mem::take(&mut call.script);
+    work(&mut script, call.profile());
+    call.script = script;
+}

@@ -1,0 +1,179 @@
+//! The connections of a call to its bots, and their status callbacks.
+
+use std::time::Duration;
+
+use tandem_model::{CallId, HttpMethod, ReasonCode, StreamSpec, WebhookUrl};
+use tandem_rtp_io::LegId;
+use tandem_streams::{StreamCall, StreamEvent, StreamHandle, StreamRequest};
+use tandem_twiml::{StreamEnd, StreamId, Target};
+
+use super::fields::{self, field};
+use crate::call::Side;
+use crate::call::node::LocalNode;
+use crate::call::options::CallProfile;
+use crate::command::ScriptEvent;
+use crate::services::Services;
+use crate::slot::Slot;
+
+/// How long the server of a status callback may take.
+const STATUS_TIMEOUT: Duration = Duration::from_secs(10);
+/// The response to a status callback is ignored. This many octets are read, to keep the connection.
+const MAX_STATUS_BODY: usize = 4 << 10;
+
+/// The running streams of one call.
+#[derive(Default)]
+pub(super) struct CallStreams {
+    list: Vec<Stream>,
+    /// Whether the peer can hear a greeting.
+    has_begun: bool,
+}
+
+struct Stream {
+    id: StreamId,
+    handle: StreamHandle,
+    listens: bool,
+    /// `None` without a status callback, and after the last one.
+    status: Option<StatusCallback>,
+}
+
+struct StatusCallback {
+    url: WebhookUrl,
+    name: Box<str>,
+    key: Box<str>,
+}
+
+/// `None` if the call is in no room.
+pub(super) fn request(
+    call: CallProfile<'_>,
+    spec: StreamSpec,
+    leg: LegId,
+    key: Box<str>,
+    is_continued: bool,
+    services: &Services,
+) -> Option<StreamRequest> {
+    let [from, to] = fields::parties(call);
+    Some(StreamRequest {
+        spec,
+        room: services.plane.calls().get(call.id)?.room?,
+        residency: call.residency(),
+        key: Some(key).filter(|key| !key.is_empty()),
+        call: Some(StreamCall {
+            id: call.id.clone(),
+            leg,
+            from: from.into(),
+            to: to.into(),
+            is_outbound: matches!(call.side, Side::Outbound(_)),
+            is_continued,
+        }),
+    })
+}
+
+impl CallStreams {
+    pub(super) fn start(
+        &mut self,
+        id: StreamId,
+        request: StreamRequest,
+        slot: Slot,
+        node: LocalNode<'_>,
+    ) {
+        let listens = request.spec.listen.is_some();
+        let status = request.spec.status_url.clone().map(|url| StatusCallback {
+            url,
+            name: request.spec.name.clone(),
+            key: request.key.clone().unwrap_or_default(),
+        });
+        let sender = node.command_sender.clone();
+        let report = move |event| ScriptEvent::Stream(id, event).post(slot, &sender);
+        let handle = node.services.streams.start(request, Box::new(report));
+        if self.has_begun {
+            handle.begin();
+        }
+        self.list.push(Stream {
+            id,
+            handle,
+            listens,
+            status,
+        });
+    }
+
+    /// Lets the bots begin, also those that are started later.
+    pub(super) fn begin(&mut self) {
+        self.has_begun = true;
+        for stream in &self.list {
+            stream.handle.begin();
+        }
+    }
+
+    pub(super) fn send_key(&self, key: char) {
+        for stream in self.list.iter().filter(|stream| stream.listens) {
+            stream.handle.key(key);
+        }
+    }
+
+    /// Returns how the stream has ended, if it has.
+    pub(super) fn handle_event(
+        &mut self,
+        id: StreamId,
+        event: StreamEvent,
+        call: &CallId,
+        services: &Services,
+    ) -> Option<StreamEnd> {
+        let stream = self.list.iter_mut().find(|stream| stream.id == id)?;
+        tracing::debug!(%call, stream = %stream.handle.sid(), ?event, "a stream of a call has changed");
+        match event {
+            StreamEvent::Started => {
+                stream.report("stream-started", None, call, services);
+                None
+            }
+            StreamEvent::Finished => Some(StreamEnd::Finished),
+            StreamEvent::Removed => Some(StreamEnd::Removed),
+            StreamEvent::Failed(reason) => {
+                stream.report("stream-error", Some(reason), call, services);
+                stream.status = None;
+                Some(StreamEnd::Failed(reason))
+            }
+        }
+    }
+
+    pub(super) fn stop(&mut self, id: StreamId, call: &CallId, services: &Services) {
+        for stream in self.list.extract_if(.., |stream| stream.id == id) {
+            stream.report("stream-stopped", None, call, services);
+        }
+    }
+
+    pub(super) fn stop_all(self, call: &CallId, services: &Services) {
+        for stream in self.list {
+            stream.report("stream-stopped", None, call, services);
+        }
+    }
+}
+
+impl Stream {
+    /// Sends the status callback, if there is one. As at Twilio, it is not repeated.
+    fn report(&self, event: &str, error: Option<ReasonCode>, call: &CallId, services: &Services) {
+        let Some(status) = &self.status else { return };
+        let mut fields = fields::of_call(call, &status.key, services);
+        fields.extend([
+            field("StreamSid", self.handle.sid()),
+            field("StreamName", &status.name),
+            field("StreamEvent", event),
+        ]);
+        fields.extend(error.map(|reason| field("StreamError", reason.code())));
+        let target = Target {
+            url: status.url.clone(),
+            method: HttpMethod::Post,
+        };
+        let callbacks = &services.callbacks;
+        let secret = callbacks.keys().choose(Some(&status.key)).secret();
+        let Ok(request) = tandem_twiml::form(&target, &fields, secret) else {
+            return;
+        };
+        let call = call.clone();
+        let pending = callbacks.send(request, STATUS_TIMEOUT, MAX_STATUS_BODY, move |response| {
+            if let Err(error) = response {
+                tracing::debug!(%call, %error, "the status callback of a stream has failed");
+            }
+        });
+        pending.detach();
+    }
+}

@@ -1,0 +1,262 @@
+//! Calls that an application controls by TwiML.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::sync::mpsc::{Receiver, channel};
+
+use axum::Router;
+use axum::http::{StatusCode, Uri};
+use serde_json::{Value, json};
+use tandem_rtp_proto::Codec;
+use tandem_sip_proto::{Message, Method};
+use tandem_test_kit::{Phone, TIMEOUT};
+use tokio::runtime::Runtime;
+
+use crate::hostile::{SDP, ScriptedAgent, ended, notices};
+use crate::support::Node;
+
+type Form = BTreeMap<String, String>;
+
+/// A web server with a fixed document for each path, and status 500 for all others.
+pub(crate) struct Application {
+    address: SocketAddr,
+    requests: Receiver<(String, Form)>,
+    _runtime: Runtime,
+}
+
+impl Application {
+    /// Takes pairs of path and verbs.
+    pub(crate) fn start(pages: &[(&str, &str)]) -> Self {
+        let pages: BTreeMap<_, _> = pages
+            .iter()
+            .map(|(path, verbs)| (path.to_string(), format!("<Response>{verbs}</Response>")))
+            .collect();
+        let (sender, requests) = channel();
+        let router = Router::new().fallback(async move |uri: Uri, body: String| {
+            let form = form_urlencoded::parse(body.as_bytes()).into_owned();
+            // The test may have ended.
+            let _ = sender.send((uri.path().to_owned(), form.collect()));
+            let page = pages.get(uri.path()).cloned();
+            page.ok_or(StatusCode::INTERNAL_SERVER_ERROR)
+        });
+        let runtime = Runtime::new().expect("a runtime");
+        let listener = runtime.block_on(tokio::net::TcpListener::bind("127.0.0.1:0"));
+        let listener = listener.expect("a port");
+        let address = listener.local_addr().expect("bound");
+        runtime.spawn(async { axum::serve(listener, router).await });
+        Self {
+            address,
+            requests,
+            _runtime: runtime,
+        }
+    }
+
+    pub(crate) fn url(&self, path: &str) -> String {
+        format!("http://{}{path}", self.address)
+    }
+
+    /// Waits for the next request, which must have this path.
+    pub(crate) fn expect(&self, path: &str) -> Form {
+        let (asked, form) = self.requests.recv_timeout(TIMEOUT).expect(path);
+        assert_eq!(asked, path);
+        form
+    }
+}
+
+/// A rule for one number, whose callers get rooms of their own.
+pub(crate) fn rule(number: &str, attributes: &Value) -> Value {
+    json!({"dispatch_rule": {
+        "rule": {"dispatchRuleIndividual": {"roomPrefix": "call"}}, "numbers": [number], "attributes": attributes,
+    }})
+}
+
+fn is_bye(message: &Message) -> bool {
+    message.is_request() && message.method() == Method::Bye
+}
+
+#[test]
+fn ringing_calls_end_with_status_and_reason() {
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &[]);
+    let huge = format!("<Say>{}</Say>", "a".repeat(100_000));
+    let application = Application::start(&[
+        ("/busy", r#"<Say>Sorry</Say><Reject reason="busy"/>"#),
+        ("/empty", ""),
+        ("/loop", "<Redirect>loop</Redirect>"),
+        ("/broken", "<Connect>"),
+        ("/huge", &huge),
+        ("/nobody", "<Dial><Client>nobody</Client></Dial>"),
+    ]);
+    let cases = [
+        ("/busy", 486, "twiml-rejected", &["twiml-verb-skipped"][..]),
+        ("/empty", 480, "bot-finished", &[]),
+        ("/loop", 480, "twiml-loop", &["twiml-loop"]),
+        ("/broken", 480, "twiml-invalid", &["twiml-invalid"]),
+        ("/huge", 480, "voice-url-failed", &["voice-url-failed"]),
+        ("/missing", 480, "voice-url-failed", &["voice-url-failed"]),
+        ("/nobody", 480, "bot-finished", &["dial-failed"]),
+    ];
+
+    for (count, (path, status, reason, expected)) in cases.into_iter().enumerate() {
+        let number = format!("10{count}");
+        let attributes = json!({"tandem.voice.url": application.url(path)});
+        node.sip_api("CreateSIPDispatchRule", &rule(&number, &attributes));
+        let mut caller = Phone::new(node.sip, "anna", &number, Codec::Pcmu, 440.0);
+        caller.invite(1, "");
+        let refusal = caller.expect_status(status);
+        caller.acknowledge(&refusal, 1);
+
+        let record = ended(&node, count + 1);
+        assert_eq!(record["reason"], reason, "{path}: {record}");
+        assert_eq!(notices(&record), expected, "{path}");
+    }
+}
+
+#[test]
+fn webhook_has_the_facts_that_the_room_may_see() {
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &[]);
+    let application = Application::start(&[("/voice", r#"<Pause length="60"/>"#)]);
+    let attributes = json!({"tandem.voice.url": application.url("/voice"), "team": "sales"});
+    node.sip_api("CreateSIPDispatchRule", &rule("100", &attributes));
+    let phone = |number| Phone::new(node.sip, number, "100", Codec::Pcmu, 440.0);
+
+    let known = phone("+4930111");
+    known.invite(1, "X-Ticket: 17\r\n");
+    let form = application.expect("/voice");
+    let names = [
+        "AccountSid",
+        "From",
+        "To",
+        "CallStatus",
+        "SipHeader_X-Ticket",
+    ];
+    let values = names.map(|name| form[name].as_str());
+    assert_eq!(values, ["devkey", "+4930111", "100", "ringing", "17"]);
+
+    // Guests of the room must not learn the URL.
+    let room = json!({"room": node.rooms()[0]["name"]});
+    let (_, list) = node.post("/twirp/livekit.RoomService/ListParticipants", &room);
+    let shown = &list["participants"][0]["attributes"];
+    assert_eq!(shown["sip.callID"], form["CallSid"], "{list}");
+    assert_eq!(shown["team"], "sales");
+    assert!(!shown.to_string().contains("tandem.voice"), "{shown}");
+
+    let private = phone("+4930222");
+    private.invite(1, "Privacy: id\r\nX-Caller: +4930222\r\n");
+    let form = format!("{:?}", application.expect("/voice"));
+    assert!(
+        form.contains("anonymous") && !form.contains("4930222"),
+        "{form}"
+    );
+}
+
+#[test]
+fn failed_application_leads_to_the_fallback_at_once() {
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &[]);
+    let application = Application::start(&[]);
+    let attributes = json!({
+        "tandem.voice.url": application.url("/missing"),
+        "tandem.wait.timeout": "1h", "tandem.wait.fallback": "room:echo",
+    });
+    node.sip_api("CreateSIPDispatchRule", &rule("100", &attributes));
+
+    let mut caller = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
+    caller.call();
+
+    crate::failover::expect_echo(&mut caller);
+}
+
+/// A node whose number 100 has these pages, with `/voice` first, and a carrier for its `<Dial>`.
+struct Dialling {
+    node: Node,
+    application: Application,
+    carrier: ScriptedAgent,
+    caller: Phone,
+    _data: tempfile::TempDir,
+}
+
+impl Dialling {
+    fn start(pages: &[(&str, &str)]) -> Self {
+        let data = tempfile::tempdir().expect("a folder");
+        let node = Node::start(data.path(), &[]);
+        let application = Application::start(pages);
+        let carrier = ScriptedAgent::new();
+        let trunk = json!({"address": carrier.address, "numbers": ["+4930999", "100"]});
+        node.sip_api("CreateSIPOutboundTrunk", &json!({ "trunk": trunk }));
+        let attributes = json!({"tandem.voice.url": application.url("/voice")});
+        node.sip_api("CreateSIPDispatchRule", &rule("100", &attributes));
+        let mut caller = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
+        caller.call();
+        application.expect("/voice");
+        Self {
+            node,
+            application,
+            carrier,
+            caller,
+            _data: data,
+        }
+    }
+
+    /// Gives the next INVITE this status, and returns its calling and its called number.
+    fn respond(&self, status: u16) -> [String; 2] {
+        let invite = self.carrier.expect("INVITE");
+        let body = if status == 200 { SDP } else { "" };
+        self.carrier.answer(&invite, status, "callee", body);
+        self.carrier.expect("ACK");
+        let parties = [invite.0.from(), invite.0.to()];
+        parties.map(|party| party.expect("a party").uri().user_decoded().into_owned())
+    }
+
+    fn hang_up_callee(&self) {
+        let room = &self.node.rooms()[0]["name"];
+        let callee = json!({"room": room, "identity": "sip_+4930222"});
+        let (status, body) = self
+            .node
+            .post("/twirp/livekit.RoomService/RemoveParticipant", &callee);
+        assert_eq!(status, 200, "{body}");
+    }
+}
+
+#[test]
+fn script_goes_on_after_each_dial() {
+    let call = Dialling::start(&[
+        (
+            "/voice",
+            r#"<Dial action="first" callerId="+15550100">+4930111</Dial>"#,
+        ),
+        (
+            "/first",
+            r#"<Dial action="second" callerId="+4930999">+4930222</Dial>"#,
+        ),
+        ("/second", "<Dial>+4930333</Dial>"),
+    ]);
+
+    // The trunk does not list the first caller id.
+    assert_eq!(call.respond(486), ["100", "+4930111"]);
+    assert_eq!(call.application.expect("/first")["DialCallStatus"], "busy");
+    assert_eq!(call.respond(200), ["+4930999", "+4930222"]);
+    call.hang_up_callee();
+    assert_eq!(
+        call.application.expect("/second")["DialCallStatus"],
+        "completed"
+    );
+    assert_eq!(call.respond(200)[1], "+4930333");
+
+    call.caller.bye();
+    let is_last = |bye: &Message| bye.to().expect("To").uri().user_decoded() == "+4930333";
+    while !is_last(&call.carrier.expect("BYE").0) {}
+}
+
+#[test]
+fn caller_ends_with_its_last_callee() {
+    let call = Dialling::start(&[("/voice", "<Dial>+4930222</Dial>")]);
+    call.respond(200);
+
+    call.hang_up_callee();
+
+    let bye = call.caller.expect("BYE", is_bye);
+    let text = String::from_utf8_lossy(bye.bytes());
+    assert!(text.contains("other-party-hangup"), "{text}");
+}
