@@ -301,6 +301,43 @@ fn ringing_timeout_follows_the_fallback() {
 }
 
 #[test]
+fn only_the_first_failed_bot_leads_to_the_fallback() {
+    let failure = Input::BotFailed(ReasonCode::TwimlInvalid);
+    let mut script = waiting(None, Some("other"));
+
+    assert_eq!(script.after(failure.clone()), [Output::FallBack]);
+
+    let last = script.after(failure).pop();
+    assert_eq!(last, Some(Output::Release(ReasonCode::TwimlInvalid)));
+}
+
+#[test]
+fn silence_after_a_failed_bot_has_an_end() {
+    let mut script = waiting(None, Some("other"));
+    script.after(Input::Heard);
+    script.after(Input::Acked);
+    script.after(Input::Unattended);
+    script.after(Input::BotFailed(ReasonCode::TwimlInvalid));
+
+    let later = script.wait(Duration::from_secs(60));
+
+    assert!(later.contains(&Output::Hangup(ReasonCode::WaitTimeout)));
+}
+
+#[test]
+fn wait_has_no_timeout_while_a_second_party_rings() {
+    let mut script = waiting(Some("default"), Some("other"));
+    script.after(Input::Acked);
+
+    script.after(Input::Dialling(true));
+    assert_eq!(script.wait(2 * WAIT_TIMEOUT), []);
+
+    script.after(Input::Dialling(false));
+    assert_eq!(script.wait(WAIT_TIMEOUT / 2), []);
+    assert!(script.wait(WAIT_TIMEOUT / 2).contains(&Output::FallBack));
+}
+
+#[test]
 fn wait_resumes_after_a_lost_agent() {
     let mut script = waiting(Some("default"), None);
     script.after(Input::Acked);

@@ -120,7 +120,7 @@ fn loop_of_redirects_fails_despite_pauses() {
         call.now += Duration::from_secs(1);
     }
 
-    assert_eq!(call.actions(), "fail:twiml-loop");
+    assert_eq!(call.actions(), "notice:twiml-loop fail:twiml-loop");
 }
 
 #[test]
