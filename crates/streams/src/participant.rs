@@ -187,6 +187,7 @@ impl ParticipantSink for Inbox {
             RoomEvent::Heard
             | RoomEvent::Unattended
             | RoomEvent::Recorded
+            | RoomEvent::BridgeEnded
             | RoomEvent::Fault(_) => {}
         }
     }

@@ -1,6 +1,7 @@
 //! Media streams that rules and requests start, with a bot that the test drives.
 
 mod cluster;
+mod failover;
 mod faults;
 mod linear;
 mod listening;
