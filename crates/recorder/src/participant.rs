@@ -200,6 +200,20 @@ mod tests {
     use super::*;
 
     #[test]
+    fn stream_is_on_the_side_of_agents() {
+        let channels = |kind| {
+            Layout::KindLeft(ParticipantKind::Agent).channels_of(&VoiceSource {
+                publisher: ParticipantSid::from_random(rand::random()),
+                kind,
+                track: TrackId::from_random(rand::random()),
+                number: 0,
+            })
+        };
+        assert_eq!(channels(ParticipantKind::Stream), Channels::Left);
+        assert_eq!(channels(ParticipantKind::Sip), Channels::Right);
+    }
+
+    #[test]
     fn key_sequences_pause_and_resume() {
         for (pause, resume, pressed, is_paused) in [
             ("*7", "*8", "1**7", true),
