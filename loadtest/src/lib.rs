@@ -3,6 +3,7 @@
 //! - `tandem-siplat` measures the set-up time of calls.
 //! - `tandem-outload` compares outbound and inbound calls.
 //! - `tandem-rtpload` places calls and sends RTP in them. `tandem-udp-echo` is its baseline.
+//! - `tandem-streamload` compares calls with streams to a bare relay from UDP to WebSocket.
 //! - `tandem-clusterload` writes to three nodes of Tandem or etcd, and kills the leader.
 //! - `tandem-soak` keeps a node busy for an hour with phones that behave like real ones.
 //!
@@ -20,6 +21,7 @@ pub mod pump;
 pub mod receiver;
 pub mod report;
 pub mod soak;
+pub mod streams;
 mod text;
 pub mod trial;
 pub mod uac;

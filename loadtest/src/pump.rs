@@ -250,6 +250,7 @@ impl Pump {
             self.counted_sent
         };
         let mut report = MediaReport::new(self.pattern, self.sent, expected);
+        report.epoch = Some(self.epoch);
         for receiver in &self.receivers {
             report.add(receiver);
         }

@@ -1,7 +1,7 @@
 //! The results of a run, as text and as JSON.
 
 use std::fmt;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use serde::Serialize;
 
@@ -15,6 +15,9 @@ use crate::receiver::StreamReceiver;
 pub struct MediaReport {
     /// The kind of marker: `stamps` or `bursts`.
     pub marker: &'static str,
+    /// The beginning of the run, from which its stamps count.
+    #[serde(skip)]
+    pub epoch: Option<Instant>,
     /// Expected streams.
     pub streams: u64,
     /// Streams that received no packet from their partner.

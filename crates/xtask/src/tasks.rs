@@ -282,6 +282,11 @@ const GROUPS: &[Group] = &[
                 "Cost, delay and limit of calls with agents, beside the binary in BEFORE",
             ),
             Task::script(
+                "bench streams",
+                "tests/long/streams",
+                "Cost and delay of 500 calls with streams, beside a bare relay to WebSockets",
+            ),
+            Task::script(
                 "bench sipp",
                 "loadtest/sipp/run",
                 "SIPp at any cluster, at rising rates; --help lists the options",
