@@ -55,11 +55,6 @@ impl Calls {
         let to = request.sip_call_to.clone();
         request.sip_trunk_id = self.trunk_of(&PhoneNumber::new(&from), key)?.to_string();
         request.room_name = self.new_room_name();
-        // A `<Dial>` of the call leaves over the same trunk.
-        request.participant_attributes.insert(
-            "tandem.voice.trunk".to_owned(),
-            request.sip_trunk_id.clone(),
-        );
         let placed = self.service.place_by(context, request, None).await?;
         Ok(CallResource::queued(
             &placed.message.sip_call_id,

@@ -36,6 +36,7 @@ mod shared;
 mod sip;
 mod siprec;
 mod slot;
+mod status_callbacks;
 mod test_phone;
 mod toll;
 mod trunks;

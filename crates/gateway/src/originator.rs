@@ -9,7 +9,8 @@ use tandem_control_plane::ControlPlane;
 use tandem_coordination::Coordination;
 use tandem_coordination::outbound::{
     Begun, CallFailed, Dial, GatewayBusy, MoveError, MoveRequest, NotTaken, Originate,
-    OutboundRequest, PlacedCall, Settlement, TransferError, TransferRequest, Transferred,
+    OutboundRequest, PlacedCall, ScriptOutcome, ScriptRefusal, ScriptRequest, Settlement,
+    TransferError, TransferRequest, Transferred,
 };
 use tandem_coordination::phones::{Binding, PhoneRegistry};
 use tandem_coordination::usage::Usage;
@@ -21,7 +22,7 @@ use tandem_sip_proto::{Flow, ForkTarget};
 use tokio::sync::oneshot;
 use tracing::Span;
 
-use crate::command::orders::{CallOrder, MoveOrder, Requester, TransferOrder};
+use crate::command::orders::{CallOrder, MoveOrder, Requester, ScriptOrder, TransferOrder};
 use crate::command::{GatewayCommand, RingCommand};
 use crate::sip::next_hop::{MAX_TARGETS, next_hop};
 use crate::toll;
@@ -65,6 +66,18 @@ impl Originate for Originator {
         async move {
             posted.map_err(|_| MoveError::CallGone)?;
             outcome.await.unwrap_or(Err(MoveError::CallGone))
+        }
+        .boxed()
+    }
+
+    fn change_script(&self, request: ScriptRequest) -> BoxFuture<'static, ScriptOutcome> {
+        let (requester, outcome) = oneshot::channel();
+        let sender = self.command_sender.to_owner_of(request.call.as_str());
+        let order = Box::new(ScriptOrder { request, requester });
+        let posted = sender.post(GatewayCommand::ChangeScript(order));
+        async move {
+            posted.map_err(|_| ScriptRefusal::GatewayBusy)?;
+            outcome.await.unwrap_or(Err(ScriptRefusal::GatewayBusy))
         }
         .boxed()
     }

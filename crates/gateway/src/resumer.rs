@@ -4,8 +4,8 @@ use std::time::Instant;
 
 use bytes::Bytes;
 use tandem_call_log::CallRecord;
-use tandem_coordination::Coordination;
 use tandem_coordination::failover::{Advice, End, LostCall, Orphan, Resume};
+use tandem_coordination::outbound::OutboundRequest;
 use tandem_model::{CallId, ReasonCode};
 use tandem_sip_io::{CommandSender, Locals};
 use tandem_telemetry::instruments;
@@ -13,10 +13,12 @@ use tandem_telemetry::instruments;
 use crate::command::{FailoverOrder, GatewayCommand, Order};
 use crate::figures::count_attempt;
 use crate::saved_call::{RingingCall, SKIPPED_REQUESTS, from_wire, outline};
+use crate::services::Services;
+use crate::status_callbacks::report_loss;
 
 /// Passes the calls of failed processes to this node's gateway.
 pub struct Resumer {
-    coordination: Coordination,
+    services: Services,
     command_sender: CommandSender<GatewayCommand>,
     locals: Locals,
 }
@@ -25,12 +27,12 @@ impl Resumer {
     /// The gateway must have received [`GatewayCommand::Resolver`].
     #[must_use]
     pub fn new(
-        coordination: Coordination,
+        services: Services,
         command_sender: CommandSender<GatewayCommand>,
         locals: Locals,
     ) -> Self {
         Self {
-            coordination,
+            services,
             command_sender,
             locals,
         }
@@ -38,7 +40,7 @@ impl Resumer {
 
     /// `None` unless the facts are those of a ringing call.
     fn read_ringing(&self, id: &CallId, facts: Bytes) -> Option<RingingCall> {
-        let here = self.coordination.nodes().here();
+        let here = self.services.coordination.nodes().here();
         from_wire::ringing(id, facts, &self.locals, here.region.as_ref())
     }
 
@@ -47,13 +49,19 @@ impl Resumer {
             dialog.skip(SKIPPED_REQUESTS.saturating_mul(take_overs));
         }
         let record = call.record.clone();
+        let request = call.request.clone();
         // The caller's ACK goes to the thread of our tag. Responses with the branch of another process go to the first.
         let thread = match call.request {
             None => Some(self.command_sender.to_owner_of(record.id.as_str())),
             Some(_) => self.command_sender.to_each().next(),
         };
         if !thread.is_some_and(|thread| post(&thread, Order::EndRinging(Box::new(call)))) {
-            abandon(&self.coordination, &record.id.clone(), Some(record));
+            abandon(
+                &self.services,
+                &record.id.clone(),
+                Some(record),
+                request.as_ref(),
+            );
         }
     }
 }
@@ -70,10 +78,11 @@ impl Resume for Resumer {
         }
         let Some(mut saved) = from_wire::call(&id, facts) else {
             tracing::error!(call = %id, "the copy of a call cannot be read: upgrade this node");
-            return abandon(&self.coordination, &id, None);
+            return abandon(&self.services, &id, None, None);
         };
         saved.skip_take_overs(take_overs);
         let record = saved.record.clone();
+        let request = saved.request.clone();
         let is_posted = saved.flow_to_peer(&self.locals).is_some_and(|flow| {
             post(
                 &self.command_sender.to_owner_of(id.as_str()),
@@ -81,22 +90,22 @@ impl Resume for Resumer {
             )
         });
         if !is_posted {
-            abandon(&self.coordination, &id, Some(record));
+            abandon(&self.services, &id, Some(record), request.as_ref());
         }
     }
 
     fn report_lost(&self, call: LostCall) {
         let LostCall { id, saved } = call;
-        let record = if saved.facts.is_empty() {
-            outline::record(&id, saved.outline)
+        let lost = if saved.facts.is_empty() {
+            outline::record(&id, saved.outline).map(|record| (record, None))
         } else if let Some(ringing) = self.read_ringing(&id, saved.facts.clone()) {
-            Some(ringing.record)
+            Some((ringing.record, ringing.request))
         } else {
-            from_wire::call(&id, saved.facts).map(|saved| saved.record)
+            from_wire::call(&id, saved.facts).map(|saved| (saved.record, saved.request))
         };
         instruments::failover_call("lost");
-        match record {
-            Some(record) => record_loss(&self.coordination, record),
+        match lost {
+            Some((record, request)) => record_loss(&self.services, record, request.as_ref()),
             None => {
                 tracing::error!(call = %id, "the copy of a lost call cannot be read: upgrade this node")
             }
@@ -124,22 +133,28 @@ fn post(sender: &CommandSender<GatewayCommand>, order: Order) -> bool {
 }
 
 /// Gives up a call whose peer this node cannot even address.
-pub(crate) fn abandon(coordination: &Coordination, id: &CallId, record: Option<CallRecord>) {
+pub(crate) fn abandon(
+    services: &Services,
+    id: &CallId,
+    record: Option<CallRecord>,
+    request: Option<&OutboundRequest>,
+) {
     instruments::failover_call("failed");
     // The former owner of a contested call may still carry it, so that call is given back and not recorded as lost.
-    if coordination.copies().end(id) == End::Report
+    if services.coordination.copies().end(id) == End::Report
         && let Some(record) = record
     {
-        record_loss(coordination, record);
+        record_loss(services, record, request);
     }
 }
 
-fn record_loss(coordination: &Coordination, record: CallRecord) {
+fn record_loss(services: &Services, record: CallRecord, request: Option<&OutboundRequest>) {
     let id = record.id.clone();
-    let calls = coordination.plane().calls();
+    let calls = services.plane.calls();
     calls.resume(record);
     calls.end(&id, tandem_telemetry::now(), |record| {
         record.reason = Some(ReasonCode::NodeLost);
         count_attempt(record);
+        report_loss(record, request, services);
     });
 }

@@ -65,10 +65,8 @@ pub trait Originate: Send + Sync + 'static {
     /// Moves the participant of a call to another room.
     fn relocate(&self, request: MoveRequest) -> BoxFuture<'static, Result<(), MoveError>>;
 
-    /// Changes the verbs or streams of a call. By default, no call has any.
-    fn change_script(&self, _request: ScriptRequest) -> BoxFuture<'static, ScriptOutcome> {
-        std::future::ready(Err(ScriptRefusal::UnknownCall)).boxed()
-    }
+    /// Changes the verbs or streams of a call.
+    fn change_script(&self, request: ScriptRequest) -> BoxFuture<'static, ScriptOutcome>;
 }
 
 /// The gateway's queue of commands is full, or the gateway has stopped.

@@ -14,7 +14,8 @@ use tandem_coordination::nodes::NodeFacts;
 use tandem_coordination::outbound::{
     Begun, CallFailed, CallPlaced, Dial, GatewayBusy, MoveError, MoveRequest, NotTaken, Originate,
     OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses, PlacedCall,
-    PlacementMetrics, TransferError, TransferRequest, Transferred,
+    PlacementMetrics, ScriptOutcome, ScriptRefusal, ScriptRequest, TransferError, TransferRequest,
+    Transferred,
 };
 use tandem_coordination::usage::CallOwner;
 use tandem_coordination::{Coordination, CoordinationOwner};
@@ -76,6 +77,10 @@ impl Originate for Gateway {
 
     fn relocate(&self, _: MoveRequest) -> BoxFuture<'static, Result<(), MoveError>> {
         async { Err(MoveError::UnknownCall) }.boxed()
+    }
+
+    fn change_script(&self, _: ScriptRequest) -> BoxFuture<'static, ScriptOutcome> {
+        async { Err(ScriptRefusal::UnknownCall) }.boxed()
     }
 
     fn hang_up(&self, _: &CallId) -> Result<(), GatewayBusy> {

@@ -5,7 +5,7 @@ use std::time::Instant;
 use tandem_call::{CallStatus, Input, Output};
 use tandem_call_log::{CallEvent, CallRecord, CallState};
 use tandem_coordination::phones::DialogState;
-use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, ReasonCode};
+use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, ReasonCode, StatusEvent};
 use tandem_rtp_io::LegReport;
 use tandem_rtp_proto::sdp::AudioStream;
 use tandem_telemetry::instruments;
@@ -184,6 +184,7 @@ impl LiveCall {
                 if let Side::Inbound(inbound) = &mut self.side {
                     inbound.ring(self.peer.flow(), cx.endpoint, cx.now);
                     self.details.note_ringing(&self.id, cx.services, |_| {});
+                    self.report_status(StatusEvent::Ringing, cx.services);
                 }
             }
             Output::Enter => return routing::begin(self, cx).or_else(|| self.enter(cx)),
@@ -318,6 +319,7 @@ impl LiveCall {
             record.times.answered = Some(tandem_telemetry::now());
             record.final_status = Some(200);
         });
+        self.report_status(StatusEvent::Answered, services);
         self.details.await_first_word(&self.media, services);
     }
 
@@ -383,10 +385,16 @@ impl LiveCall {
         trace::ended(self.side.sip_call_id(), report.as_ref(), cx.services);
         let now = self.details.note_end();
         let calls = cx.services.plane.calls();
+        let voice_policy = self.profile().voice_policy();
         let complete = |entry: &mut CallRecord| {
             record::ended(entry, self.final_status, reason, report.as_ref());
             self.details.finish(entry, report.as_ref());
             count_attempt(entry);
+            if let Some(policy) = &voice_policy {
+                let callbacks = &cx.services.callbacks;
+                self.status_callbacks
+                    .report(StatusEvent::Completed, policy, entry, callbacks);
+            }
         };
         let is_flood = cx.edge.shares().remove(self.slot, Instant::now());
         // A call that was taken over goes on at the other node, so its end is not reported here.
@@ -399,6 +407,17 @@ impl LiveCall {
             calls.end(&self.id, now, complete);
         }
         tracing::debug!(call = %self.id, %reason, status = self.final_status, "a call ended");
+    }
+
+    /// Sends the status callback for an event that the call's record has, if its rule or request asks for that.
+    pub(super) fn report_status(&mut self, event: StatusEvent, services: &Services) {
+        let policy = self.profile().voice_policy();
+        if let Some(policy) = policy.filter(|policy| policy.status_url.is_some())
+            && let Some(record) = services.plane.calls().get(&self.id)
+        {
+            self.status_callbacks
+                .report(event, &policy, &record, &services.callbacks);
+        }
     }
 
     /// The account's phone is no longer the peer of the call.

@@ -87,6 +87,7 @@ use crate::shared::Shared;
 use crate::sip::headers;
 use crate::siprec::RecordingSessions;
 use crate::slot::Slot;
+use crate::status_callbacks::StatusCallbacks;
 
 /// One call of this gateway.
 pub(crate) struct LiveCall {
@@ -113,6 +114,7 @@ pub(crate) struct LiveCall {
     referral: IncomingTransfer,
     failover: CallFailover,
     details: DetailsWriter,
+    status_callbacks: StatusCallbacks,
     began: Instant,
     /// Its entry in the timers of the [`CallTable`].
     deadline: Option<Instant>,
@@ -406,6 +408,7 @@ impl LiveCall {
             referral: IncomingTransfer::default(),
             failover: CallFailover::default(),
             details: DetailsWriter::default(),
+            status_callbacks: StatusCallbacks::default(),
             began: call.began,
             deadline: None,
             final_status: 0,

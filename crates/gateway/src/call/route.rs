@@ -5,7 +5,7 @@ use std::net::{IpAddr, SocketAddr};
 
 use tandem_call::Input;
 use tandem_call_log::{CallEvent, MoveStep};
-use tandem_coordination::outbound::{MoveError, TransferError};
+use tandem_coordination::outbound::{MoveError, ScriptRefusal, ScriptRequest, TransferError};
 use tandem_model::{Attributes, CallId, ReasonCode};
 use tandem_rtp_io::MediaEvent;
 use tandem_sip_io::LookupResult;
@@ -13,8 +13,8 @@ use tandem_sip_proto::{DialogError, ServerTx};
 use tandem_sip_trace::MediaFact;
 
 use super::room::{RoomParticipant, move_room};
-use super::{CallContext, Side, media_events, recording, transfer};
-use crate::command::orders::{MoveOrder, TransferOrder};
+use super::{CallContext, Side, media_events, recording, script, transfer};
+use crate::command::orders::{MoveOrder, ScriptOrder, TransferOrder};
 use crate::sip::dialog_tags::named_call;
 use crate::sip::request::IncomingRequest;
 use crate::slot::Slot;
@@ -139,6 +139,26 @@ pub(crate) fn transfer_order(order: TransferOrder, cx: &mut CallContext<'_>) {
             let _ = order.requester.send(Err(TransferError::UnknownCall));
         }
     }
+}
+
+pub(crate) fn script_order(order: ScriptOrder, cx: &mut CallContext<'_>) {
+    let ScriptRequest {
+        call,
+        change,
+        owner,
+    } = order.request;
+    let outcome = cx.calls.slot_of(call.as_str()).and_then(|slot| {
+        cx.try_with_call(slot, |call, cx| {
+            if let Some(change) = change {
+                script::change(call, change, owner, cx)?;
+            }
+            Ok(call.script.streams())
+        })
+    });
+    // The requester may have disconnected.
+    let _ = order
+        .requester
+        .send(outcome.unwrap_or(Err(ScriptRefusal::UnknownCall)));
 }
 
 pub(crate) fn move_order(order: MoveOrder, cx: &mut CallContext<'_>) {

@@ -20,7 +20,7 @@ use tandem_streams::StreamEvent;
 use tandem_twiml::{StreamId, Verb};
 use tokio::sync::oneshot;
 
-use self::orders::{CallOrder, MoveOrder, Referred, ReferredBridge, TransferOrder};
+use self::orders::{CallOrder, MoveOrder, Referred, ReferredBridge, ScriptOrder, TransferOrder};
 use crate::callbacks::CallbackError;
 use crate::saved_call::{RingingCall, SavedCall};
 use crate::slot::Slot;
@@ -74,6 +74,8 @@ pub enum GatewayCommand {
     CutOff(CallId, ReasonCode),
     /// Move the participant of a call to another room.
     Move(Box<MoveOrder>),
+    /// Change the verbs or streams of a call, or list its streams.
+    ChangeScript(Box<ScriptOrder>),
     /// Continue a call of a failed process, or drop calls that another node continues.
     Failover(Box<FailoverOrder>),
     /// Transfer the peer of a call.

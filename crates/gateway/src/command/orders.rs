@@ -1,8 +1,8 @@
 //! Requests for calls, transfers and moves, with the way back to their requesters.
 
 use tandem_coordination::outbound::{
-    CallFailed, MoveError, MoveRequest, NotTaken, OutboundRequest, OwnAddresses, TransferError,
-    TransferRequest, Transferred,
+    CallFailed, MoveError, MoveRequest, NotTaken, OutboundRequest, OwnAddresses, ScriptOutcome,
+    ScriptRequest, TransferError, TransferRequest, Transferred,
 };
 use tandem_model::{BRIDGE_ATTRIBUTE, CallId, ParticipantSid, ReasonCode, RoomName};
 use tandem_rooms::{Cluster, NodeUnreachable, ParticipantKind};
@@ -107,6 +107,13 @@ impl Requester {
 pub struct MoveOrder {
     pub(crate) request: MoveRequest,
     pub(crate) requester: oneshot::Sender<Result<(), MoveError>>,
+}
+
+/// A request to change the script of a call.
+#[derive(Debug)]
+pub struct ScriptOrder {
+    pub(crate) request: ScriptRequest,
+    pub(crate) requester: oneshot::Sender<ScriptOutcome>,
 }
 
 /// A call that a peer requested by REFER, with its looked-up targets.

@@ -71,7 +71,7 @@ impl Signalling {
         let sip_config = sip_config(config, tls, &services.capture, services.refused.clone());
         let resolver_config = resolver_config(config, services.refused.clone());
 
-        let gateway = Gateway::for_threads(gateway, services, rooms.clone(), nonce_key);
+        let gateway = Gateway::for_threads(gateway, services.clone(), rooms.clone(), nonce_key);
         let io = tandem_sip_io::start_threads(sip_config, Threads::of(config).sip, gateway)?;
         media.deliver_events_to(&io.command_sender());
         let (resolver, resolver_owner) =
@@ -81,7 +81,7 @@ impl Signalling {
         // The gateway must have its resolver before it takes over calls.
         let mut hand_over = None;
         if let Some(failover) = &mut failover {
-            let resumer = Resumer::new(coordination.clone(), io.command_sender(), io.locals());
+            let resumer = Resumer::new(services, io.command_sender(), io.locals());
             failover.start(Arc::new(resumer));
             let mover = Arc::new(Mover::new(io.command_sender(), io.locals()));
             hand_over = Some(HandOverOwner::start(coordination.hand_over(), mover));

@@ -48,7 +48,7 @@ pub(super) fn restore(
     let Some(side) = restore_side(&saved, flow, cx) else {
         // The gateway that offers a call keeps it, so there is no end to record.
         let record = Some(saved.record).filter(|_| requester.is_none());
-        return abandon(&cx.services.coordination, &id, record);
+        return abandon(cx.services, &id, record, saved.request.as_ref());
     };
     let account = saved
         .record

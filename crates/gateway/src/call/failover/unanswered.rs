@@ -17,6 +17,7 @@ use crate::login::outbound_login;
 use crate::saved_call::RingingCall;
 use crate::services::Services;
 use crate::sip::headers;
+use crate::status_callbacks::report_loss;
 
 /// How long the ringing calls of a silent node wait for its return. A paused node must lose no call, and a few more
 /// seconds of ringing do no harm.
@@ -140,6 +141,7 @@ impl Unanswered {
             record.final_status = Some(status);
             record.reason = Some(ReasonCode::NodeLost);
             count_attempt(record);
+            report_loss(record, request.as_ref(), services);
         });
     }
 }

@@ -9,7 +9,7 @@ use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::PseudonymKey;
 use tandem_model::{
     Attributes, CallId, Dialtone, DispatchRuleId, ParticipantSid, PhoneNumber, ReasonCode,
-    Revision, RoomName, TrunkId,
+    Revision, RoomName, StatusEvent, TrunkId,
 };
 use tandem_rtp_io::Toward;
 use tandem_rtp_proto::{DialString, Trust};
@@ -200,6 +200,7 @@ fn add_call(mut outbound: Outbound, media: CallMedia, flow: Flow, cx: &mut CallC
         trace::begun(call.profile(), &call.media, cx.services);
         call.profile()
             .report_dialog(DialogState::Early, cx.services);
+        call.report_status(StatusEvent::Initiated, cx.services);
         call.drive(cx);
     });
 }

@@ -4,7 +4,7 @@ use std::time::Instant;
 
 use tandem_call::Input;
 use tandem_coordination::outbound::CallFailed;
-use tandem_model::{Attributes, MediaEncryption, ReasonCode};
+use tandem_model::{Attributes, MediaEncryption, ReasonCode, StatusEvent};
 use tandem_rtp_proto::sdp::NotAgreed;
 use tandem_sip_proto::{Answered, DialogClient, Message, TriedTarget, UacEvent};
 
@@ -38,6 +38,7 @@ pub(crate) fn next_inputs(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Opti
                 call.details.note_ringing(&call.id, cx.services, |record| {
                     steps::set_attempts(record, &tried, cx.now);
                 });
+                call.report_status(StatusEvent::Ringing, cx.services);
             }
             apply_progress(call, &message, cx.services)
         }

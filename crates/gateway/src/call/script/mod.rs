@@ -87,6 +87,14 @@ impl CallScript {
         }
     }
 
+    pub(super) fn streams(&self) -> Vec<StreamSpec> {
+        let streams = self
+            .running
+            .iter()
+            .flat_map(|running| running.script.streams());
+        streams.cloned().collect()
+    }
+
     pub(super) fn poll_timeout(&self) -> Option<Instant> {
         self.running.as_ref()?.script.poll_timeout()
     }

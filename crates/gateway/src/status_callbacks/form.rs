@@ -1,0 +1,107 @@
+//! The request of a status callback.
+//!
+//! All its fields come from the call's record. So a process that takes a call over goes on with the right sequence number,
+//! and one that cannot continue it can still report its end.
+
+use bytes::Bytes;
+use http::Request;
+use tandem_call_log::{CallRecord, Direction};
+use tandem_model::{SigningKey, StatusEvent, VoicePolicy};
+use tandem_twiml::{Target, end_status};
+
+/// Stands for a number that the call hides, as in the voice webhook.
+const HIDDEN: &str = "anonymous";
+
+/// `None` if the policy does not ask for the event, or if the fields do not fit into the URL of a GET.
+pub(super) fn request(
+    event: StatusEvent,
+    policy: &VoicePolicy,
+    record: &CallRecord,
+    key: &SigningKey,
+) -> Option<Request<Bytes>> {
+    let target = Target {
+        url: policy
+            .status_url
+            .clone()
+            .filter(|_| is_chosen(event, policy))?,
+        method: policy.status_method,
+    };
+    let mut fields = vec![
+        field("AccountSid", key.name()),
+        field("ApiVersion", "2010-04-01"),
+        field("CallbackSource", "call-progress-events"),
+        field("CallSid", record.id.as_str()),
+        field("CallStatus", status(event, record)),
+        field(
+            "SequenceNumber",
+            &sequence_number(event, policy, record).to_string(),
+        ),
+    ];
+    fields.extend(parties(record));
+    if event == StatusEvent::Completed {
+        let seconds = record
+            .times
+            .duration()
+            .unwrap_or_default()
+            .as_secs_f64()
+            .ceil();
+        fields.push(field("CallDuration", &seconds.to_string()));
+        let status = record.final_status.filter(|status| *status != 0);
+        fields.extend(status.map(|status| field("SipResponseCode", &status.to_string())));
+    }
+    tandem_twiml::form(&target, &fields, key.secret()).ok()
+}
+
+fn is_chosen(event: StatusEvent, policy: &VoicePolicy) -> bool {
+    match &policy.status_events[..] {
+        [] => event == StatusEvent::Completed,
+        chosen => chosen.contains(&event),
+    }
+}
+
+/// The number of callbacks that the call has had before this one.
+fn sequence_number(event: StatusEvent, policy: &VoicePolicy, record: &CallRecord) -> usize {
+    let steps = [
+        (
+            StatusEvent::Initiated,
+            record.direction == Direction::Outbound,
+        ),
+        (StatusEvent::Ringing, record.times.ringing.is_some()),
+        (StatusEvent::Answered, record.times.answered.is_some()),
+    ];
+    let earlier = steps.into_iter().take_while(|(step, _)| *step != event);
+    earlier
+        .filter(|(step, has_happened)| *has_happened && is_chosen(*step, policy))
+        .count()
+}
+
+fn status(event: StatusEvent, record: &CallRecord) -> &'static str {
+    let was_answered = record.times.answered.is_some();
+    match event {
+        StatusEvent::Initiated => "initiated",
+        StatusEvent::Ringing => "ringing",
+        StatusEvent::Answered => "in-progress",
+        StatusEvent::Completed => end_status(was_answered, record.final_status, record.reason),
+    }
+}
+
+fn parties(record: &CallRecord) -> [(String, String); 5] {
+    let peer = record.peer_number().as_str();
+    let is_hidden = record.details.is_number_hidden || peer.is_empty();
+    let peer = if is_hidden { HIDDEN } else { peer };
+    let (direction, from, to) = match record.direction {
+        Direction::Inbound => ("inbound", peer, record.parties.to.as_str()),
+        Direction::Outbound => ("outbound-api", record.parties.from.as_str(), peer),
+    };
+    [
+        field("Direction", direction),
+        field("From", from),
+        field("To", to),
+        field("Caller", from),
+        field("Called", to),
+    ]
+}
+
+fn field(name: &str, value: &str) -> (String, String) {
+    (name.to_owned(), value.to_owned())
+}
