@@ -13,6 +13,7 @@ use crate::cluster::ClusterService;
 use crate::explain::ExplainService;
 use crate::export::ExportService;
 use crate::history::HistoryService;
+use crate::media_streams::MediaStreamService;
 use crate::records::{ErasureService, Records, StatsService};
 use crate::regions::RegionService;
 use crate::trunk_health::TrunkHealthService;
@@ -28,6 +29,7 @@ pub struct AdminMethods {
     explain: ExplainService,
     export: ExportService,
     history: HistoryService,
+    media_streams: MediaStreamService,
     regions: RegionService,
     stats: StatsService,
     trunk_health: TrunkHealthService,
@@ -56,6 +58,7 @@ impl AdminMethods {
             explain,
             export: ExportService::new(handles),
             history: HistoryService::new(handles),
+            media_streams: MediaStreamService::new(handles),
             regions: RegionService::new(handles),
             stats: StatsService::new(handles, store),
             trunk_health: TrunkHealthService::new(handles),
@@ -83,6 +86,9 @@ method_table! {
         Internal "FindRecordedCalls" => erasure.recordings.find_recorded_calls,
         AnyNode "HangUpCall" => calls.hang_up_call,
         AnyNode "TraceCall" => calls.trace_call,
+        AnyNode "AddStream" => media_streams.add_stream,
+        AnyNode "ListStreams" => media_streams.list_streams,
+        AnyNode "RemoveStream" => media_streams.remove_stream,
         Leader "Apply" => drafts.apply,
         AnyNode "Export" => export.export,
         Leader "SetCountryRoute" => regions.set_country_route,

@@ -1,0 +1,134 @@
+//! The streams of calls.
+
+use std::sync::Arc;
+
+use tandem_api_base::forward::other_nodes::unknown_call;
+use tandem_api_base::rooms::room_unreachable;
+use tandem_api_base::{ApiError, Code, Handles};
+use tandem_control_plane::ControlPlane;
+use tandem_coordination::outbound::{LocalGateway, ScriptRefusal, ScriptRequest};
+use tandem_model::{CallId, RoomName, StreamSpec};
+use tandem_rooms::{Cluster, ParticipantKind};
+use tandem_twiml::{ScriptChange, ScriptError};
+use tandem_wire::admin::MediaStream;
+
+use super::to_wire;
+
+/// Reaches the scripts of this node's calls. For any other call, its methods fail with [`unknown_call`].
+pub(super) struct CallScripts {
+    plane: ControlPlane,
+    rooms: Cluster,
+    gateway: Arc<LocalGateway>,
+}
+
+impl CallScripts {
+    pub(super) fn new(handles: &Handles) -> Self {
+        Self {
+            plane: handles.plane.clone(),
+            rooms: handles.rooms.clone(),
+            gateway: handles.coordination.gateway().clone(),
+        }
+    }
+
+    /// The id of a room's call at any node; `None` if it has none.
+    ///
+    /// # Errors
+    /// `invalid_argument` if it has several.
+    pub(super) async fn only_call(&self, room: &RoomName) -> Result<Option<String>, ApiError> {
+        let mut calls = self.calls_in(room).await?;
+        if calls.len() > 1 {
+            let text = format!(
+                "call_id is empty, but the room has {} calls: name one",
+                calls.len()
+            );
+            return Err(ApiError::invalid(text).with("field", "call_id"));
+        }
+        Ok(calls.pop())
+    }
+
+    pub(super) async fn add(
+        &self,
+        room: &RoomName,
+        call: &str,
+        spec: StreamSpec,
+    ) -> Result<(), ApiError> {
+        let change = ScriptChange::AddStream(spec);
+        self.ask(room, call, Some(change)).await.map(drop)
+    }
+
+    /// Returns the removed stream.
+    pub(super) async fn remove(
+        &self,
+        room: &RoomName,
+        call: &str,
+        name: &str,
+    ) -> Result<StreamSpec, ApiError> {
+        let streams = self.ask(room, call, None).await?;
+        let stream = streams.into_iter().find(|stream| *stream.name == *name);
+        let stream = stream.ok_or_else(|| refused(ScriptError::UnknownStream.into()))?;
+        let change = ScriptChange::RemoveStream(name.into());
+        self.ask(room, call, Some(change)).await?;
+        Ok(stream)
+    }
+
+    /// The streams of those calls of a room that this node has.
+    pub(super) async fn list(&self, room: &RoomName) -> Result<Vec<MediaStream>, ApiError> {
+        let mut listed = Vec::new();
+        for call in self.calls_in(room).await? {
+            match self.ask(room, &call, None).await {
+                Ok(streams) => {
+                    listed.extend(streams.iter().map(|spec| to_wire::stream(spec, &call)))
+                }
+                Err(error) if error.code == Code::NotFound => {}
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(listed)
+    }
+
+    async fn calls_in(&self, room: &RoomName) -> Result<Vec<String>, ApiError> {
+        let participants = self.rooms.list_participants(room).await;
+        let participants = participants.map_err(room_unreachable)?;
+        let callers = participants
+            .iter()
+            .filter(|one| one.kind == ParticipantKind::Sip);
+        let ids = callers.filter_map(|caller| caller.attributes.get("sip.callID"));
+        Ok(ids.map(ToString::to_string).collect())
+    }
+
+    async fn ask(
+        &self,
+        room: &RoomName,
+        call: &str,
+        change: Option<ScriptChange>,
+    ) -> Result<Vec<StreamSpec>, ApiError> {
+        let call = self.live_call(room, call);
+        let request = ScriptRequest {
+            call: call.ok_or_else(|| refused(ScriptRefusal::UnknownCall))?,
+            change,
+            owner: None,
+        };
+        self.gateway.change_script(request).await.map_err(refused)
+    }
+
+    /// The record must name the room, because the requester's grant is for that room alone.
+    fn live_call(&self, room: &RoomName, call: &str) -> Option<CallId> {
+        let calls = self.plane.calls();
+        let id = CallId::try_new(call).ok().filter(|id| calls.has_live(id))?;
+        (calls.get(&id)?.room.as_ref() == Some(room)).then_some(id)
+    }
+}
+
+fn refused(refusal: ScriptRefusal) -> ApiError {
+    let code = match refusal {
+        ScriptRefusal::UnknownCall => {
+            return unknown_call("call_id is not a live call of the room").with("field", "call_id");
+        }
+        ScriptRefusal::GatewayBusy => Code::Unavailable,
+        ScriptRefusal::Script(ScriptError::NotInProgress) => Code::FailedPrecondition,
+        ScriptRefusal::Script(ScriptError::NameTaken) => Code::AlreadyExists,
+        ScriptRefusal::Script(ScriptError::UnknownStream) => Code::NotFound,
+        ScriptRefusal::Script(ScriptError::TooManyStreams) => Code::ResourceExhausted,
+    };
+    ApiError::new(code, refusal.to_string())
+}
