@@ -1,0 +1,184 @@
+"""Twilio's own library against a node: it places, transfers and ends a call, writes the TwiML, and validates every signature."""
+
+import asyncio
+import os
+import re
+import time
+
+import aiohttp
+import jwt
+from aiohttp import web
+from twilio.base.exceptions import TwilioRestException
+from twilio.request_validator import RequestValidator
+from twilio.rest import Client
+from twilio.twiml.voice_response import Connect, VoiceResponse
+
+URL, KEY, SECRET = (os.environ[f"LIVEKIT_{name}"] for name in ("URL", "API_KEY", "API_SECRET"))
+OWN, CUSTOMER, COLLEAGUE, PREMIUM = "+14155550100", "+14155550111", "+14155550122", "+19005550123"
+TIMEOUT = 30
+
+
+async def next_of(queue):
+    return await asyncio.wait_for(queue.get(), TIMEOUT)
+
+
+class Carrier(asyncio.DatagramProtocol):
+    """Answers every call, and lists the INVITEs and BYEs with their numbers."""
+
+    def __init__(self):
+        self.requests = asyncio.Queue()
+        self.seen = set()
+
+    def connection_made(self, transport):
+        self.transport = transport
+        self.port = transport.get_extra_info("sockname")[1]
+
+    def datagram_received(self, data, source):
+        request = data.decode(errors="replace")
+        method = request.split(" ")[0]
+        if method == "INVITE":
+            sdp = f"v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio {self.port} RTP/AVP 0\r\n"
+            self.respond(request, "180 Ringing", "", source)
+            self.respond(request, "200 OK", sdp, source)
+        elif method == "BYE":
+            self.respond(request, "200 OK", "", source)
+        else:
+            return
+        event = (method, re.search(r"^To:.*?sip:([^@]+)@", request, re.M)[1])
+        if event not in self.seen:
+            self.seen.add(event)
+            self.requests.put_nowait(event)
+
+    def respond(self, request, status, sdp, source):
+        lines = [line for line in request.split("\r\n") if re.match("(Via|From|To|Call-ID|CSeq):", line)]
+        lines = [line + ";tag=b" if line.startswith("To:") and "tag=" not in line else line for line in lines]
+        lines += [f"Contact: <sip:127.0.0.1:{self.port}>", f"Content-Length: {len(sdp)}"]
+        lines += ["Content-Type: application/sdp"] if sdp else []
+        self.transport.sendto("\r\n".join([f"SIP/2.0 {status}", *lines, "", sdp]).encode(), source)
+
+
+class Application:
+    """A bot as Twilio's tutorials write it. It refuses every request whose signature is not valid."""
+
+    def __init__(self):
+        self.webhooks, self.statuses, self.messages = asyncio.Queue(), asyncio.Queue(), asyncio.Queue()
+
+    async def start(self):
+        app = web.Application()
+        app.add_routes([web.post("/voice", self.voice), web.get("/status", self.status), web.get("/ws", self.socket)])
+        self.runner = web.AppRunner(app)
+        await self.runner.setup()
+        await web.TCPSite(self.runner, "127.0.0.1", 0).start()
+        self.host = f"127.0.0.1:{self.runner.addresses[0][1]}"
+
+    async def validate(self, request, scheme):
+        url, form = f"{scheme}://{self.host}{request.raw_path}", await request.post()
+        signature = request.headers["X-Twilio-Signature"]
+        assert RequestValidator(SECRET).validate(url, form, signature), url
+        assert not RequestValidator("another secret").validate(url, form, signature), url
+        return form
+
+    async def voice(self, request):
+        self.webhooks.put_nowait(await self.validate(request, "http"))
+        response, connect = VoiceResponse(), Connect()
+        response.say("Please wait")
+        connect.stream(url=f"ws://{self.host}/ws?token=a%20b").parameter(name="customer", value="Müller & <Sons>")
+        response.append(connect)
+        return web.Response(text=str(response), content_type="text/xml")
+
+    async def status(self, request):
+        await self.validate(request, "http")
+        self.statuses.put_nowait(request.query)
+        return web.Response(status=204)
+
+    async def socket(self, request):
+        await self.validate(request, "ws")
+        socket = web.WebSocketResponse()
+        await socket.prepare(request)
+        async for message in socket:
+            if message.json()["event"] in ("start", "stop"):
+                self.messages.put_nowait(message.json())
+        return socket
+
+
+async def create_trunk(carrier):
+    token = jwt.encode({"iss": KEY, "exp": int(time.time()) + 600, "sip": {"admin": True}}, SECRET)
+    trunk = {"trunk": {"address": f"127.0.0.1:{carrier.port}", "numbers": [OWN]}}
+    async with aiohttp.ClientSession(headers={"Authorization": f"Bearer {token}"}, raise_for_status=True) as session:
+        await session.post(f"{URL}/twirp/livekit.SIP/CreateSIPOutboundTrunk", json=trunk)
+
+
+def client_with(secret):
+    client = Client(KEY, secret)
+    client.api.base_url = URL
+    return client
+
+
+async def refusal(request, **fields):
+    try:
+        await asyncio.to_thread(request, **fields)
+    except TwilioRestException as error:
+        return error.status, error.code
+    raise AssertionError("the request has succeeded")
+
+
+async def place(client, application, carrier):
+    call = await asyncio.to_thread(
+        client.calls.create,
+        to=CUSTOMER,
+        from_=OWN,
+        url=f"http://{application.host}/voice?campaign=1",
+        status_callback=f"http://{application.host}/status",
+        status_callback_method="GET",
+        status_callback_event=["initiated", "ringing", "answered", "completed"],
+    )
+    assert (call.status, call.to, call.account_sid) == ("queued", CUSTOMER, KEY), vars(call)
+    assert abs(call.date_created.timestamp() - time.time()) < 600, call.date_created
+    assert await next_of(carrier.requests) == ("INVITE", CUSTOMER)
+
+    webhook = await next_of(application.webhooks)
+    fields = [webhook[name] for name in ("CallSid", "AccountSid", "From", "To", "Direction", "CallStatus")]
+    assert fields == [call.sid, KEY, OWN, CUSTOMER, "outbound-api", "in-progress"], webhook
+    start = (await next_of(application.messages))["start"]
+    assert (start["callSid"], start["customParameters"]["customer"]) == (call.sid, "Müller & <Sons>"), start
+    assert (await asyncio.to_thread(call.fetch)).status == "in-progress"
+    return call
+
+
+async def transfer(call, application, carrier):
+    response = VoiceResponse()
+    response.dial(COLLEAGUE)
+    await asyncio.to_thread(call.update, twiml=str(response))
+    assert (await next_of(application.messages))["event"] == "stop"
+    assert await next_of(carrier.requests) == ("INVITE", COLLEAGUE)
+
+
+async def hang_up(call, application, carrier):
+    assert (await asyncio.to_thread(call.update, status="completed")).status == "completed"
+    assert {await next_of(carrier.requests) for _ in range(2)} == {("BYE", CUSTOMER), ("BYE", COLLEAGUE)}
+    for number, status in enumerate(["initiated", "ringing", "in-progress", "completed"]):
+        callback = await next_of(application.statuses)
+        assert (callback["CallSid"], callback["SequenceNumber"], callback["CallStatus"]) == (call.sid, str(number), status), callback
+    ended = await asyncio.to_thread(call.fetch)
+    assert (ended.status, ended.duration) == ("completed", callback["CallDuration"]), vars(ended)
+    assert await refusal(call.update, status="completed") == (404, 20404)
+
+
+async def main():
+    _, carrier = await asyncio.get_running_loop().create_datagram_endpoint(Carrier, local_addr=("127.0.0.1", 0))
+    application, client = Application(), client_with(SECRET)
+    await application.start()
+    await create_trunk(carrier)
+
+    call = await place(client, application, carrier)
+    await transfer(call, application, carrier)
+    await hang_up(call, application, carrier)
+
+    twiml = str(VoiceResponse())
+    assert await refusal(client_with("wrong").calls.create, to=CUSTOMER, from_=OWN, twiml=twiml) == (401, 20003)
+    assert await refusal(client.calls.create, to=CUSTOMER, from_=COLLEAGUE, twiml=twiml) == (400, 21210)
+    assert await refusal(client.calls.create, to=PREMIUM, from_=OWN, twiml=twiml) == (400, 21215)
+    await application.runner.cleanup()
+
+
+asyncio.run(main())
