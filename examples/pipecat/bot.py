@@ -4,6 +4,7 @@ import io
 import wave
 
 from loguru import logger
+from pipecat.audio.utils import create_file_resampler
 from pipecat.audio.vad.silero import SileroVADAnalyzer
 from pipecat.audio.vad.vad_analyzer import VADParams
 from pipecat.frames.frames import (EndWorkerFrame, InputAudioRawFrame, InputDTMFFrame, TTSAudioRawFrame,
@@ -14,7 +15,6 @@ from pipecat.processors.audio.vad_processor import VADProcessor
 from pipecat.processors.frame_processor import FrameProcessor
 from pipecat.runner.run import main
 from pipecat.runner.utils import parse_telephony_websocket
-from pipecat.serializers.jambonz import JambonzFrameSerializer
 from pipecat.serializers.twilio import TwilioFrameSerializer
 from pipecat.transports.websocket.fastapi import FastAPIWebsocketParams, FastAPIWebsocketTransport
 from pipecat.workers.runner import WorkerRunner
@@ -23,6 +23,8 @@ GREETING = "Hello, I am a parrot. Say something, and I will repeat it. You may i
 # Speech is detected a little after it has begun, so this much of the audio before that is kept.
 LEAD_SECONDS = 0.5
 MAX_SPEECH_SECONDS = 30
+# The rate at which a pipeline hears by default. Pipecat's output needs all speech of a call at one rate.
+RATE = 16000
 
 
 class Parrot(FrameProcessor):
@@ -31,7 +33,6 @@ class Parrot(FrameProcessor):
     def __init__(self):
         super().__init__()
         self.heard = b""
-        self.rate = None
         self.is_caller_speaking = False
 
     async def process_frame(self, frame, direction):
@@ -45,14 +46,13 @@ class Parrot(FrameProcessor):
             await self.broadcast_interruption()
         elif isinstance(frame, VADUserStoppedSpeakingFrame):
             self.is_caller_speaking = False
-            await self.push_frame(TTSAudioRawFrame(self.heard, self.rate, 1))
+            await self.push_frame(TTSAudioRawFrame(self.heard, RATE, 1))
         elif isinstance(frame, InputDTMFFrame):
             await self.answer_key(frame.button.value)
 
     def remember(self, frame):
         seconds = MAX_SPEECH_SECONDS if self.is_caller_speaking else LEAD_SECONDS
-        self.rate = frame.sample_rate
-        self.heard = (self.heard + frame.audio)[-2 * int(seconds * self.rate):]
+        self.heard = (self.heard + frame.audio)[-2 * int(seconds * RATE):]
 
     async def answer_key(self, key):
         logger.info(f"The caller has pressed {key}")
@@ -67,12 +67,11 @@ class Parrot(FrameProcessor):
         espeak = await asyncio.create_subprocess_exec("espeak-ng", "--stdout", text, stdout=asyncio.subprocess.PIPE)
         file, _ = await espeak.communicate()
         with wave.open(io.BytesIO(file)) as speech:
-            await self.push_frame(TTSAudioRawFrame(speech.readframes(speech.getnframes()), speech.getframerate(), 1))
+            audio = await create_file_resampler().resample(speech.readframes(speech.getnframes()), speech.getframerate(), RATE)
+        await self.push_frame(TTSAudioRawFrame(audio, RATE, 1))
 
 
 async def serializer_for(websocket):
-    if websocket.query_params.get("format") == "pcm":
-        return JambonzFrameSerializer()
     _, call = await parse_telephony_websocket(websocket)
     logger.info(f"A call from {call.from_number} to {call.to_number}")
     # Closing the socket ends the call. Pipecat's own request to hang up would also end a call that was transferred.

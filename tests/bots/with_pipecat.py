@@ -63,12 +63,6 @@ async def pipecat_calls_out(world):
     return figure
 
 
-async def pipecat_with_linear_audio(world):
-    phone = await world.phone()
-    await phone.call("200")
-    return await converse(world, phone)
-
-
 async def pipecat_hangs_up_by_rest(world):
     phone = await world.phone()
     await phone.call("100")
@@ -82,4 +76,4 @@ async def pipecat_hangs_up_by_rest(world):
     return "ended"
 
 
-TESTS = [pipecat_by_stream_url, pipecat_by_voice_url, pipecat_calls_out, pipecat_with_linear_audio, pipecat_hangs_up_by_rest]
+TESTS = [pipecat_by_stream_url, pipecat_by_voice_url, pipecat_calls_out, pipecat_hangs_up_by_rest]
