@@ -20,8 +20,8 @@ from pipecat.transports.websocket.fastapi import FastAPIWebsocketParams, FastAPI
 from pipecat.workers.runner import WorkerRunner
 
 GREETING = "Hello, I am a parrot. Say something, and I will repeat it. You may interrupt me. Press any key, or the hash key to hang up."
-# Speech may be detected more than a second after it has begun, so this much of the audio before that is kept.
-LEAD_SECONDS = 1.5
+# Speech is detected a little after it has begun, so this much of the audio before that is kept.
+LEAD_SECONDS = 0.5
 MAX_SPEECH_SECONDS = 30
 # The rate at which a pipeline hears by default. Pipecat's output needs all speech of a call at one rate.
 RATE = 16000

@@ -34,9 +34,10 @@ def audible_part(samples):
 
 
 def envelope(samples):
-    """Returns the level of every 5 ms. Unlike the samples, it does not depend on the phase of a resampler."""
+    """Returns the level at every 5 ms. It spans 20 ms, more than a period of the voice, so that a small shift hardly changes it."""
     block = RATE // 200
-    return np.abs(samples[:len(samples) - len(samples) % block]).reshape(-1, block).mean(axis=1)
+    levels = np.abs(samples[:len(samples) - len(samples) % block]).reshape(-1, block).mean(axis=1)
+    return np.convolve(levels, np.ones(4) / 4, "valid")
 
 
 class SpeakingPhone(Phone):
