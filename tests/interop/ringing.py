@@ -225,6 +225,14 @@ def test_account_as_wait_fallback():
     answered.gets("BYE")
 
 
+def test_rule_forwards_to_an_account():
+    ann = registered(account())
+    call = outside_call(rule({"tandem.route.forward": f"account:{ann.user}"}))
+    answered = ann.rings().answer()
+    call.ends_with(200).hang_up()
+    answered.gets("BYE")
+
+
 def test_dial_out():
     server, trunk = provider()
     ann = account(outbound_trunk_id=trunk, allowed_destinations=["DE"])

@@ -115,6 +115,10 @@ fn faults_name_the_field_and_no_value() {
         (json!({"stream": "wss://a/7788"}), "object with a url"),
         (json!({"stream": {"url": "ftp://a/7788"}}), "ws://"),
         (json!({"forward": "number:7788"}), "set tandem.route.trunk"),
+        (
+            json!({"attributes": {"tandem.voice.twiml": "<Response>7788"}}),
+            "not plain XML",
+        ),
         (json!({"attributes": {"sip.callID": "7788"}}), "cannot set"),
         (
             json!({"attributes": {"tandem.wait.trunk": "7788"}}),

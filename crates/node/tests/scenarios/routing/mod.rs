@@ -11,7 +11,7 @@ use jsonwebtoken::{DecodingKey, Validation};
 use ring::digest::{SHA256, digest};
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
-use tandem_test_kit::{Phone, talk_until, until};
+use tandem_test_kit::{Bot, Phone, talk_until, until};
 
 use self::server::Server;
 use crate::agents::listed;
@@ -112,6 +112,33 @@ fn answer_chooses_room_agent_and_attributes() {
         "{cause}"
     );
     expect_count(&node, "answered", 1);
+}
+
+#[test]
+fn stream_of_the_answer_replaces_that_of_the_rule() {
+    let (data, server) = (tempfile::tempdir().expect("a folder"), Server::start());
+    let (chosen, fallback) = (Bot::start(), Bot::start());
+    let mut rule = asking(&server);
+    rule["dispatch_rule"]["attributes"]["tandem.stream.url"] = json!(fallback.url());
+    let node = start(data.path(), &rule);
+
+    let mut anna = invite(&node, "anna", "");
+    let stream = json!({"url": chosen.url(), "parameters": {"customer": "42"}});
+    let answer = json!({"room_name": "meeting", "stream": stream});
+    server.next().answer(&answer);
+    anna.answered(1);
+    let stream = chosen.stream();
+    let parameters = &stream.expect("start")["start"]["customParameters"];
+    assert_eq!(parameters["customer"], "42");
+
+    // The rule's bot has had no connection for the first call.
+    let mut bert = invite(&node, "bert", "");
+    let asked = server.next();
+    let call = asked.call();
+    asked.respond(500, "");
+    bert.answered(1);
+    let start = fallback.stream().expect("start");
+    assert_eq!(start["start"]["callSid"], call["call_id"]);
 }
 
 #[test]
