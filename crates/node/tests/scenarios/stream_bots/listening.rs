@@ -87,7 +87,7 @@ fn both_sides_in_stereo() {
 fn listener_of_a_room_is_hidden_and_hears_the_mix() {
     let desk = Desk::with_limits("");
     let bot = Bot::start();
-    let token = token_for_room("100");
+    let token = format!("Bearer {}", token_for_room("100"));
     let create = "/twirp/livekit.RoomService/CreateRoom";
     desk.node.post_as(&token, create, &json!({"name": "100"}));
     let request = json!({"room": "100", "url": bot.url(), "name": "notes", "listen": "inbound"});

@@ -70,7 +70,7 @@ fn ended_call(node: SocketAddr, room: &str) -> Value {
         let path = "/twirp/tandem.admin.v1.Admin/ListCalls";
         let (_, answer) = post(node, path, &json!({"which": "ended"})).ok()?;
         let mut calls = answer["calls"].as_array()?.iter();
-        calls.find(|call| call["room"] == room).cloned()
+        calls.find(|call| call["room_name"] == room).cloned()
     })
 }
 

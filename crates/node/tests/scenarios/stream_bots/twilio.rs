@@ -76,7 +76,10 @@ fn course_of_a_call() {
     phone.bye();
     assert_eq!(stream.expect_close(), 1000);
     assert_eq!(stream.texts().last().expect("messages")["event"], "stop");
-    assert_eq!(start["callSid"], ended_call(desk.node.http, "100")["id"]);
+    assert_eq!(
+        start["callSid"],
+        ended_call(desk.node.http, "100")["call_id"]
+    );
     desk.node.wait_until_rooms_close();
     wait_until("the task ends", || {
         value(&desk.node, "tandem_streams_active") == Some(0.0)
@@ -160,9 +163,10 @@ fn clean_close_hangs_up_after_the_last_speech() {
 #[test]
 fn removed_participant_stops_its_stream() {
     let (desk, mut phone, stream) = call_bot();
+    let token = format!("Bearer {}", token_for_room("100"));
     let room_api = |method: &str, request| {
         let path = format!("/twirp/livekit.RoomService/{method}");
-        desk.node.post_as(&token_for_room("100"), &path, &request).1
+        desk.node.post_as(&token, &path, &request).1
     };
     let listed = room_api("ListParticipants", json!({"room": "100"}));
     assert!(!listed.to_string().contains("ws://"), "{listed}");
