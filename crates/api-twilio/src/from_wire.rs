@@ -78,6 +78,10 @@ pub(crate) fn update(form: &mut Form) -> Result<Update, ApiError> {
 fn callee(form: &mut Form) -> Result<String, ApiError> {
     let missing = || Fault::MissingTo.with_text("To is missing: send the number to call");
     let to = form.take("To").ok_or_else(missing)?;
+    // Twilio also takes `sip:` and `client:` addresses, which the trunk would get as the user part of its URI.
+    if to.contains([':', '@']) {
+        return Err(Fault::InvalidTo.with_text("To is an address: send a phone number"));
+    }
     match PhoneNumber::new(&to).check() {
         Ok(()) => Ok(to),
         Err(fault) => Err(Fault::InvalidTo.with_text(format!("To is not a phone number: {fault}"))),
@@ -169,6 +173,7 @@ mod tests {
         for (body, code) in [
             ("From=1&Url=http://a.test", "21201"),
             ("To=sip:a@b&From=1&Url=http://a.test", "21211"),
+            ("To=client:anna&From=1&Url=http://a.test", "21211"),
             ("To=2&Url=http://a.test", "21213"),
             ("To=2&From=1", "21205"),
             ("To=2&From=1&Url=ftp://a.test", "21205"),
