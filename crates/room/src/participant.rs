@@ -83,6 +83,11 @@ impl Participant {
         matches!(self.profile.reception, Reception::Tracks { .. })
     }
 
+    /// Whether the participant is told the changes of others. A recorder reports the muting of its track to a WebSocket.
+    pub(crate) fn follows_changes(&self) -> bool {
+        self.sees_room() || self.is_recorder()
+    }
+
     pub(crate) fn is_dependent(&self) -> bool {
         self.profile.kind.is_dependent()
     }

@@ -469,7 +469,7 @@ impl Room {
         if is_hidden {
             let changed = Notification::Changed(Box::new(participant.info()));
             self.outputs.notify(participant.sid().clone(), changed);
-        } else if self.participants.iter().any(Participant::sees_room) {
+        } else if self.participants.iter().any(Participant::follows_changes) {
             let info = participant.info();
             self.outputs.push(Output::Changed(Box::new(info)));
         }
