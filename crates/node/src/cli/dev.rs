@@ -43,6 +43,9 @@ pub struct DevArgs {
     /// Send webhooks in LiveKit's form to this URL; repeat for several
     #[arg(long, value_name = "URL")]
     pub webhook_url: Vec<ReceiverUrl>,
+    /// Trust only this authority, in PEM, for the TLS of webhooks, callbacks and media streams
+    #[arg(long, value_name = "FILE")]
+    pub webhook_ca: Option<PathBuf>,
     /// Port for Twirp, health and metrics; 0 picks a free one
     #[arg(long, value_name = "PORT", default_value_t = 7880)]
     pub http_port: u16,
@@ -107,6 +110,7 @@ impl DevArgs {
         config.limits.calls = self.rtp_ports.pairs();
 
         config.webhooks.urls.clone_from(&self.webhook_url);
+        config.webhooks.ca.clone_from(&self.webhook_ca);
         // A developer's endpoints run on the same machine.
         config.webhooks.allowed_networks = Network::loopback();
         for file in &self.sound {
