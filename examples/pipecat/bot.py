@@ -58,7 +58,7 @@ class Parrot(FrameProcessor):
         logger.info(f"The caller has pressed {key}")
         await self.broadcast_interruption()
         if key == "#":
-            await self.say("Goodbye")
+            await self.say("Goodbye, and thank you for calling")
             await self.push_frame(EndWorkerFrame())
         else:
             await self.say(f"You pressed {key}")

@@ -16,6 +16,9 @@ from world import ROOT, TANDEM, World, free_port
 TOOLS = ROOT / "target/tools"
 PIPECAT_PYTHON = TOOLS / "pipecat-runner/bin/python"
 AUDIBLE = 500
+PAUSE_LEVEL = 100
+# The codes of µ-law, from the lowest sample to the highest.
+BY_LEVEL = np.argsort(LINEAR).astype(np.uint8)
 
 
 def speech(text):
@@ -37,7 +40,9 @@ def envelope(samples):
     """Returns the level at every 5 ms. It spans 20 ms, more than a period of the voice, so that a small shift hardly changes it."""
     block = RATE // 200
     levels = np.abs(samples[:len(samples) - len(samples) % block]).reshape(-1, block).mean(axis=1)
-    return np.convolve(levels, np.ones(4) / 4, "valid")
+    levels = np.convolve(levels, np.ones(4) / 4, "valid")
+    # Pauses are left out, because a jitter buffer shortens and lengthens them.
+    return levels[levels > PAUSE_LEVEL]
 
 
 class SpeakingPhone(Phone):
@@ -49,7 +54,7 @@ class SpeakingPhone(Phone):
         self.last_audible_at = None
 
     def speak(self, samples):
-        codes = np.abs(LINEAR - samples[:, None]).argmin(axis=1).astype(np.uint8)
+        codes = BY_LEVEL[np.searchsorted(LINEAR[BY_LEVEL], samples).clip(max=255)]
         self.outbox.extend(packet.tobytes() for packet in codes.reshape(-1, PACKET_SAMPLES))
 
     def recognise(self, samples):
@@ -61,7 +66,7 @@ class SpeakingPhone(Phone):
     def likeness(self, samples):
         """Returns the correlation of `samples` with the most similar part of all that was heard; 1 for an equal part."""
         wanted = envelope(audible_part(samples))
-        heard = envelope(np.concatenate([np.zeros(len(samples)), *self.packets]))
+        heard = np.concatenate([np.zeros(len(wanted)), envelope(np.concatenate([np.zeros(PACKET_SAMPLES), *self.packets]))])
         parts = np.lib.stride_tricks.sliding_window_view(heard, len(wanted))
         parts = parts - parts.mean(axis=1, keepdims=True)
         wanted = wanted - wanted.mean()
@@ -85,14 +90,13 @@ class BotWorld(World):
     async def start_nodes(self, _webhook_url):
         certificate, proxy_port = await self.start_tls_proxy()
         ports = ["--http-port", str(self.http_port), "--sip-port", str(self.sip_port), "--grpc-port", "0", "--webrtc-port", "0"]
-        self.spawn("example", [ROOT / "examples/pipecat/run", *ports], os.environ | {
+        self.spawn("example", [ROOT / "examples/pipecat/run", "--webhook-ca", certificate, *ports], os.environ | {
             "TANDEM": TANDEM,
             "PYTHON": str(PIPECAT_PYTHON),
             "PYTHONPATH": "",
             "TMPDIR": str(self.folder),
             "BOT_PORT": str(self.bot_port),
             "BOT_PROXY": f"127.0.0.1:{proxy_port}",
-            "SSL_CERT_FILE": str(certificate),
         })
 
         async def is_bot_ready():

@@ -9,7 +9,7 @@ from phone import until
 GREETING_START = speech("Hello, I am a parrot.")
 SENTENCE = speech("One moment please, my dear")
 KEY_ANSWER = speech("You pressed 5")
-GOODBYE = speech("Goodbye")
+GOODBYE = speech("Goodbye, and thank you for calling")
 # Longer than the pauses between the sentences of the greeting, which goes on for six more seconds.
 INTERRUPTED_SECONDS = 0.7
 
