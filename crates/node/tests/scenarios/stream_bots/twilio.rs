@@ -138,6 +138,27 @@ fn marks_follow_the_playout_and_clear_ends_it() {
 }
 
 #[test]
+fn caller_hears_at_most_40_ms_after_clear() {
+    let (_desk, mut phone, stream) = call_bot();
+    stream.play(&vec![0x30; 800_000]);
+    stream.mark("cut");
+    wait_until("the bot is heard", || payloads(&mut phone).contains(&0x30));
+    stream.send_json(&json!({"event": "clear"}));
+    // The mark shows that the node has read `clear`, so a busy machine does not count as late audio.
+    stream.expect("mark");
+    payloads(&mut phone);
+
+    stream.play(&[0x40; 800]);
+    let mut heard = Vec::new();
+    wait_until("the next answer is heard", || {
+        heard.extend(payloads(&mut phone));
+        heard.contains(&0x40)
+    });
+    let late = heard.iter().filter(|octet| **octet == 0x30).count();
+    assert!(late <= 2 * Codec::FRAME_OCTETS, "{late} octets");
+}
+
+#[test]
 fn clean_close_hangs_up_after_the_last_speech() {
     let (desk, mut phone, stream) = call_bot();
     stream.play(&[0x20; 8_000]);
