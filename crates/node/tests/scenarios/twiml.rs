@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
-use std::sync::mpsc::{Receiver, channel};
+use std::sync::mpsc::{Receiver, sync_channel};
 
 use axum::Router;
 use axum::http::{StatusCode, Uri};
@@ -13,7 +13,10 @@ use tandem_test_kit::{Phone, TIMEOUT};
 use tokio::runtime::Runtime;
 
 use crate::hostile::{SDP, ScriptedAgent, ended, notices};
-use crate::support::Node;
+use crate::support::{Node, token_for_room};
+
+/// The requests that a test may leave unread.
+const MAX_REQUESTS: usize = 256;
 
 type Form = BTreeMap<String, String>;
 
@@ -31,7 +34,7 @@ impl Application {
             .iter()
             .map(|(path, verbs)| (path.to_string(), format!("<Response>{verbs}</Response>")))
             .collect();
-        let (sender, requests) = channel();
+        let (sender, requests) = sync_channel(MAX_REQUESTS);
         let router = Router::new().fallback(async move |uri: Uri, body: String| {
             let form = form_urlencoded::parse(body.as_bytes()).into_owned();
             // The test may have ended.
@@ -68,6 +71,16 @@ pub(crate) fn rule(number: &str, attributes: &Value) -> Value {
     json!({"dispatch_rule": {
         "rule": {"dispatchRuleIndividual": {"roomPrefix": "call"}}, "numbers": [number], "attributes": attributes,
     }})
+}
+
+/// Calls a method of the room service for the node's only room.
+fn in_only_room(node: &Node, method: &str, mut request: Value) -> Value {
+    request["room"] = node.rooms()[0]["name"].clone();
+    let token = format!("Bearer {}", token_for_room(request["room"].as_str().expect("a name")));
+    let path = format!("/twirp/livekit.RoomService/{method}");
+    let (status, response) = node.post_as(&token, &path, &request);
+    assert_eq!(status, 200, "{response}");
+    response
 }
 
 fn is_bye(message: &Message) -> bool {
@@ -135,8 +148,7 @@ fn webhook_has_the_facts_that_the_room_may_see() {
     assert_eq!(values, ["devkey", "+4930111", "100", "ringing", "17"]);
 
     // Guests of the room must not learn the URL.
-    let room = json!({"room": node.rooms()[0]["name"]});
-    let (_, list) = node.post("/twirp/livekit.RoomService/ListParticipants", &room);
+    let list = in_only_room(&node, "ListParticipants", json!({}));
     let shown = &list["participants"][0]["attributes"];
     assert_eq!(shown["sip.callID"], form["CallSid"], "{list}");
     assert_eq!(shown["team"], "sales");
@@ -187,8 +199,8 @@ impl Dialling {
         node.sip_api("CreateSIPOutboundTrunk", &json!({ "trunk": trunk }));
         let attributes = json!({"tandem.voice.url": application.url("/voice")});
         node.sip_api("CreateSIPDispatchRule", &rule("100", &attributes));
-        let mut caller = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
-        caller.call();
+        let caller = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
+        caller.invite(1, "");
         application.expect("/voice");
         Self {
             node,
@@ -210,18 +222,14 @@ impl Dialling {
     }
 
     fn hang_up_callee(&self) {
-        let room = &self.node.rooms()[0]["name"];
-        let callee = json!({"room": room, "identity": "sip_+4930222"});
-        let (status, body) = self
-            .node
-            .post("/twirp/livekit.RoomService/RemoveParticipant", &callee);
-        assert_eq!(status, 200, "{body}");
+        let callee = json!({"identity": "sip_+4930222"});
+        in_only_room(&self.node, "RemoveParticipant", callee);
     }
 }
 
 #[test]
 fn script_goes_on_after_each_dial() {
-    let call = Dialling::start(&[
+    let mut call = Dialling::start(&[
         (
             "/voice",
             r#"<Dial action="first" callerId="+15550100">+4930111</Dial>"#,
@@ -237,6 +245,7 @@ fn script_goes_on_after_each_dial() {
     assert_eq!(call.respond(486), ["100", "+4930111"]);
     assert_eq!(call.application.expect("/first")["DialCallStatus"], "busy");
     assert_eq!(call.respond(200), ["+4930999", "+4930222"]);
+    call.caller.answered(1);
     call.hang_up_callee();
     assert_eq!(
         call.application.expect("/second")["DialCallStatus"],
@@ -251,8 +260,9 @@ fn script_goes_on_after_each_dial() {
 
 #[test]
 fn caller_ends_with_its_last_callee() {
-    let call = Dialling::start(&[("/voice", "<Dial>+4930222</Dial>")]);
+    let mut call = Dialling::start(&[("/voice", "<Dial>+4930222</Dial>")]);
     call.respond(200);
+    call.caller.answered(1);
 
     call.hang_up_callee();
 

@@ -117,7 +117,7 @@ impl Callees<'_> {
                 self.dialled_number(number, dial.caller_id.as_ref(), owner)?
             }
         };
-        // The caller has been answered, so its own network plays no ringback.
+        // If the caller has been answered, its own network plays no ringback.
         request.participant.dialtone = Some(Dialtone::Etsi);
         Some(request)
     }
