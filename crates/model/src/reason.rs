@@ -259,7 +259,7 @@ reasons! {
     /// The TwiML of the call is malformed, or has a DTD.
     TwimlInvalid = "twiml-invalid", "The TwiML of the call is malformed, or has a DTD.", "Search the gateway's log for the call's id, which names the fault.";
     /// The TwiML of the call has redirected too often in a row.
-    TwimlLoop = "twiml-loop", "The TwiML of the call has redirected too often in a row.", "Remove the loop of Redirect verbs, or put a Pause into it.";
+    TwimlLoop = "twiml-loop", "The TwiML of the call has redirected too often in a row.", "Remove the loop of Redirect verbs.";
     /// The TwiML of the call has a verb that is not supported, such as Say.
     TwimlVerbSkipped = "twiml-verb-skipped", "The TwiML of the call has a verb that is not supported, such as Say.", "Let the bot of a stream speak and collect keys.";
     /// The TwiML of the call has rejected it.

@@ -9,6 +9,7 @@ use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, ReasonCode, StatusEvent};
 use tandem_rtp_io::LegReport;
 use tandem_rtp_proto::sdp::AudioStream;
 use tandem_telemetry::instruments;
+use tandem_twiml::Action;
 
 use super::failover::save;
 use super::inbound::routing;
@@ -123,7 +124,7 @@ impl LiveCall {
             } else if let Some(inputs) = responses::next_inputs(self, cx) {
                 self.handle_inputs(inputs, cx.now);
             } else if let Some(action) = script::poll_action(self, cx.now) {
-                let input = script::carry_out(self, action, cx);
+                let input = carry_out_action(self, action, cx);
                 self.handle_inputs(input, cx.now);
             } else {
                 return self.settle(cx);
@@ -427,4 +428,29 @@ impl LiveCall {
         self.facts.account = None;
         self.peer.forget_phone();
     }
+}
+
+/// Carries out one action of a call's script. Returns the resulting input for the call's state machine.
+fn carry_out_action(
+    call: &mut LiveCall,
+    action: Action,
+    cx: &mut CallContext<'_>,
+) -> Option<Input> {
+    match action {
+        Action::Fetch { target, dialled } => script::fetch(call, target, dialled, cx.node()),
+        Action::CancelFetch => call.script.cancel_fetch(),
+        Action::StartStream {
+            id,
+            stream,
+            is_continued,
+        } => script::start_stream(call, id, *stream, is_continued, cx.node()),
+        Action::StopStream(id) => call.script.stop_stream(id, &call.id, cx.services),
+        Action::Dial(dial) => return ringing::dial::begin(call, &dial, cx),
+        Action::CancelDial => return Some(ringing::dial::leave(call, cx)),
+        Action::Answer => return Some(Input::AnswerRequested),
+        Action::Notice(reason) => script::note(call, reason, cx.node()),
+        Action::Fail(reason) => return Some(Input::BotFailed(reason)),
+        Action::End { status, reason } => return Some(Input::End { status, reason }),
+    }
+    None
 }

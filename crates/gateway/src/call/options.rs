@@ -159,6 +159,15 @@ impl<'a> CallProfile<'a> {
         }
     }
 
+    /// The limits of the calls that the fallback of a wait policy places. The requester of an outbound call has chosen that
+    /// fallback, and must not reach more through it than with a call of its own.
+    pub(super) fn fallback_owner(&self) -> CallOwner {
+        match self.side {
+            Side::Outbound(_) => self.call_owner(),
+            Side::Inbound(_) => CallOwner::default(),
+        }
+    }
+
     /// The trunk and address that select the credentials for challenges to our requests. `None` for an outbound call:
     /// it has the credentials of its trunk from the start, or must not use any.
     pub(super) fn origin(&self) -> Option<Origin> {

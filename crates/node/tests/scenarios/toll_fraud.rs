@@ -10,7 +10,7 @@ use tandem_test_kit::{Phone, SipSocket, response, until};
 
 use crate::cluster::Cluster;
 use crate::direct;
-use crate::hostile::SDP;
+use crate::hostile::{SDP, ended};
 use crate::receiver::Receiver;
 use crate::support::{Node, TANDEM, post, send_request, twirp_write, write_node_config};
 
@@ -242,6 +242,24 @@ fn key_usage_survives_a_kill() {
             .expect("text")
             .contains("tandem_new_destinations_total{key=\"devkey\"} 1\n")
     );
+}
+
+#[test]
+fn fallback_of_an_outbound_call_has_the_limits_of_its_key() {
+    let (data, carrier) = (tempfile::tempdir().expect("a folder"), Carrier::new());
+    let limits = "[api.key_limits.devkey]\nallowed_destinations = [\"US\"]\n";
+    let node = Node::serve(&write_node_config(data.path(), "", limits));
+    let trunk = carrier.trunk(node.http, &Value::Null);
+    let mut call = request(&trunk, ORDINARY);
+    call["participant_attributes"] = json!({
+        "tandem.wait.timeout": "1s", "tandem.wait.fallback": "number:+4930123456", "tandem.wait.trunk": trunk,
+    });
+
+    node.sip_api("CreateSIPParticipant", &call);
+    carrier.accept();
+
+    let refused = ended(&node, 1);
+    assert_eq!(refused["reason"], "destination-not-allowed", "{refused}");
 }
 
 #[test]

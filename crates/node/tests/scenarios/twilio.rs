@@ -150,6 +150,24 @@ fn limits_of_the_key_bind_calls_and_dials() {
 }
 
 #[test]
+fn dial_keeps_the_destinations_of_the_inbound_trunk() {
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::serve(&write_node_config(data.path(), "", ""));
+    let carrier = Carrier::new();
+    create_trunk(&node, &carrier);
+    let trunk = json!({"numbers": [OWN], "limits": {"allowed_destinations": ["US"]}});
+    node.sip_api("CreateSIPInboundTrunk", &json!({ "trunk": trunk }));
+    node.sip_api("CreateSIPDispatchRule", &direct("meeting", ""));
+    Phone::new(node.sip, "anna", OWN, Codec::Pcmu, 440.0).call();
+
+    let twiml = "<Response><Dial>+4930123456</Dial><Dial>+14155550122</Dial></Response>";
+    Client::of(node.http).update(&live_call(node.http), "Twiml", twiml);
+
+    let invite = carrier.refuse("486 Busy", "");
+    assert!(invite.starts_with("INVITE sip:+14155550122@"), "{invite}");
+}
+
+#[test]
 fn guessed_secrets_lead_to_a_lockout() {
     let data = tempfile::tempdir().expect("a folder");
     let node = Node::serve(&write_node_config(

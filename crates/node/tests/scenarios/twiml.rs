@@ -9,12 +9,13 @@ use axum::http::{StatusCode, Uri};
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::{Message, Method};
-use tandem_test_kit::{Phone, TIMEOUT};
+use tandem_test_kit::{Phone, TIMEOUT, talk_until};
 use tokio::runtime::Runtime;
 
 use crate::hostile::{SDP, ScriptedAgent, ended, notices};
 use crate::support::{Node, token_for_room};
 
+const RINGBACK_HERTZ: f32 = 425.0;
 /// The requests that a test may leave unread.
 const MAX_REQUESTS: usize = 256;
 
@@ -76,7 +77,10 @@ pub(crate) fn rule(number: &str, attributes: &Value) -> Value {
 /// Calls a method of the room service for the node's only room.
 fn in_only_room(node: &Node, method: &str, mut request: Value) -> Value {
     request["room"] = node.rooms()[0]["name"].clone();
-    let token = format!("Bearer {}", token_for_room(request["room"].as_str().expect("a name")));
+    let token = format!(
+        "Bearer {}",
+        token_for_room(request["room"].as_str().expect("a name"))
+    );
     let path = format!("/twirp/livekit.RoomService/{method}");
     let (status, response) = node.post_as(&token, &path, &request);
     assert_eq!(status, 200, "{response}");
@@ -107,7 +111,7 @@ fn ringing_calls_end_with_status_and_reason() {
         ("/broken", 480, "twiml-invalid", &["twiml-invalid"]),
         ("/huge", 480, "voice-url-failed", &["voice-url-failed"]),
         ("/missing", 480, "voice-url-failed", &["voice-url-failed"]),
-        ("/nobody", 480, "bot-finished", &["dial-failed"]),
+        ("/nobody", 480, "dial-failed", &["dial-failed"]),
     ];
 
     for (count, (path, status, reason, expected)) in cases.into_iter().enumerate() {
@@ -269,4 +273,18 @@ fn caller_ends_with_its_last_callee() {
     let bye = call.caller.expect("BYE", is_bye);
     let text = String::from_utf8_lossy(bye.bytes());
     assert!(text.contains("other-party-hangup"), "{text}");
+}
+
+#[test]
+fn answered_caller_hears_ringback_during_a_dial() {
+    let verbs = "<Dial>+4930222</Dial><Dial>+4930333</Dial>";
+    let mut call = Dialling::start(&[("/voice", verbs)]);
+    call.respond(200);
+    call.caller.answered(1);
+
+    call.hang_up_callee();
+
+    talk_until("the ringback", &mut [&mut call.caller], |phones| {
+        phones[0].power(RINGBACK_HERTZ) > 1e6
+    });
 }

@@ -33,7 +33,7 @@ pub enum Action {
     StopStream(StreamId),
     /// Call a second party, then call [`Script::handle_dial_end`](super::Script::handle_dial_end).
     Dial(Dial),
-    /// End the call to the second party.
+    /// End the call to the second party, if it is still there. Follows every [`Self::Dial`].
     CancelDial,
     /// Answer the call, if it still rings.
     Answer,

@@ -18,7 +18,8 @@ use crate::{Dial, Target, Verb};
 const MAX_FETCHES: u8 = 10;
 /// A stream or a dialled call that lasts this long counts as a conversation.
 const MIN_CONVERSATION: Duration = Duration::from_secs(5);
-/// The longest pause between the end of a bot and the end of its call. Pipecat's runner writes one of 40 s there.
+/// The longest pause after a failed party, or between the end of a bot and that of its call. Pipecat's runner writes
+/// one of 40 s there.
 const MAX_LAST_PAUSE: Duration = Duration::from_secs(3);
 /// The status of a ringing call whose script has ended without answering it.
 const UNANSWERED_STATUS: u16 = 480;
@@ -36,6 +37,8 @@ pub struct Script {
     /// Documents since the last conversation.
     fetches: u8,
     is_active: bool,
+    /// Why the last party of the caller has failed, until the next one is connected.
+    failure: Option<ReasonCode>,
     /// Whether the next streams are those that a former gateway has had.
     is_resuming: bool,
 }
@@ -115,6 +118,7 @@ impl Script {
                 self.interrupt();
                 self.is_resuming = false;
                 self.fetches = 0;
+                self.failure = None;
                 self.load(verbs);
             }
             ScriptChange::AddStream(stream) => self.streams.add_side(stream, false)?,
@@ -160,12 +164,18 @@ impl Script {
 
     /// A stream has ended by itself.
     pub fn handle_stream_end(&mut self, id: StreamId, end: StreamEnd, now: Instant) {
+        let was_last_talker = self.streams.talkers() == [id];
         if !self.streams.stop(id, &mut self.actions) {
             return;
         }
         if !self.is_connected_to(id) {
-            if let StreamEnd::Failed(reason) = end {
-                self.actions.push_back(Action::Notice(reason));
+            match (end, &mut self.step) {
+                (StreamEnd::Failed(reason), Step::PausingUntil(until)) if was_last_talker => {
+                    *until = now;
+                    self.note_failure(reason);
+                }
+                (StreamEnd::Failed(reason), _) => self.actions.push_back(Action::Notice(reason)),
+                (StreamEnd::Finished | StreamEnd::Removed, _) => {}
             }
             return;
         }
@@ -177,7 +187,7 @@ impl Script {
             // The remover has plans for the caller, such as another agent.
             StreamEnd::Removed => return self.verbs.clear(),
             StreamEnd::Failed(reason) if !has_successor => return self.fail(reason),
-            StreamEnd::Failed(reason) => self.actions.push_back(Action::Notice(reason)),
+            StreamEnd::Failed(reason) => self.note_failure(reason),
             StreamEnd::Finished => self.note_conversation(since, now),
         }
         if !has_successor {
@@ -192,6 +202,7 @@ impl Script {
     pub fn handle_dial_answer(&mut self, now: Instant) {
         if let Step::Dialling { answered_at, .. } = &mut self.step {
             answered_at.get_or_insert(now);
+            self.failure = None;
         }
     }
 
@@ -203,12 +214,12 @@ impl Script {
         let action = dial.action.take();
         let answered_at = *answered_at;
         self.step = Step::None;
+        self.actions.push_back(Action::CancelDial);
         if let Some(since) = answered_at {
             self.note_conversation(since, now);
         }
         if outcome != DialOutcome::Completed {
-            self.actions
-                .push_back(Action::Notice(ReasonCode::DialFailed));
+            self.note_failure(ReasonCode::DialFailed);
         }
         if let Some(target) = action {
             self.fetch(target, Some(outcome));
@@ -248,6 +259,7 @@ impl Script {
         self.is_resuming &= matches!(verb, Verb::Start(_));
         match verb {
             Verb::Connect { stream, action } => {
+                self.failure = None;
                 self.step = Step::Connected {
                     stream: self.streams.add_connected(stream, is_continued),
                     action,
@@ -269,9 +281,12 @@ impl Script {
                     answered_at: None,
                 };
             }
+            Verb::Pause(length) if self.failure.is_some() => {
+                self.step = Step::PausingUntil(now + length.min(MAX_LAST_PAUSE));
+            }
             Verb::Pause(length) => self.step = Step::PausingUntil(now + length),
             Verb::Reject(status) => self.end(status, ReasonCode::TwimlRejected),
-            Verb::Hangup => self.end(UNANSWERED_STATUS, ReasonCode::BotFinished),
+            Verb::Hangup => self.hang_up(),
             Verb::Redirect(target) => self.fetch(target, None),
             Verb::Unsupported => self
                 .actions
@@ -305,6 +320,20 @@ impl Script {
             }
             Step::Dialling { .. } => self.actions.push_back(Action::CancelDial),
         }
+    }
+
+    /// Ends the call, or leaves it to its fallback if no party has followed a failed one.
+    fn hang_up(&mut self) {
+        let Some(reason) = self.failure.take() else {
+            return self.end(UNANSWERED_STATUS, ReasonCode::BotFinished);
+        };
+        self.verbs.clear();
+        self.actions.push_back(Action::Fail(reason));
+    }
+
+    fn note_failure(&mut self, reason: ReasonCode) {
+        self.failure = Some(reason);
+        self.actions.push_back(Action::Notice(reason));
     }
 
     fn fail(&mut self, reason: ReasonCode) {

@@ -90,6 +90,40 @@ fn failed_bot_leads_to_the_next_party_or_the_fallback() {
 }
 
 #[test]
+fn failed_bot_without_a_real_successor_leads_to_the_fallback_soon() {
+    let mut call = Call::new(&[CONNECT, r#"<Pause length="600"/>"#, REDIRECT]);
+    call.end_stream(StreamEnd::Failed(ReasonCode::StreamLost));
+
+    call.now += MAX_LAST_PAUSE;
+    assert_eq!(call.actions(), "fetch:");
+    call.script.handle_document(Ok(Vec::new()));
+    assert_eq!(call.actions(), "fail:stream-lost");
+}
+
+#[test]
+fn failed_talker_ends_the_pause_beside_it() {
+    let talker = r#"<Start><Stream url="ws://bot.test" bidirectional="true"/></Start>"#;
+    let mut call = Call::new(&[talker, r#"<Pause length="600"/>"#]);
+
+    assert_eq!(
+        call.end_stream(StreamEnd::Failed(ReasonCode::StreamLost)),
+        "stop notice:stream-lost fail:stream-lost"
+    );
+}
+
+#[test]
+fn bot_after_a_failed_dial_ends_the_call_as_usual() {
+    let mut call = Call::new(&[DIAL, CONNECT]);
+    call.actions();
+    call.script.handle_dial_end(DialOutcome::Busy, call.now);
+
+    assert_eq!(
+        call.end_stream(StreamEnd::Finished),
+        "stop end:480:bot-finished"
+    );
+}
+
+#[test]
 fn removed_bot_leaves_the_call_in_its_room() {
     assert_eq!(
         Call::new(&[CONNECT, DIAL]).end_stream(StreamEnd::Removed),
@@ -129,7 +163,7 @@ fn action_of_a_dial_gets_its_outcome() {
     assert_eq!(call.actions(), "dial");
 
     call.script.handle_dial_end(DialOutcome::Busy, call.now);
-    assert_eq!(call.actions(), "notice:dial-failed fetch:busy");
+    assert_eq!(call.actions(), "cancel-dial notice:dial-failed fetch:busy");
     call.script.handle_document(Ok(verbs("<Reject/>")));
     assert_eq!(call.actions(), "end:603:twiml-rejected");
 }

@@ -42,7 +42,7 @@ pub(crate) fn join(
 }
 
 /// Takes an ended call out of its bridge. `is_referring` if a REFER of its peer has no outcome yet.
-pub(in crate::call) fn leave(
+pub(super) fn leave(
     participant: &mut RoomParticipant,
     facts: &mut Facts,
     is_referring: bool,

@@ -8,8 +8,8 @@ use tandem_coordination::outbound::{Dial, OutboundRequest, OwnAddresses, RingSte
 use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::BuiltInRule;
 use tandem_model::{
-    Account, BRIDGE_ATTRIBUTE, Dialtone, Fallback, OutboundTrunkSpec, PhoneNumber, RingPolicy,
-    RingStrategy, RoomName, TrunkId, international, international_prefix,
+    Account, BRIDGE_ATTRIBUTE, Fallback, OutboundTrunkSpec, PhoneNumber, RingPolicy, RingStrategy,
+    RoomName, TrunkId, international, international_prefix,
 };
 use tandem_provisioning::Catalog;
 use tandem_twiml as twiml;
@@ -104,7 +104,7 @@ impl Callees<'_> {
         steps
     }
 
-    /// The callee of a `<Dial>`. `None` if the account is unknown, or if there is no trunk that `owner` may use.
+    /// The callee of a `<Dial>`. `None` if the account is unknown, or if there is no trunk.
     pub(super) fn dialled(
         mut self,
         dial: &twiml::Dial,
@@ -114,34 +114,9 @@ impl Callees<'_> {
         let mut request = match &dial.callee {
             twiml::Callee::Account(name) => self.named(name)?,
             twiml::Callee::Number(number) => {
-                self.dialled_number(number, dial.caller_id.as_ref(), owner)?
+                self.dialled_number(number, dial.caller_id.as_ref())?
             }
         };
-        // If the caller has been answered, its own network plays no ringback.
-        request.participant.dialtone = Some(Dialtone::Etsi);
-        Some(request)
-    }
-
-    fn dialled_number(
-        &self,
-        number: &PhoneNumber,
-        caller_id: Option<&PhoneNumber>,
-        owner: CallOwner,
-    ) -> Option<OutboundRequest> {
-        let own = PhoneNumber::new(match self.call.side {
-            Side::Inbound(_) => &self.call.facts.called,
-            Side::Outbound(_) => &self.call.facts.caller,
-        });
-        let trunk = self.dial_trunk(&own)?;
-        if !owner.trunks.is_empty() && !owner.trunks.iter().any(|id| id == trunk.as_str()) {
-            return None;
-        }
-        let mut request = self.number(number, &trunk)?;
-        // An application may show only numbers that the operator has given the trunk.
-        let mut wanted = caller_id.into_iter().chain([&own]);
-        if let Some(shown) = wanted.find(|number| request.dial.trunk.numbers.contains(number)) {
-            request.dial.from_number = shown.clone();
-        }
         request.owner = CallOwner {
             account: request.owner.account.or(owner.account),
             ..owner
@@ -149,25 +124,48 @@ impl Callees<'_> {
         Some(request)
     }
 
+    fn dialled_number(
+        &self,
+        number: &PhoneNumber,
+        caller_id: Option<&PhoneNumber>,
+    ) -> Option<OutboundRequest> {
+        let own = PhoneNumber::new(match self.call.side {
+            Side::Inbound(_) => &self.call.facts.called,
+            Side::Outbound(_) => &self.call.facts.caller,
+        });
+        let mut request = self.number(number, &self.dial_trunk(&own)?)?;
+        // An application may show only numbers that the operator has given the trunk.
+        let mut wanted = caller_id.into_iter().chain([&own]);
+        if let Some(shown) = wanted.find(|number| request.dial.trunk.numbers.contains(number)) {
+            request.dial.from_number = shown.clone();
+        }
+        Some(request)
+    }
+
     /// The trunk of `tandem.voice.trunk`, of the call itself, of its transfers, or of its own number.
     fn dial_trunk(&self, own: &PhoneNumber) -> Option<TrunkId> {
+        if let Some(trunk) = self.call.voice_policy().and_then(|policy| policy.trunk) {
+            return Some(trunk);
+        }
         let of_call = match self.call.side {
-            Side::Inbound(_) => None,
+            Side::Inbound(inbound) => match inbound.rule.spec.attributes.routing_policy() {
+                // The server of a callback may have chosen the TwiML, and gets no trunk that its rule does not name.
+                Some(policy) if policy.url.is_some() => return policy.trunk.clone(),
+                Some(_) | None => None,
+            },
             Side::Outbound(outbound) => outbound.request().dial.trunk_id.clone(),
         };
-        let of_policy = self.call.voice_policy().and_then(|policy| policy.trunk);
-        of_policy
-            .or(of_call)
-            .or_else(|| self.call.options()?.refer_trunk.clone())
-            .or_else(|| {
-                Some(
-                    self.catalog
-                        .outbound_trunks_of_number(own)
-                        .next()?
-                        .id
-                        .clone(),
-                )
-            })
+        let of_transfers = || self.call.options()?.refer_trunk.clone();
+        let of_number = || {
+            Some(
+                self.catalog
+                    .outbound_trunks_of_number(own)
+                    .next()?
+                    .id
+                    .clone(),
+            )
+        };
+        of_call.or_else(of_transfers).or_else(of_number)
     }
 
     /// The call to the account with this id, user or number.

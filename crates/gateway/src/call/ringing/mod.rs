@@ -6,6 +6,7 @@
 
 pub(super) mod bridge;
 mod callees;
+pub(super) mod dial;
 pub(crate) mod revocation;
 pub(super) mod transfer;
 
@@ -16,10 +17,8 @@ use tandem_coordination::outbound::{
     Branch, PlaceError, PlacedCall, RingHandle, RingStep, RingSteps, Settlement, TransferError,
     Transferred,
 };
-use tandem_coordination::usage::CallOwner;
 use tandem_model::{Fallback, ParticipantSid, ReasonCode, RoomName};
 use tandem_rtp_io::Music;
-use tandem_twiml::Dial;
 use tokio::sync::oneshot;
 
 use self::callees::Callees;
@@ -27,7 +26,6 @@ use super::media::CallMedia;
 use super::node::LocalNode;
 use super::options::CallProfile;
 use super::room::move_room;
-use super::script::dial;
 use super::table::CallTable;
 use super::{CallContext, LiveCall};
 use crate::command::RingCommand;
@@ -79,7 +77,7 @@ impl Ringing {
     }
 
     /// Stops the callee of a `<Dial>`, if it still rings.
-    pub(super) fn stop_dial(&mut self, slot: Slot) {
+    fn stop_dial(&mut self, slot: Slot) {
         let ring = self.callers.get(slot);
         if ring.is_some_and(|ring| matches!(ring.purpose, Purpose::Dial)) {
             self.callers.remove(slot);
@@ -219,36 +217,18 @@ pub(super) fn ring_wait_fallback(
         &mut call.facts,
         cx.services,
     );
-    let Some(request) =
+    let Some(mut request) =
         Callees::of(call.profile(), cx.node()).and_then(|callees| callees.named(account))
     else {
         return false;
     };
+    request.owner = call.profile().fallback_owner();
     cx.ringing.start(
         call.profile(),
         vec![RingStep::All(vec![request])],
         Purpose::WaitFallback,
         cx.node(),
     );
-    true
-}
-
-/// Rings the callee of a `<Dial>`, within the limits of `owner`. Returns `false` if it cannot be called.
-pub(super) fn ring_dialled(
-    call: &LiveCall,
-    dial: &Dial,
-    owner: CallOwner,
-    cx: &mut CallContext<'_>,
-) -> bool {
-    let request = Callees::of(call.profile(), cx.node())
-        .filter(|_| !cx.ringing.is_looping(call.profile(), cx.calls))
-        .and_then(|callees| callees.dialled(dial, owner));
-    let Some(request) = request else {
-        return false;
-    };
-    let steps = vec![RingStep::All(vec![request])];
-    cx.ringing
-        .start(call.profile(), steps, Purpose::Dial, cx.node());
     true
 }
 
@@ -344,7 +324,7 @@ fn handle_outcome(
         }
         (Purpose::WaitFallback, Err(error)) if error.reason() == ReasonCode::Cancelled => {}
         (Purpose::WaitFallback, Err(_)) => cx.services.notice(&call.id, ReasonCode::FallbackFailed),
-        (Purpose::Dial, result) => dial::handle_outcome(call, result, cx),
+        (Purpose::Dial, result) => dial::handle_outcome(call, &result, cx),
         (Purpose::Transfer(transfer), result) => transfer::finish(call, *transfer, result, cx),
     }
 }

@@ -15,10 +15,7 @@ pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext
     let input = match event {
         RoomEvent::Heard => Input::Heard,
         RoomEvent::Unattended => Input::Unattended,
-        RoomEvent::BridgeEnded => match dial::handle_bridge_end(call, cx) {
-            Some(input) => input,
-            None => return,
-        },
+        RoomEvent::BridgeEnded => return dial::handle_bridge_end(call, cx),
         RoomEvent::Recorded => return announce_recording(call, cx),
         RoomEvent::Fault(reason) => return cx.services.notice(&call.id, reason),
         RoomEvent::Entered { heard } => {

@@ -1,76 +1,44 @@
-//! Calls the second party of a `<Dial>`. It rings like the callee of a rule, in a bridge that its caller outlasts.
+//! Tells a script what has become of the callee of its `<Dial>`.
 
 use tandem_call::Input;
-use tandem_coordination::outbound::{Branch, PlaceError};
-use tandem_model::{OUTLASTS_BRIDGE_ATTRIBUTE, ReasonCode};
-use tandem_twiml::{Dial, DialOutcome};
+use tandem_model::ReasonCode;
+use tandem_twiml::DialOutcome;
 
-use crate::call::ringing::{self, bridge};
 use crate::call::{CallContext, LiveCall};
 
-/// Lets the callee ring. [`handle_outcome`] follows.
-pub(super) fn begin(call: &mut LiveCall, dial: &Dial, cx: &mut CallContext<'_>) -> Option<Input> {
-    // Each callee has a bridge of its own, so that the late end of a former one does not concern this one.
-    let id = format!("{}_{:08x}", call.id, rand::random::<u32>());
-    call.participant
-        .set_attributes(&[(OUTLASTS_BRIDGE_ATTRIBUTE, "true")], cx.services);
-    bridge::join(&id, &mut call.participant, &mut call.facts, cx.services);
-    let owner = call.script.owner(call.profile());
-    if ringing::ring_dialled(call, dial, owner, cx) {
-        return Some(Input::Dialling(true));
-    }
-    tracing::debug!(call = %call.id, "a Dial has no such account, or no trunk that it may use");
-    Some(finish(call, DialOutcome::Failed, cx))
+/// The callee has answered.
+pub(in crate::call) fn handle_answer(call: &mut LiveCall, cx: &CallContext<'_>) {
+    call.script.running().script.handle_dial_answer(cx.now);
 }
 
-/// The callee has answered, or cannot be reached.
-pub(in crate::call) fn handle_outcome(
+/// The callee cannot be reached.
+pub(in crate::call) fn handle_failure(
     call: &mut LiveCall,
-    result: Result<Branch, PlaceError>,
-    cx: &mut CallContext<'_>,
+    reason: ReasonCode,
+    cx: &CallContext<'_>,
 ) {
-    let input = match result {
-        Ok(_) => {
-            call.script.running().script.handle_dial_answer(cx.now);
-            Input::Dialling(false)
-        }
-        Err(error) => finish(call, outcome_of(error.reason()), cx),
-    };
-    call.feed(input, cx);
+    finish(call, outcome_of(reason), cx);
 }
 
-/// The other party of the call's bridge has left. Returns the resulting input.
-pub(in crate::call) fn handle_bridge_end(
-    call: &mut LiveCall,
-    cx: &mut CallContext<'_>,
-) -> Option<Input> {
+/// The other party of the call's bridge has left.
+pub(in crate::call) fn handle_bridge_end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     // A callee that has not answered leaves the bridge, too. The outcome of its ring tells why.
     if call.facts.bridge.is_none() || cx.ringing.involves(call.slot) {
-        return None;
+        return;
     }
     if call.script.running().script.is_dialling() {
-        return Some(finish(call, DialOutcome::Completed, cx));
+        finish(call, DialOutcome::Completed, cx);
+        call.drive(cx);
+    } else {
+        // The call has been taken over or transferred since its Dial.
+        call.feed(Input::HangupRequested(ReasonCode::OtherPartyHangup), cx);
     }
-    // The call has been taken over or transferred since its Dial.
-    Some(Input::HangupRequested(ReasonCode::OtherPartyHangup))
 }
 
-/// Ends the callee's call: the ring if it is pending, and else through the room.
-pub(super) fn leave(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Input {
-    cx.ringing.stop_dial(call.slot);
-    bridge::leave(&mut call.participant, &mut call.facts, false, cx.services);
-    call.participant
-        .set_attributes(&[(OUTLASTS_BRIDGE_ATTRIBUTE, "")], cx.services);
-    Input::Dialling(false)
-}
-
-fn finish(call: &mut LiveCall, outcome: DialOutcome, cx: &mut CallContext<'_>) -> Input {
+fn finish(call: &mut LiveCall, outcome: DialOutcome, cx: &CallContext<'_>) {
     tracing::debug!(call = %call.id, ?outcome, "a Dial is over");
-    call.script
-        .running()
-        .script
-        .handle_dial_end(outcome, cx.now);
-    leave(call, cx)
+    let script = &mut call.script.running().script;
+    script.handle_dial_end(outcome, cx.now);
 }
 
 #[expect(

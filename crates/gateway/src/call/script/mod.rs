@@ -1,6 +1,6 @@
 //! Runs the script of a call: its media streams, its TwiML, and the calls of `<Dial>`.
 //!
-//! [`Script`] decides. Its actions are carried out here, after the outputs of the call's state machine.
+//! [`Script`] decides. `drive.rs` carries out its actions, after the outputs of the call's state machine.
 
 pub(super) mod dial;
 mod fields;
@@ -9,11 +9,12 @@ mod webhook;
 
 use std::time::Instant;
 
-use tandem_call::Input;
 use tandem_coordination::usage::CallOwner;
-use tandem_model::{ReasonCode, StreamSpec, VoicePolicy};
+use tandem_model::{AllowedDestinations, CallId, ReasonCode, StreamSpec, VoicePolicy};
 use tandem_telemetry::instruments;
-use tandem_twiml::{Action, Script, ScriptChange, ScriptError, StreamEnd, StreamId, Target, Verb};
+use tandem_twiml::{
+    Action, DialOutcome, Script, ScriptChange, ScriptError, StreamEnd, StreamId, Target, Verb,
+};
 
 use self::streams::CallStreams;
 use self::webhook::VoiceWebhook;
@@ -22,6 +23,7 @@ use super::options::CallProfile;
 use super::{CallContext, LiveCall, Side};
 use crate::command::ScriptEvent;
 use crate::saved_call::SavedScript;
+use crate::services::Services;
 
 /// The script of one call. Most calls have none.
 #[derive(Default)]
@@ -95,6 +97,14 @@ impl CallScript {
         streams.cloned().collect()
     }
 
+    pub(super) fn cancel_fetch(&mut self) {
+        self.running().webhook.cancel();
+    }
+
+    pub(super) fn stop_stream(&mut self, id: StreamId, call: &CallId, services: &Services) {
+        self.running().streams.stop(id, call, services);
+    }
+
     pub(super) fn poll_timeout(&self) -> Option<Instant> {
         self.running.as_ref()?.script.poll_timeout()
     }
@@ -136,12 +146,18 @@ impl CallScript {
         })
     }
 
-    fn owner(&self, call: CallProfile<'_>) -> CallOwner {
-        let of_change = self
-            .running
-            .as_ref()
-            .and_then(|running| running.owner.clone());
-        of_change.unwrap_or_else(|| call.call_owner())
+    /// The API client whose key signs the requests of the script, and whose limits apply to `<Dial>`.
+    pub(super) fn owner(&self, call: CallProfile<'_>) -> CallOwner {
+        let of_call = call.call_owner();
+        let running = self.running.as_ref();
+        let Some(mut of_change) = running.and_then(|running| running.owner.clone()) else {
+            return of_call;
+        };
+        // New verbs do not free a call from the destinations of its inbound trunk, or of the token that has placed it.
+        if of_call.narrowed != AllowedDestinations::default() {
+            of_change.narrowed = of_call.narrowed;
+        }
+        of_change
     }
 }
 
@@ -172,44 +188,20 @@ pub(super) fn poll_action(call: &mut LiveCall, now: Instant) -> Option<Action> {
     call.script.running.as_mut()?.script.poll_action(now)
 }
 
-/// Carries out one action. Returns the resulting input for the call's state machine.
-pub(super) fn carry_out(
+/// Asks the application for TwiML. [`ScriptEvent::Document`] follows.
+pub(super) fn fetch(
     call: &mut LiveCall,
-    action: Action,
-    cx: &mut CallContext<'_>,
-) -> Option<Input> {
-    let node = cx.node();
-    match action {
-        Action::Fetch { target, dialled } => {
-            tracing::debug!(call = %call.id, url = ?target.url, "a script asks for TwiML");
-            lend(call, |script, call| {
-                let key = script.owner(call).key;
-                let fields = fields::of_webhook(call, &key, dialled, node.services);
-                script
-                    .running()
-                    .webhook
-                    .send(target, &fields, &key, call, node);
-            });
-        }
-        Action::CancelFetch => call.script.running().webhook.cancel(),
-        Action::StartStream {
-            id,
-            stream,
-            is_continued,
-        } => start_stream(call, id, *stream, is_continued, node),
-        Action::StopStream(id) => call
-            .script
-            .running()
-            .streams
-            .stop(id, &call.id, node.services),
-        Action::Dial(settings) => return dial::begin(call, &settings, cx),
-        Action::CancelDial => return Some(dial::leave(call, cx)),
-        Action::Answer => return Some(Input::AnswerRequested),
-        Action::Notice(reason) => note(call, reason, node),
-        Action::Fail(reason) => return Some(Input::BotFailed(reason)),
-        Action::End { status, reason } => return Some(Input::End { status, reason }),
-    }
-    None
+    target: Target,
+    dialled: Option<DialOutcome>,
+    node: LocalNode<'_>,
+) {
+    tracing::debug!(call = %call.id, url = ?target.url, "a script asks for TwiML");
+    lend(call, |script, call| {
+        let key = script.owner(call).key;
+        let fields = fields::of_webhook(call, &key, dialled, node.services);
+        let webhook = &mut script.running().webhook;
+        webhook.send(target, &fields, &key, call, node);
+    });
 }
 
 /// Passes the result of a request, or an event of a stream, to the script.
@@ -264,7 +256,7 @@ pub(super) fn end(call: &mut LiveCall, node: LocalNode<'_>) {
     }
 }
 
-fn start_stream(
+pub(super) fn start_stream(
     call: &mut LiveCall,
     id: StreamId,
     stream: StreamSpec,
@@ -293,7 +285,7 @@ fn start_stream(
     }
 }
 
-fn note(call: &LiveCall, reason: ReasonCode, node: LocalNode<'_>) {
+pub(super) fn note(call: &LiveCall, reason: ReasonCode, node: LocalNode<'_>) {
     instruments::script_fault(reason.code());
     node.services.notice(&call.id, reason);
 }

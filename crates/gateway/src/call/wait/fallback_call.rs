@@ -147,6 +147,7 @@ fn request(
             .then(|| node.services.plane.vault().pseudonym_key()),
         catalog.revision(),
     );
+    request.owner = call.fallback_owner();
     request.owner.account = call.facts.account_id().cloned();
     request.limits.max_forwards = call.facts.hops_left;
     // Several callers may wait in one room, and equal identities would replace each other.

@@ -1,0 +1,71 @@
+//! Calls the second party of a `<Dial>`. It rings like the callee of a rule, in a bridge that its caller outlasts.
+
+use tandem_call::Input;
+use tandem_coordination::outbound::{Branch, PlaceError, RingStep};
+use tandem_model::{Dialtone, OUTLASTS_BRIDGE_ATTRIBUTE, ReasonCode};
+use tandem_rtp_io::Toward;
+use tandem_twiml::Dial;
+
+use super::callees::Callees;
+use super::{Purpose, bridge};
+use crate::call::media::ringback;
+use crate::call::{CallContext, LiveCall, script};
+
+/// Lets the callee ring. Returns the resulting input.
+pub(in crate::call) fn begin(
+    call: &mut LiveCall,
+    dial: &Dial,
+    cx: &mut CallContext<'_>,
+) -> Option<Input> {
+    // Each callee has a bridge of its own, so that the late end of a former one does not concern this one.
+    let id = format!("{}_{:08x}", call.id, rand::random::<u32>());
+    call.participant
+        .set_attributes(&[(OUTLASTS_BRIDGE_ATTRIBUTE, "true")], cx.services);
+    bridge::join(&id, &mut call.participant, &mut call.facts, cx.services);
+    let owner = call.script.owner(call.profile());
+    let request = Callees::of(call.profile(), cx.node())
+        .filter(|_| !cx.ringing.is_looping(call.profile(), cx.calls))
+        .and_then(|callees| callees.dialled(dial, owner));
+    let Some(request) = request else {
+        tracing::debug!(call = %call.id, "a Dial has no such account, or no trunk");
+        script::dial::handle_failure(call, ReasonCode::DialFailed, cx);
+        return None;
+    };
+    let steps = vec![RingStep::All(vec![request])];
+    cx.ringing
+        .start(call.profile(), steps, Purpose::Dial, cx.node());
+    // Before the answer, the caller's own network plays the ringback.
+    set_ringback(call, call.is_answered(), cx);
+    Some(Input::Dialling(true))
+}
+
+/// Ends the callee's call: the ring if it is pending, and else through the room. Returns the resulting input.
+pub(in crate::call) fn leave(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Input {
+    cx.ringing.stop_dial(call.slot);
+    set_ringback(call, false, cx);
+    bridge::leave(&mut call.participant, &mut call.facts, false, cx.services);
+    call.participant
+        .set_attributes(&[(OUTLASTS_BRIDGE_ATTRIBUTE, "")], cx.services);
+    Input::Dialling(false)
+}
+
+/// The callee has answered, or cannot be reached.
+pub(super) fn handle_outcome(
+    call: &mut LiveCall,
+    result: &Result<Branch, PlaceError>,
+    cx: &mut CallContext<'_>,
+) {
+    set_ringback(call, false, cx);
+    match result {
+        Ok(_) => script::dial::handle_answer(call, cx),
+        Err(error) => script::dial::handle_failure(call, error.reason(), cx),
+    }
+    call.feed(Input::Dialling(false), cx);
+}
+
+fn set_ringback(call: &LiveCall, rings: bool, cx: &CallContext<'_>) {
+    let signal = rings.then(|| ringback(Dialtone::Etsi));
+    call.media.with_leg(cx.services, |media, leg| {
+        media.signal(leg, Toward::Peer, signal);
+    });
+}
