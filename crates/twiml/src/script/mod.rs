@@ -18,8 +18,7 @@ use crate::{Dial, Target, Verb};
 const MAX_FETCHES: u8 = 10;
 /// A stream or a dialled call that lasts this long counts as a conversation.
 const MIN_CONVERSATION: Duration = Duration::from_secs(5);
-/// The longest pause after a failed party, or between the end of a bot and that of its call. Pipecat's runner writes
-/// one of 40 s there.
+/// The longest pause after a failed party, or between the end of a bot and that of its call.
 const MAX_LAST_PAUSE: Duration = Duration::from_secs(3);
 /// The status of a ringing call whose script has ended without answering it.
 const UNANSWERED_STATUS: u16 = 480;
