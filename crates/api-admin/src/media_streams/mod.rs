@@ -15,6 +15,7 @@ use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::forward::other_nodes::is_unknown_call;
 use tandem_api_base::messages::from_wire::room_name;
+use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::rooms::check_own_rooms;
 use tandem_api_base::{ApiError, Code, Handles, Outcome};
 use tandem_model::{IdSuffix, RoomName};
@@ -71,9 +72,18 @@ impl MediaStreamService {
         context: &Context,
         request: ListStreamsRequest,
     ) -> Outcome<ListStreamsResponse> {
-        let room = self.admit(context, &request.room)?;
+        let as_reader = context.caller.check(Grant::SipRead);
+        as_reader.or_else(|_| context.caller.check(Grant::RoomAdmin(&request.room)))?;
+        let size = PageSize::WHOLE.of(request.limit);
+        let paging = Paging::read(context, size, &request.page_token)?;
+        let room = self.own_room(&request.room)?;
         let streams = self.streams_of(context, &room).await?;
-        Ok(ListStreamsResponse { streams }.into())
+        let page = paging.take(with_keys(&streams).filter(|(key, _)| paging.is_ahead(key)));
+        let response = ListStreamsResponse {
+            streams: page.items,
+            next_page_token: page.next_token,
+        };
+        Ok(response.into())
     }
 
     pub(crate) async fn remove_stream(
@@ -96,6 +106,10 @@ impl MediaStreamService {
 
     fn admit(&self, context: &Context, room: &str) -> Result<RoomName, ApiError> {
         context.caller.check(Grant::RoomAdmin(room))?;
+        self.own_room(room)
+    }
+
+    fn own_room(&self, room: &str) -> Result<RoomName, ApiError> {
         check_own_rooms(&self.rooms)?;
         room_name("room", room)
     }
@@ -108,8 +122,11 @@ impl MediaStreamService {
     ) -> Result<Vec<MediaStream>, ApiError> {
         let mut streams = self.of_calls.list(room).await?;
         streams.extend(self.of_rooms.list(room));
-        let room = room.to_string();
-        let asked = Call::protobuf(context, &ListStreamsRequest { room });
+        let request = ListStreamsRequest {
+            room: room.to_string(),
+            ..ListStreamsRequest::default()
+        };
+        let asked = Call::protobuf(context, &request);
         let method = (ADMIN_SERVICE, "ListStreams");
         for reply in self.forwarder.ask_other_nodes(method, &asked).await {
             streams.extend(reply.read::<ListStreamsResponse>()?.streams);
@@ -158,4 +175,18 @@ impl MediaStreamService {
             here => Ok(here?.into()),
         }
     }
+}
+
+/// Gives sorted streams the keys of their pages. A call may have several streams without a name, so equal ones are numbered.
+fn with_keys(
+    streams: &[MediaStream],
+) -> impl Iterator<Item = ((String, String, usize), MediaStream)> {
+    let groups = streams.chunk_by(|one, next| one.call_id == next.call_id && one.name == next.name);
+    let numbered = groups.flat_map(|group| group.iter().cloned().enumerate());
+    numbered.map(|(number, stream)| {
+        (
+            (stream.call_id.clone(), stream.name.clone(), number),
+            stream,
+        )
+    })
 }

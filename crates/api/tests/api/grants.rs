@@ -17,6 +17,7 @@ enum Needs {
     Call,
     Transfer,
     RoomAdmin,
+    ReadOrRoomAdmin,
     Move,
     RoomCreate,
     RoomList,
@@ -26,7 +27,7 @@ enum Needs {
 }
 
 /// A method without a row fails the test.
-const ROWS: [(Needs, &[&str]); 11] = [
+const ROWS: [(Needs, &[&str]); 12] = [
     (
         Needs::Read,
         &[
@@ -118,10 +119,10 @@ const ROWS: [(Needs, &[&str]); 11] = [
             "DeleteDispatch",
             "ListDispatch",
             "AddStream",
-            "ListStreams",
             "RemoveStream",
         ],
     ),
+    (Needs::ReadOrRoomAdmin, &["ListStreams"]),
     (Needs::Move, &["ForwardParticipant", "MoveParticipant"]),
     (Needs::RoomCreate, &["CreateRoom", "DeleteRoom"]),
     (Needs::RoomList, &["ListRooms"]),
@@ -167,6 +168,14 @@ impl Needs {
             Self::Call => &["call", "call in room", "call in other room"],
             Self::Transfer => &["call in room"],
             Self::RoomAdmin => &["room admin", "mover", "call in room"],
+            Self::ReadOrRoomAdmin => &[
+                "read",
+                "admin",
+                "limited admin",
+                "room admin",
+                "mover",
+                "call in room",
+            ],
             Self::Move => &["mover"],
             Self::RoomCreate => &["room create"],
             Self::RoomList => &["room list"],

@@ -91,7 +91,10 @@ pub(crate) fn run(command: StreamCommand, out: &mut dyn Write) -> Result<(), Fau
     match command {
         StreamCommand::Add(args) => add(args, out),
         StreamCommand::List { room, view } => {
-            let request = ListStreamsRequest { room };
+            let request = ListStreamsRequest {
+                room,
+                ..ListStreamsRequest::default()
+            };
             let list = || {
                 let client = Client::for_room(&view.common.connection, &request.room)?;
                 Ok(client.call(&methods::LIST_STREAMS, &request)?)

@@ -12,14 +12,18 @@ use crate::twilio::live_call;
 const ADD: &str = "/twirp/tandem.admin.v1.Admin/AddStream";
 const LIST: &str = "/twirp/tandem.admin.v1.Admin/ListStreams";
 
+/// Lists the streams in pages of one.
 fn names(cluster: &Cluster, node: usize) -> Vec<Value> {
-    let (_, list) =
-        post(cluster.http(node), LIST, &json!({"room": "meeting"})).expect("a response");
-    let streams = list["streams"].as_array().expect("a list");
-    streams
-        .iter()
-        .map(|stream| stream["name"].clone())
-        .collect()
+    let mut request = json!({"room": "meeting", "limit": 1});
+    let mut names = Vec::new();
+    while request["page_token"] != "" {
+        let (_, page) = post(cluster.http(node), LIST, &request).expect("a response");
+        let streams = page["streams"].as_array().expect("a list");
+        assert!(streams.len() <= 1, "{page}");
+        names.extend(streams.iter().map(|stream| stream["name"].clone()));
+        request["page_token"] = page["next_page_token"].clone();
+    }
+    names
 }
 
 /// Adds a stream through the second node.

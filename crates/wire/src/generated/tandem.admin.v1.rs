@@ -1283,12 +1283,21 @@ pub struct AddStreamRequest {
 pub struct ListStreamsRequest {
     #[prost(string, tag = "1")]
     pub room: ::prost::alloc::string::String,
+    /// The size of a page: at most 10,000, and 0 for no limit.
+    #[prost(uint32, tag = "2")]
+    pub limit: u32,
+    /// `next_page_token` of the previous page.
+    #[prost(string, tag = "3")]
+    pub page_token: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListStreamsResponse {
     /// Ordered by call, and then by name.
     #[prost(message, repeated, tag = "1")]
     pub streams: ::prost::alloc::vec::Vec<MediaStream>,
+    /// Empty on the last page.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RemoveStreamRequest {

@@ -13506,9 +13506,21 @@ impl serde::Serialize for ListStreamsRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListStreamsRequest", len)?;
         if true {
             struct_ser.serialize_field("room", &self.room)?;
+        }
+        if true {
+            struct_ser.serialize_field("limit", &self.limit)?;
+        }
+        if true {
+            struct_ser.serialize_field("page_token", &self.page_token)?;
         }
         struct_ser.end()
     }
@@ -13521,11 +13533,16 @@ impl<'de> serde::Deserialize<'de> for ListStreamsRequest {
     {
         const FIELDS: &[&str] = &[
             "room",
+            "limit",
+            "page_token",
+            "pageToken",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             Room,
+            Limit,
+            PageToken,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -13549,6 +13566,8 @@ impl<'de> serde::Deserialize<'de> for ListStreamsRequest {
                     {
                         match value {
                             "room" => Ok(GeneratedField::Room),
+                            "limit" => Ok(GeneratedField::Limit),
+                            "pageToken" | "page_token" => Ok(GeneratedField::PageToken),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -13569,6 +13588,8 @@ impl<'de> serde::Deserialize<'de> for ListStreamsRequest {
                     V: serde::de::MapAccess<'de>,
             {
                 let mut room__ = None;
+                let mut limit__ = None;
+                let mut page_token__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Room => {
@@ -13577,6 +13598,20 @@ impl<'de> serde::Deserialize<'de> for ListStreamsRequest {
                             }
                             room__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Limit => {
+                            if limit__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("limit"));
+                            }
+                            limit__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::PageToken => {
+                            if page_token__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("pageToken"));
+                            }
+                            page_token__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -13584,6 +13619,8 @@ impl<'de> serde::Deserialize<'de> for ListStreamsRequest {
                 }
                 Ok(ListStreamsRequest {
                     room: room__.unwrap_or_default(),
+                    limit: limit__.unwrap_or_default(),
+                    page_token: page_token__.unwrap_or_default(),
                 })
             }
         }
@@ -13601,9 +13638,15 @@ impl serde::Serialize for ListStreamsResponse {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListStreamsResponse", len)?;
         if true {
             struct_ser.serialize_field("streams", &self.streams)?;
+        }
+        if true {
+            struct_ser.serialize_field("next_page_token", &self.next_page_token)?;
         }
         struct_ser.end()
     }
@@ -13616,11 +13659,14 @@ impl<'de> serde::Deserialize<'de> for ListStreamsResponse {
     {
         const FIELDS: &[&str] = &[
             "streams",
+            "next_page_token",
+            "nextPageToken",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             Streams,
+            NextPageToken,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -13644,6 +13690,7 @@ impl<'de> serde::Deserialize<'de> for ListStreamsResponse {
                     {
                         match value {
                             "streams" => Ok(GeneratedField::Streams),
+                            "nextPageToken" | "next_page_token" => Ok(GeneratedField::NextPageToken),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -13664,6 +13711,7 @@ impl<'de> serde::Deserialize<'de> for ListStreamsResponse {
                     V: serde::de::MapAccess<'de>,
             {
                 let mut streams__ = None;
+                let mut next_page_token__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Streams => {
@@ -13672,6 +13720,12 @@ impl<'de> serde::Deserialize<'de> for ListStreamsResponse {
                             }
                             streams__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::NextPageToken => {
+                            if next_page_token__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("nextPageToken"));
+                            }
+                            next_page_token__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -13679,6 +13733,7 @@ impl<'de> serde::Deserialize<'de> for ListStreamsResponse {
                 }
                 Ok(ListStreamsResponse {
                     streams: streams__.unwrap_or_default(),
+                    next_page_token: next_page_token__.unwrap_or_default(),
                 })
             }
         }
