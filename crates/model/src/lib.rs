@@ -24,6 +24,7 @@ mod residency;
 mod revision;
 mod room;
 mod route;
+mod route_set;
 mod rule;
 mod rule_attributes;
 mod secret;
@@ -66,6 +67,7 @@ pub use room::{
     RESERVED_ATTRIBUTES, RoomConfig, RoomName,
 };
 pub use route::{CountryRoute, CountryRouteSpec, Destination, RoutePolicy};
+pub use route_set::{PrefixRoute, RouteSet, RouteSetSpec, RouteTarget};
 pub use rule::{DispatchRule, DispatchRuleSpec, RoomOptions, RuleKind, RuleScope};
 pub use rule_attributes::RuleAttributes;
 pub use secret::{Pin, PinInput, PinTag, Sealed, SealedPin};

@@ -4,7 +4,7 @@ use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
 use tandem_model::{
     CountryRoute, Destination, DispatchRule, DispatchRuleId, InboundTrunk, OutboundTrunk,
-    PhoneNumber, PolicyTest, Revision, TrunkId, Webhook, WebhookId, WebhookKey,
+    PhoneNumber, PolicyTest, Revision, RouteSet, TrunkId, Webhook, WebhookId, WebhookKey,
     international_prefix,
 };
 
@@ -18,6 +18,7 @@ pub struct Catalog {
     revision: Revision,
     inbound_trunks: OrdMap<TrunkId, Arc<InboundTrunk>>,
     outbound_trunks: OrdMap<TrunkId, Arc<OutboundTrunk>>,
+    route_sets: OrdMap<TrunkId, Arc<RouteSet>>,
     dispatch_rules: OrdMap<DispatchRuleId, Arc<DispatchRule>>,
     country_routes: OrdMap<Destination, Arc<CountryRoute>>,
     webhooks: OrdMap<WebhookId, Arc<Webhook>>,
@@ -48,6 +49,19 @@ impl Catalog {
     #[must_use]
     pub fn outbound_trunk(&self, id: &TrunkId) -> Option<&Arc<OutboundTrunk>> {
         self.outbound_trunks.get(id)
+    }
+
+    /// The route set of this id.
+    #[must_use]
+    pub fn route_set(&self, id: &TrunkId) -> Option<&Arc<RouteSet>> {
+        self.route_sets.get(id)
+    }
+
+    /// Route sets by ascending id.
+    pub fn route_sets(
+        &self,
+    ) -> impl DoubleEndedIterator<Item = &Arc<RouteSet>> + ExactSizeIterator {
+        self.route_sets.values()
     }
 
     /// The dispatch rule of this id.
