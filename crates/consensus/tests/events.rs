@@ -369,6 +369,20 @@ fn region_samples() -> Vec<Envelope> {
     ])]
 }
 
+#[test]
+fn number_blocks_and_country_are_stored() {
+    let mut trunk = inbound_trunk();
+    trunk.spec.numbers = ["+4930123*", "+4940100..+4940149"]
+        .map(PhoneNumber::new)
+        .into();
+    trunk.spec.options = Some(Box::new(TrunkOptions {
+        number_country: CountryCode::try_new("DE").ok(),
+        ..TrunkOptions::default()
+    }));
+    let stored = envelope(vec![Event::InboundTrunkCreated(Arc::new(trunk))]);
+    assert_eq!(decode(encode(&stored).to_vec().into()), Ok(stored));
+}
+
 fn envelope(events: Vec<Event>) -> Envelope {
     Envelope {
         event_id: EventId::try_new("EV_abcDEF234567").expect("an id"),

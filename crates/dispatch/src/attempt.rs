@@ -8,7 +8,7 @@ use tandem_model::{
 /// The facts of an inbound call that decide its verdict.
 #[derive(Clone, Copy, Debug)]
 pub struct Attempt<'a> {
-    /// The user part of To.
+    /// The user part of To, or of the Request-URI: see [`Matcher::read_numbers`](crate::Matcher::read_numbers).
     pub called: &'a str,
     /// The user part of From.
     pub caller: &'a str,

@@ -1,4 +1,5 @@
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 
 use tandem_model::{
     Attributes, DispatchRule, HeaderRules, InboundTrunk, IncludeHeaders, RESERVED_ATTRIBUTES,
@@ -30,15 +31,15 @@ const MAX_ATTRIBUTES: usize = 128;
 /// Turns the headers of an INVITE into attributes: the included headers, then the well-known ones, then the mapped
 /// ones. Later ones overwrite earlier ones.
 ///
-/// `fields` is called several times and returns names and values as they were sent. If a header repeats, its last value
-/// is included and its first value is mapped.
+/// `fields` is called several times and returns names and values as they were sent. The values of a repeated header
+/// are joined by commas, in their order (RFC 3261 §7.3.1).
 #[must_use]
 pub fn header_attributes<'a, I>(fields: impl Fn() -> I, rules: Option<&HeaderRules>) -> Attributes
 where
     I: Iterator<Item = (&'a [u8], &'a [u8])>,
 {
     let fields = || fields().filter(|(name, _)| !is_credential(name));
-    let mut attributes = Attributes::new();
+    let mut included = BTreeMap::<String, Vec<&[u8]>>::new();
     let is_included = |name: &[u8]| match rules.map_or(IncludeHeaders::None, |rules| rules.include)
     {
         IncludeHeaders::None => false,
@@ -46,11 +47,15 @@ where
         IncludeHeaders::All => true,
     };
     for (name, value) in fields().filter(|(name, _)| is_included(name)) {
-        if attributes.len() < MAX_ATTRIBUTES {
-            let name = text(name).to_ascii_lowercase();
-            attributes.insert(format!("sip.h.{name}").into(), text(value));
+        let name = format!("sip.h.{}", text(name).to_ascii_lowercase());
+        if included.len() < MAX_ATTRIBUTES || included.contains_key(&name) {
+            included.entry(name).or_default().push(value);
         }
     }
+    let mut attributes: Attributes = included
+        .into_iter()
+        .map(|(name, values)| (name.into(), joined(&values)))
+        .collect();
     let custom = rules.iter().flat_map(|rules| &rules.to_attributes);
     let custom = custom.map(|(header, name)| (&**header, &**name));
     // The peer chooses the values of header fields, and must not tie its participant to another call or account.
@@ -62,9 +67,10 @@ where
         &[]
     };
     for (header, name) in well_known.iter().copied().chain(custom) {
-        let found = fields().find(|(other, _)| other.eq_ignore_ascii_case(header.as_bytes()));
-        if let Some((_, value)) = found {
-            attributes.insert(name.into(), text(value));
+        let found = fields().filter(|(other, _)| other.eq_ignore_ascii_case(header.as_bytes()));
+        let values: Vec<_> = found.map(|(_, value)| value).collect();
+        if !values.is_empty() {
+            attributes.insert(name.into(), joined(&values));
         }
     }
     attributes
@@ -97,6 +103,10 @@ fn is_credential(name: &[u8]) -> bool {
 
 fn is_extension(name: &[u8]) -> bool {
     matches!(name, [b'x' | b'X', b'-', ..])
+}
+
+fn joined(values: &[&[u8]]) -> Box<str> {
+    text(&values.join(&b", "[..]))
 }
 
 fn text(octets: &[u8]) -> Box<str> {
@@ -154,19 +164,23 @@ mod tests {
     fn included_and_mapped_headers() {
         let known = ("sip.twilio.callSid", "CA1");
         let x = [
-            ("sip.h.x-account", "8"),
+            ("sip.h.x-account", "7, 8"),
             ("sip.h.x-twilio-callsid", "CA1"),
             known,
         ];
         let all = [("sip.h.subject", "lunch"), x[0], x[1], known];
-        let mapped = [("subject", "topic"), ("X-Missing", "nothing")];
+        let mapped = [
+            ("subject", "topic"),
+            ("X-Missing", "nothing"),
+            ("X-Account", "account"),
+        ];
         let cases = [
             (made(IncludeHeaders::None, &[]), expected(&[known])),
             (made(IncludeHeaders::X, &[]), expected(&x)),
             (made(IncludeHeaders::All, &[]), expected(&all)),
             (
                 made(IncludeHeaders::None, &mapped),
-                expected(&[known, ("topic", "lunch")]),
+                expected(&[("account", "7, 8"), known, ("topic", "lunch")]),
             ),
         ];
         for (made, expected) in cases {

@@ -6,7 +6,7 @@
 use std::borrow::Cow;
 
 use ahash::RandomState;
-use tandem_model::PhoneNumber;
+use tandem_model::{PhoneNumber, number_keys};
 
 /// 128 bits of keyed hashes. Collisions do not happen in practice, so equal keys mean equal values.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -67,10 +67,18 @@ impl Hasher {
         }
     }
 
+    /// The numbers of a call with another called number.
+    pub(crate) fn with_called(&self, call: Numbers, called: &str) -> Numbers {
+        Numbers {
+            caller: call.caller,
+            ..self.numbers(None, Some(called))
+        }
+    }
+
     /// Hashes each pair of a caller and a called number; an empty list stands for any number.
     pub(crate) fn pairs(&self, callers: &[PhoneNumber], called: &[PhoneNumber]) -> Vec<Numbers> {
-        let callers = distinct_or_wildcard(callers);
-        let pairs = distinct_or_wildcard(called).into_iter().flat_map(|called| {
+        let callers = distinct_or_wildcard(callers.iter().map(PhoneNumber::normalized).collect());
+        let pairs = called_keys(called).into_iter().flat_map(|called| {
             let hash_pair =
                 |caller: &Option<Cow<'_, str>>| self.numbers(caller.as_deref(), called.as_deref());
             callers.iter().map(hash_pair).collect::<Vec<_>>()
@@ -79,16 +87,17 @@ impl Hasher {
     }
 }
 
-/// The numbers of a list, normalised and without duplicates. An empty list gives one `None`, which stands for any
-/// number.
-pub(crate) fn distinct_or_wildcard(numbers: &[PhoneNumber]) -> Vec<Option<Cow<'_, str>>> {
-    if numbers.is_empty() {
+/// The texts under which a list of called numbers is indexed, without duplicates. An empty list gives one `None`, which
+/// stands for any number.
+pub(crate) fn called_keys(numbers: &[PhoneNumber]) -> Vec<Option<Cow<'_, str>>> {
+    distinct_or_wildcard(number_keys(numbers))
+}
+
+fn distinct_or_wildcard(keys: Vec<Cow<'_, str>>) -> Vec<Option<Cow<'_, str>>> {
+    if keys.is_empty() {
         return vec![None];
     }
-    let mut distinct: Vec<_> = numbers
-        .iter()
-        .map(|number| Some(number.normalized()))
-        .collect();
+    let mut distinct: Vec<_> = keys.into_iter().map(Some).collect();
     distinct.sort_unstable();
     distinct.dedup();
     distinct
@@ -154,6 +163,11 @@ impl Numbers {
 
 impl Shape {
     pub(crate) const ALL: [Self; 4] = [Self::Both, Self::Called, Self::Caller, Self::Neither];
+
+    /// Whether the shape specifies the called number.
+    pub(crate) fn names_called(self) -> bool {
+        matches!(self, Self::Both | Self::Called)
+    }
 
     /// The number of wildcards. Each adds 1,000 to a rule's priority value in LiveKit, where lower wins.
     pub(crate) fn wildcard_count(self) -> u8 {

@@ -8,6 +8,7 @@
 //! [`Routing`] plays calls that are not live, for [`explain`] and [`policy_tests`].
 //! Read [`Attempt`] and [`Decision`] first; `NOTES.md` lists the differences from LiveKit with their reasons.
 
+mod asserted;
 mod attempt;
 mod bucket;
 mod built_in;
@@ -15,6 +16,7 @@ mod candidate;
 mod considered;
 mod entry;
 pub mod explain;
+mod formats;
 mod headers;
 mod key;
 mod listed_networks;
@@ -24,24 +26,25 @@ mod options;
 pub mod parts;
 pub mod placement;
 pub mod policy_tests;
-mod prefixes;
 mod privacy;
 pub mod residency;
 mod routing;
 mod rule_set;
 mod rules;
 mod sources;
+mod stem_forms;
 mod trie;
 mod trunk_entry;
 mod trunk_index;
 mod trunkless;
 
+pub use asserted::asserted_attributes;
 pub use attempt::{Attempt, Decision, Match, Refusal, Verdict};
 pub use built_in::BuiltInRule;
 pub use considered::{Considered, MAX_CONSIDERED, Outcome};
 pub use entry::{Entry, account_attributes, entry, has_unique_room, merged_media, room_name};
 pub use headers::{header_attributes, header_rules};
-pub use matcher::Matcher;
+pub use matcher::{CallNumbers, Matcher};
 pub use privacy::{HiddenParty, PseudonymKey, asks_for_privacy};
 pub use routing::{Routed, Routing};
 pub use tandem_model::PinInput;

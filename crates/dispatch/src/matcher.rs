@@ -4,6 +4,7 @@
 //! number and wildcard.
 
 mod dial_plan;
+mod reading;
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -13,13 +14,14 @@ use tandem_provisioning::{Accounts, Catalog, Event};
 
 use crate::candidate::Found;
 use crate::considered::Recorder;
-use crate::key::{Hasher, Numbers, Shape, Shapes, distinct_or_wildcard};
+use crate::formats::{Formats, NormalizedNumbers};
+use crate::key::{Hasher, Key, Numbers, Shape, Shapes, called_keys};
 use crate::listed_networks::ListedNetworks;
 use crate::map::Map;
 use crate::options::{Caller, takes_calls};
-use crate::prefixes::{NormalizedNumbers, Prefixes, prefix};
 use crate::rule_set::{RuleSet, RuleSets, best_admitting};
 use crate::rules::Rules;
+use crate::stem_forms::StemForms;
 use crate::trie::Trie;
 use crate::trunk_entry::{EntryBase, TrunkFilter, TrunkMatch};
 use crate::trunk_index::TrunkIndex;
@@ -27,6 +29,8 @@ use crate::trunkless::WithoutTrunk;
 use crate::{
     Attempt, CallsWithoutTrunk, Considered, Decision, Match, Outcome, PinInput, Refusal, Verdict,
 };
+
+pub use reading::CallNumbers;
 
 /// An indexed view of the catalog. Cloning it is cheap: clones share the index.
 #[derive(Clone)]
@@ -39,7 +43,8 @@ pub struct Matcher {
     trunk_shapes: Shapes,
     /// The number of trunks that restrict callers by number, for each called number.
     restricted: Map<u32>,
-    prefixes: Prefixes,
+    formats: Formats,
+    stem_forms: StemForms,
     listed: ListedNetworks,
     rules: Rules,
     accounts: Accounts,
@@ -63,7 +68,8 @@ impl Matcher {
             trunk_index: TrunkIndex::default(),
             trunk_shapes: Shapes::default(),
             restricted: Map::default(),
-            prefixes: Prefixes::default(),
+            formats: Formats::default(),
+            stem_forms: StemForms::default(),
             listed: ListedNetworks::default(),
             rules: Rules::default(),
             accounts: Accounts::default(),
@@ -170,13 +176,12 @@ impl Matcher {
     }
 
     fn decide<R: Recorder>(&self, attempt: &Attempt<'_>, recorder: &mut R) -> Match<'_> {
-        let plain = NormalizedNumbers::new(attempt.caller, attempt.called);
-        let numbers = self.expand_prefix(plain, attempt.source);
-        let (call, caller) = self.keys(&numbers, attempt.source);
+        let numbers = self.compared_numbers(attempt);
         if let Some(account) = attempt.account {
-            return self.decide_for_account(account, attempt, call, caller, recorder);
+            return self.decide_for_account(account, attempt, &numbers, recorder);
         }
-        let (verdict, trunk) = match self.find_trunk(call, caller, recorder) {
+        let (call, caller) = self.keys(&numbers, attempt.source);
+        let (verdict, trunk) = match self.find_trunk(call, &numbers.called, caller, recorder) {
             Err(refusal) => (Verdict::Refuse(refusal), None),
             Ok(Some(trunk)) if trunk.needs_credentials(attempt.authenticated) => {
                 (Verdict::Challenge, Some(trunk))
@@ -200,32 +205,6 @@ impl Matcher {
         }
     }
 
-    /// The numbers as the call's trunk compares them: a trunk can name an international prefix, such as `00`, that
-    /// counts as `+`.
-    pub(crate) fn expand_prefix<'a>(
-        &self,
-        plain: NormalizedNumbers<'a>,
-        source: IpAddr,
-    ) -> NormalizedNumbers<'a> {
-        for wanted in self.prefixes.iter() {
-            let spelled = plain.international(wanted);
-            if spelled == plain {
-                continue;
-            }
-            let (call, caller) = self.keys(&spelled, source);
-            let is_of_prefix = match self.find_trunk(call, caller, &mut ()) {
-                Ok(Some(trunk)) => prefix(trunk.trunk()) == wanted,
-                Ok(None) => false,
-                // A trunk matches this spelling but refuses the call. Keep the spelling, so that the refusal stands.
-                Err(_) => true,
-            };
-            if is_of_prefix {
-                return spelled;
-            }
-        }
-        plain
-    }
-
     fn keys<'n>(
         &self,
         numbers: &'n NormalizedNumbers<'_>,
@@ -237,19 +216,38 @@ impl Matcher {
         (call, Caller { number, source })
     }
 
-    /// Finds the trunk of a call: trunks that name the called number before others, and in each group those that name
-    /// the caller first.
+    /// The keys under which the trunks of a call are indexed: those that name the called number, then those with a block
+    /// that has it, the narrowest first, then those for any number. In each group, those that name the caller come first.
+    fn trunk_keys(&self, call: Numbers, called: &str) -> impl Iterator<Item = Key> {
+        let shapes = self.trunk_shapes;
+        let named = self.called_as(call, called).flat_map(move |numbers| {
+            let shapes = shapes.present().filter(|shape| shape.names_called());
+            shapes.map(move |shape| numbers.key(shape))
+        });
+        let others = shapes.present().filter(|shape| !shape.names_called());
+        named.chain(others.map(move |shape| call.key(shape)))
+    }
+
+    /// The numbers of a call, and then the same with each stem that has the called number.
+    fn called_as(&self, call: Numbers, called: &str) -> impl Iterator<Item = Numbers> {
+        let stems = self.stem_forms.keys_of(called);
+        let in_stems = stems.map(move |stem| self.hasher.with_called(call, &stem));
+        std::iter::once(call).chain(in_stems)
+    }
+
+    /// Finds the first trunk of [`Self::trunk_keys`] that admits a call.
     fn find_trunk<R: Recorder>(
         &self,
         call: Numbers,
+        called: &str,
         caller: Caller<'_>,
         recorder: &mut R,
     ) -> Result<Option<TrunkMatch<'_>>, Refusal> {
         let mut chosen = None;
         let mut is_source_refused = false;
         let mut is_caller_refused = false;
-        for shape in self.trunk_shapes.present() {
-            let Some(trunk) = self.trunk_index.get(call.key(shape)) else {
+        for key in self.trunk_keys(call, called) {
+            let Some(trunk) = self.trunk_index.get(key) else {
                 continue;
             };
             let outcome = match (trunk.rejection(caller), chosen) {
@@ -273,8 +271,10 @@ impl Matcher {
         }
         // A trunk with `allowed_numbers` is only indexed under these callers, so the search above misses it for others.
         // Their calls must be refused, and not fall through to rules without trunks.
+        let is_listed =
+            |numbers: Numbers| self.restricted.get(numbers.key(Shape::Called)).is_some();
         let is_restricted =
-            || self.restricted.len() > 0 && self.restricted.get(call.key(Shape::Called)).is_some();
+            || self.restricted.len() > 0 && self.called_as(call, called).any(is_listed);
         if chosen.is_none() && (is_caller_refused || is_restricted()) {
             Err(Refusal::CallerNotAllowed)
         } else {
@@ -394,11 +394,12 @@ impl Matcher {
             }
             self.trunk_shapes.update_count(numbers.shape(), is_added);
         }
-        self.prefixes.update_count(trunk, is_added);
+        self.formats.update_count(trunk, is_added);
+        self.stem_forms.update_count(trunk, is_added);
         self.listed
             .update_count(&trunk.spec.allowed_addresses, is_added);
         let spec = &trunk.spec;
-        for called in distinct_or_wildcard(&spec.numbers) {
+        for called in called_keys(&spec.numbers) {
             if called.is_some() && !spec.allowed_numbers.is_empty() {
                 let numbers = self.hasher.numbers(None, called.as_deref());
                 self.restricted.alter(numbers.key(Shape::Called), |count| {
@@ -464,8 +465,7 @@ impl Matcher {
 
     fn put_entry(&mut self, trunk_filter: &Arc<TrunkFilter>, numbers: Numbers) {
         let of_number = || self.rules.of_number(trunk_filter.key, numbers);
-        let of_number = numbers
-            .names_called()
+        let of_number = (numbers.names_called() && !trunk_filter.has_blocks)
             .then(of_number)
             .and_then(RuleSet::few);
         let of_trunk = || self.rules.of_trunk(trunk_filter.key);

@@ -3,7 +3,9 @@ use std::sync::Arc;
 use tandem_model::{DispatchRule, IdSuffix, InboundTrunk, ReasonCode};
 use tandem_provisioning::Catalog;
 
-use crate::{Attempt, Decision, Matcher, PinInput, Verdict, has_unique_room, room_name};
+use crate::{
+    Attempt, CallNumbers, Decision, Matcher, PinInput, Verdict, has_unique_room, room_name,
+};
 
 /// A catalog with its matcher, for calls that are not live: dry runs, replays and policy tests. Clones share both.
 #[derive(Clone)]
@@ -38,6 +40,12 @@ impl Routing {
 
     pub(crate) fn matcher(&self) -> &Matcher {
         &self.matcher
+    }
+
+    /// Reads the numbers of a call as a live gateway does: see [`Matcher::read_numbers`].
+    #[must_use]
+    pub fn read_numbers<'a>(&self, call: &Attempt<'a>, requested: &'a str) -> CallNumbers<'a> {
+        self.matcher.read_numbers(call, requested)
     }
 
     /// The routing of this node with another catalog, such as a draft or a past revision. Only the differences are

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use tandem_model::{InboundTrunk, TrunkId};
+use tandem_model::{InboundTrunk, NumberBlock, TrunkId};
 
 use crate::Outcome;
 use crate::PinInput;
@@ -25,6 +25,8 @@ pub(crate) struct TrunkFilter {
     pub(crate) key: Key,
     sources: Sources,
     pub(crate) has_few_entries: bool,
+    /// Whether the trunk has a prefix or a range. One entry then serves many called numbers, and caches no rules.
+    pub(crate) has_blocks: bool,
 }
 
 /// A trunk for one pair of numbers: the part of an index entry that does not depend on the number of probes.
@@ -83,11 +85,16 @@ impl TrunkFilter {
     pub(crate) fn new(trunk: &Arc<InboundTrunk>, key: Key) -> Self {
         let spec = &trunk.spec;
         let entries = spec.numbers.len().max(1) * spec.allowed_numbers.len().max(1);
+        let has_blocks = spec
+            .numbers
+            .iter()
+            .any(|one| NumberBlock::of(one).is_some());
         Self {
             trunk: Arc::clone(trunk),
             key,
             sources: Sources::new(&spec.allowed_addresses),
-            has_few_entries: entries <= FEW_ENTRIES,
+            has_few_entries: entries <= FEW_ENTRIES && !has_blocks,
+            has_blocks,
         }
     }
 }

@@ -5,6 +5,7 @@
 
 mod account;
 mod address;
+mod asserted;
 mod call_status;
 mod dialtone;
 mod header_rules;
@@ -12,6 +13,7 @@ mod hold;
 mod id;
 mod media;
 mod number;
+mod number_block;
 mod numbering;
 mod options;
 mod pattern;
@@ -37,6 +39,7 @@ mod webhook;
 
 pub use account::{Account, AccountOptions, AccountSpec};
 pub use address::{AllowedAddress, InvalidAddress};
+pub use asserted::AssertedAttribute;
 pub use call_status::{CallStatus, SEND_ONLY_ATTRIBUTE, is_listening};
 pub use dialtone::Dialtone;
 pub use header_rules::{HeaderRules, IncludeHeaders};
@@ -47,6 +50,8 @@ pub use id::{
 };
 pub use media::{CodecChoice, MediaConfig, MediaEncryption};
 pub use number::{InvalidNumber, PhoneNumber, international, normalize};
+pub use number_block::{InvalidBlock, NumberBlock, Stem, StemForm, number_keys};
+pub use numbering::ReceivedFormat;
 pub use numbering::{AllowedDestinations, DialledNumber, InvalidDestination};
 pub use options::{RuleDirection, RuleOptions, TrunkOptions, international_prefix};
 pub use pattern::{CallerPattern, InvalidPattern, matches_pattern};

@@ -62,6 +62,11 @@ impl PhoneNumber {
     /// [`InvalidNumber`], with the first character that is not allowed.
     pub fn check(&self) -> Result<(), InvalidNumber> {
         let text = &*self.0;
+        if let Some(at) = text.chars().position(|letter| letter == '.')
+            && is_range(text)
+        {
+            return Err(InvalidNumber::Character('.', at + 1));
+        }
         let Err(fault) = parse_number(text) else {
             return Ok(());
         };
@@ -142,8 +147,8 @@ pub(crate) fn cleaned(text: &str) -> Cow<'_, str> {
         inner = shorter;
     }
     match parse_number(inner) {
-        // The dots of an IPv4 address would otherwise be removed as separators.
-        Ok(number) if !is_address(inner) => Cow::Owned(number),
+        // The dots of an IPv4 address or of a range would otherwise be removed as separators.
+        Ok(number) if !is_address(inner) && !is_range(inner) => Cow::Owned(number),
         Ok(_) | Err(_) => Cow::Borrowed(inner),
     }
 }
@@ -266,6 +271,11 @@ pub(crate) fn is_invisible(letter: char) -> bool {
             | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{fe00}'..='\u{fe0f}' | '\u{feff}'
             | '\u{fff9}'..='\u{fffb}' | '\u{e0000}'..='\u{e0fff}'
     )
+}
+
+/// Whether a text is meant as a range, such as `+4930100..199`. Joined, its ends would pass for one long number.
+fn is_range(text: &str) -> bool {
+    text.starts_with('+') && text.contains("..")
 }
 
 /// Gateways without numbers are called by their IP address.

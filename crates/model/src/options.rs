@@ -1,7 +1,8 @@
 use std::time::Duration;
 
 use crate::{
-    AllowedAddress, CallerPattern, HeaderRules, Registration, Residency, TrunkId, UsageLimits,
+    AllowedAddress, CallerPattern, CountryCode, HeaderRules, Registration, Residency, TrunkId,
+    UsageLimits,
 };
 
 /// Settings of a dispatch rule that LiveKit's API does not have.
@@ -69,6 +70,8 @@ pub struct TrunkOptions {
     pub advertised_host: Box<str>,
     /// Digits in front of international numbers in place of `+`, such as `00`; empty means none.
     pub international_prefix: Box<str>,
+    /// The country in whose national form the carrier writes numbers; `None` reads none. Inbound trunks only.
+    pub number_country: Option<CountryCode>,
     /// Allowed destinations, and limits on the volume of calls.
     pub limits: UsageLimits,
     /// The regions that the trunk's calls never leave. Inbound trunks only: outbound calls follow their country's route.

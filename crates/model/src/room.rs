@@ -1,5 +1,6 @@
 use std::fmt;
 
+use crate::AssertedAttribute;
 use crate::{Attributes, Sealed};
 
 /// The attribute of a caller that requests a recording of the call, with the value `true`.
@@ -14,14 +15,20 @@ pub const OUTLASTS_BRIDGE_ATTRIBUTE: &str = "sip.outlastsBridge";
 /// one party of the bridge.
 pub const REFERRER_ATTRIBUTE: &str = "sip.referrerCallID";
 
-/// The attributes that tie a participant to a call or an account. No request and no header field sets them.
-pub const RESERVED_ATTRIBUTES: [&str; 6] = [
+/// The attributes that tie a participant to a call or an account, or that its carrier asserts. No request and no
+/// mapping of header fields sets them.
+pub const RESERVED_ATTRIBUTES: [&str; 11] = [
     "sip.callID",
     BRIDGE_ATTRIBUTE,
     OUTLASTS_BRIDGE_ATTRIBUTE,
     REFERRER_ATTRIBUTE,
     "sip.accountID",
     "sip.accountUser",
+    AssertedAttribute::Number.name(),
+    AssertedAttribute::Name.name(),
+    AssertedAttribute::ForwardedFrom.name(),
+    AssertedAttribute::ForwardReason.name(),
+    AssertedAttribute::Verstat.name(),
 ];
 /// Set by the gateway while a caller may still hear the announcement of a recording. Greetings wait for its end.
 pub const ANNOUNCEMENT_ATTRIBUTE: &str = "sip.announcementPending";

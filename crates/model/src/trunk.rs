@@ -1,3 +1,4 @@
+use std::net::IpAddr;
 use std::time::Duration;
 
 use crate::{
@@ -23,6 +24,16 @@ impl InboundTrunk {
         let options = self.spec.options.as_ref();
         options.map_or(Residency::ANYWHERE, |options| options.residency.clone())
     }
+
+    /// Whether the trunk knows the peer of a call that it has admitted, by password or by address. A trunk that is open to
+    /// every address does not.
+    #[must_use]
+    pub fn identifies(&self, source: IpAddr) -> bool {
+        let lists = |address: &AllowedAddress| {
+            address.network().prefix_len() > 0 && address.contains(source)
+        };
+        self.spec.auth.password.is_some() || self.spec.allowed_addresses.iter().any(lists)
+    }
 }
 
 /// The settings of an inbound trunk that clients write.
@@ -32,7 +43,7 @@ pub struct InboundTrunkSpec {
     pub name: Box<str>,
     /// Free text for programs.
     pub metadata: Box<str>,
-    /// Called numbers that the trunk accepts; empty accepts every number.
+    /// Called numbers that the trunk accepts, each a single one or a [`NumberBlock`](crate::NumberBlock); empty accepts every number.
     pub numbers: Vec<PhoneNumber>,
     /// Source addresses that the trunk accepts; empty accepts every source.
     pub allowed_addresses: Vec<AllowedAddress>,

@@ -186,6 +186,8 @@ pub struct TrunkOptionsUpdate {
     pub advertised_host: Option<Box<str>>,
     /// Prefix of international numbers in place of `+`, such as `00`; empty means none.
     pub international_prefix: Option<Box<str>>,
+    /// The country of national numbers on an inbound trunk; `Some(None)` removes it.
+    pub number_country: Option<Option<CountryCode>>,
     /// Replaces the allowed destinations and all limits on the volume of calls.
     pub limits: Option<UsageLimits>,
     /// The regions that the calls of an inbound trunk never leave.
@@ -215,6 +217,7 @@ impl TrunkOptionsUpdate {
         );
         set(&mut options.limits, self.limits.as_ref());
         change_regions(&mut options.residency, self.regions.as_ref());
+        set(&mut options.number_country, self.number_country.as_ref());
         options.is_idle &= numbers.is_empty();
         *stored = options.boxed();
     }

@@ -1,7 +1,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use tandem_model::{TrunkId, WebhookKey, international_prefix};
+use tandem_model::{ReceivedFormat, TrunkId, WebhookKey, international_prefix};
 
 use crate::numbers::{replace_prefix, shared_prefix};
 use crate::{Catalog, Object, ObjectId};
@@ -53,10 +53,10 @@ fn normalize_trunk(object: &mut Object) -> Option<(TrunkId, Box<str>)> {
     match object {
         Object::InboundTrunk(trunk) => {
             let trunk = Arc::make_mut(trunk);
-            let prefix = international_prefix(trunk.spec.options.as_deref());
-            replace_prefix(&mut trunk.spec.numbers, prefix);
-            replace_prefix(&mut trunk.spec.allowed_numbers, prefix);
-            Some((trunk.id.clone(), prefix.into()))
+            let format = ReceivedFormat::of(trunk.spec.options.as_deref());
+            format.rewrite(&mut trunk.spec.numbers);
+            format.rewrite(&mut trunk.spec.allowed_numbers);
+            Some((trunk.id.clone(), format.international_prefix.into()))
         }
         Object::OutboundTrunk(trunk) => {
             let trunk = Arc::make_mut(trunk);

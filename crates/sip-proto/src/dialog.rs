@@ -198,6 +198,12 @@ impl Dialog {
         NameAddr::parse(self.names.remote()).ok()
     }
 
+    /// The URI in the peer's latest Contact (RFC 3261 §12.1.1).
+    #[must_use]
+    pub fn remote_target(&self) -> Option<Uri<'_>> {
+        Uri::parse(&self.remote_target).ok()
+    }
+
     /// Our tag.
     #[must_use]
     pub fn local_tag(&self) -> &[u8] {

@@ -5,12 +5,13 @@ use tandem_api_base::blocking::on_blocking_thread;
 use tandem_api_base::context::Context;
 use tandem_api_base::{ApiError, Outcome};
 use tandem_dispatch::{
-    Attempt, HiddenParty, PseudonymKey, Routed, Routing, asks_for_privacy, entry,
-    header_attributes, header_rules, residency,
+    Attempt, HiddenParty, PseudonymKey, Routed, Routing, asks_for_privacy, asserted_attributes,
+    entry, header_attributes, header_rules, residency,
 };
 use tandem_model::{Account, CallId, IdSuffix, ReasonCode, Residency, Revision};
 use tandem_wire::admin as wire;
 
+use super::numbers::{reading_text, requested_user};
 use super::{ExplainService, from_wire, to_wire};
 
 impl ExplainService {
@@ -54,8 +55,13 @@ impl ExplainService {
         };
         from_wire::number("to", call.called)?;
         from_wire::number("from", call.caller)?;
+        let requested = requested_user(&request.request_uri);
+        let numbers = routing.read_numbers(&call, &requested);
+        let reading = reading_text(&call, &numbers);
+        let call = numbers.of(&call);
         let routed = routing.route(&call, |_| request.authenticated);
         let mut answer = to_wire::explanation(&routed, routing.explain(&call, &routed));
+        answer.cause.insert_str(0, &reading);
         answer.sip_account_id = call.account.map(ToString::to_string).unwrap_or_default();
         let key = self.plane.vault().pseudonym_key();
         add_participant(&mut answer, &routed, &call, account, request, key);
@@ -132,7 +138,12 @@ fn add_participant(
         })
     };
     let from_headers = header_attributes(shown, rules.as_deref());
-    let attributes = entry.attributes.into_iter().chain(from_headers);
+    let asserted = asserted_attributes(fields(request), call, routed.trunk(), is_hidden);
+    let attributes = entry
+        .attributes
+        .into_iter()
+        .chain(from_headers)
+        .chain(asserted);
     answer.attributes = attributes
         .map(|(name, value)| (name.into(), value.into()))
         .collect();

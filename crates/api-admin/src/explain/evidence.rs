@@ -111,6 +111,7 @@ impl Evidence {
         Some(wire::ExplainRequest {
             from: invite.from().ok()?.uri().user_decoded().into_owned(),
             to: invite.to().ok()?.uri().user_decoded().into_owned(),
+            request_uri: String::from_utf8_lossy(invite.request_uri()).into_owned(),
             source: self.source?.ip().to_string(),
             ..wire::ExplainRequest::default()
         })

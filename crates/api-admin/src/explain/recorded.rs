@@ -9,12 +9,13 @@ use tandem_call_log::{CallKey, CallRecord, Direction, RouteRecord};
 use tandem_call_store::CallName;
 use tandem_dispatch::explain::quoted;
 use tandem_dispatch::{Attempt, Routing};
-use tandem_model::ReasonCode;
+use tandem_model::{ReasonCode, normalize};
 use tandem_sip_trace::Captured;
 use tandem_wire::admin as wire;
 
 use super::diagnosis::Diagnosis;
 use super::evidence::Evidence;
+use super::numbers::recorded_request;
 use super::replay::{attempt, changes};
 use super::{ExplainService, to_wire};
 use crate::call_to_wire::{call_to_wire, quality_to_wire, unknown};
@@ -165,6 +166,12 @@ impl ExplainService {
         let mut explained = to_wire::explanation(&routed, routing.explain(&call, &routed));
         answer.considered = explained.considered;
         answer.candidates_left_out = explained.candidates_left_out;
+        let requested = recorded_request(record);
+        let is_other = !requested.is_empty() && normalize(&requested) != normalize(call.called);
+        if routed.reason() == Some(ReasonCode::NoTrunk) && is_other {
+            let requested = quoted(&requested);
+            explained.cause += &format!(" No trunk has {requested} from the Request-URI either.");
+        }
         if let Some(route) = &record.details.route {
             explained.cause += &callback_text(route);
         }

@@ -6,6 +6,7 @@ use tandem_model::{Auth, InboundTrunk, ReasonCode};
 use tandem_wire::admin as wire;
 
 use super::evidence::Evidence;
+use super::numbers::recorded_request;
 use super::offer::Offer;
 use super::{ExplainService, to_wire};
 
@@ -47,11 +48,15 @@ impl ExplainService {
         }
         let call = attempt(record);
         let has_failed = record.reason == Some(ReasonCode::AuthFailed);
-        let before = before.route(&call, |_| !has_failed);
+        // A change can give a trunk to the number in the Request-URI, or a country to a national number.
+        let requested = recorded_request(record);
+        let read_before = before.read_numbers(&call, &requested);
+        let read_after = after.read_numbers(&call, &requested);
+        let before = before.route(&read_before.of(&call), |_| !has_failed);
         // Digests are not kept. The peer is assumed to have the credentials that it needs before the change.
         let known = before.trunk().map(|trunk| &trunk.spec.auth);
         let known = known.filter(|auth| auth.password.is_some());
-        let after = after.route(&call, |trunk: &InboundTrunk| {
+        let after = after.route(&read_after.of(&call), |trunk: &InboundTrunk| {
             !has_failed && known.is_some_and(|known| self.is_same_login(known, &trunk.spec.auth))
         });
         let media = |routed: &Routed| routed.rule().map(|rule| merged_media(routed.trunk(), rule));

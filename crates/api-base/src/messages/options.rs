@@ -5,7 +5,8 @@
 use std::time::Duration;
 
 use tandem_model::{
-    AllowedDestinations, Quota, Region, Registration, Residency, TrunkId, TrunkOptions, UsageLimits,
+    AllowedDestinations, CountryCode, Quota, Region, Registration, Residency, TrunkId,
+    TrunkOptions, UsageLimits,
 };
 use tandem_provisioning::{Command, ListChange, TrunkOptionsUpdate};
 use tandem_wire::livekit as wire;
@@ -20,6 +21,15 @@ pub trait OwnFields {
     /// # Errors
     /// [`ApiError`], which names the field.
     fn own_fields(&self) -> Result<TrunkOptionsUpdate, ApiError>;
+}
+
+/// Tandem's own fields of an inbound trunk, except for its regions, whose form differs between the messages.
+pub trait InboundFields: OwnFields {
+    /// Reads these fields and the common ones; an absent one changes nothing.
+    ///
+    /// # Errors
+    /// [`ApiError`], which names the field.
+    fn inbound_fields(&self) -> Result<TrunkOptionsUpdate, ApiError>;
 }
 
 /// Tandem's own fields of an outbound trunk.
@@ -42,6 +52,20 @@ macro_rules! own_fields {
                     international_prefix: self.international_prefix.as_deref().map(Into::into),
                     limits: self.limits.as_ref().map(limits_of).transpose()?,
                     ..TrunkOptionsUpdate::default()
+                })
+            }
+        }
+    )*};
+}
+
+macro_rules! inbound_fields {
+    ($($message:ty),*) => {$(
+        impl InboundFields for $message {
+            fn inbound_fields(&self) -> Result<TrunkOptionsUpdate, ApiError> {
+                let country = self.number_country.as_deref();
+                Ok(TrunkOptionsUpdate {
+                    number_country: country.map(number_country_of).transpose()?,
+                    ..self.own_fields()?
                 })
             }
         }
@@ -71,6 +95,7 @@ own_fields!(
     wire::SipOutboundTrunkInfo,
     wire::SipOutboundTrunkUpdate
 );
+inbound_fields!(wire::SipInboundTrunkInfo, wire::SipInboundTrunkUpdate);
 outbound_fields!(wire::SipOutboundTrunkInfo, wire::SipOutboundTrunkUpdate);
 
 /// Reads the field `regions` of a whole inbound trunk or rule.
@@ -112,6 +137,15 @@ pub(crate) fn own_options(
     let mut options = options.boxed();
     named.apply_to(&mut options, &[]);
     options
+}
+
+fn number_country_of(code: &str) -> Result<Option<CountryCode>, ApiError> {
+    if code.is_empty() {
+        return Ok(None);
+    }
+    CountryCode::try_new(code).map(Some).map_err(|error| {
+        ApiError::invalid(format!("number_country: {error}")).with("field", "number_country")
+    })
 }
 
 fn refer_trunk_of(id: &str) -> Result<Option<TrunkId>, ApiError> {

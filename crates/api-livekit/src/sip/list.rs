@@ -1,7 +1,7 @@
 //! Lists as in LiveKit's API: ordered by ascending ID, beginning after `after_id`. The page's `limit`
 //! is ignored, as in LiveKit's server.
 
-use tandem_model::normalize;
+use tandem_model::{NumberBlock, PhoneNumber, normalize};
 use tandem_wire::livekit::Pagination;
 
 /// Whether an object comes after the page's `after_id`.
@@ -25,4 +25,14 @@ pub(crate) fn numbers_overlap<'a>(
     }
     let mut stored = stored.map(normalize);
     stored.any(|number| filter.iter().any(|filter| normalize(filter) == number))
+}
+
+/// Whether a prefix or a range of an inbound trunk has one of the filter's numbers.
+pub(crate) fn is_in_block(filter: &[String], stored: &[PhoneNumber]) -> bool {
+    let mut blocks = stored.iter().filter_map(NumberBlock::of);
+    blocks.any(|block| {
+        filter
+            .iter()
+            .any(|number| block.contains(&normalize(number)))
+    })
 }

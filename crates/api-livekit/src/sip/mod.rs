@@ -7,7 +7,7 @@ use tandem_api_base::commands::{Commands, recorded_or_stored};
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::egress_secrets::with_stored_secrets;
 use tandem_api_base::messages::options::{
-    OutboundFields as _, OwnFields as _, named_regions, replacing,
+    InboundFields as _, OutboundFields as _, named_regions, replacing,
 };
 use tandem_api_base::messages::to_wire::{ShownSecrets, Writer, legacy_inbound, legacy_outbound};
 use tandem_api_base::secrets::Secrets;
@@ -143,7 +143,7 @@ impl SipService {
                 let named = InboundTrunkUpdate {
                     options: TrunkOptionsUpdate {
                         regions: named_regions(&trunk.regions)?,
-                        ..trunk.own_fields()?
+                        ..trunk.inbound_fields()?
                     },
                     ..InboundTrunkUpdate::default()
                 };
@@ -236,10 +236,10 @@ impl SipService {
         let listed = catalog.inbound_trunks().filter(|trunk| {
             is_after_cursor(request.page.as_ref(), trunk.id.as_str())
                 && matches_ids(&request.trunk_ids, trunk.id.as_str())
-                && numbers_overlap(
+                && (numbers_overlap(
                     &request.numbers,
                     trunk.spec.numbers.iter().map(PhoneNumber::as_str),
-                )
+                ) || list::is_in_block(&request.numbers, &trunk.spec.numbers))
         });
         let items = listed
             .map(|trunk| self.secrets.writer_for(context).inbound_trunk(trunk))

@@ -25,7 +25,8 @@ const CANDIDATES: &[Column<Candidate>] = &[
 pub(super) const SHOWN_APART: [&str; 4] = ["cause", "remedy", "considered", "candidates_left_out"];
 
 /// The options that describe the call of a dry run.
-const DRY_RUN: [&str; 9] = [
+const DRY_RUN: [&str; 10] = [
+    "request_uri",
     "account",
     "from",
     "to",
@@ -52,6 +53,9 @@ pub struct ExplainArgs {
     /// Called number: the user part of To
     #[arg(long, value_name = "NUMBER", required_unless_present = "call")]
     to: Option<String>,
+    /// Request-URI or its user part; counts where --to matches nothing
+    #[arg(long, value_name = "NUMBER")]
+    request_uri: Option<String>,
     /// Source address of the call
     #[arg(long, value_name = "IP", required_unless_present = "call")]
     source: Option<IpAddr>,
@@ -79,6 +83,7 @@ pub(crate) fn run(args: &ExplainArgs, out: &mut dyn Write) -> Result<(), Fault> 
         from: args.from.clone().unwrap_or_default(),
         account: args.account.clone().unwrap_or_default(),
         to: args.to.clone().unwrap_or_default(),
+        request_uri: args.request_uri.clone().unwrap_or_default(),
         source: args.source.map(|ip| ip.to_string()).unwrap_or_default(),
         headers: headers(&args.header)?,
         pin: args.pin.clone(),
@@ -96,13 +101,18 @@ pub(crate) fn run(args: &ExplainArgs, out: &mut dyn Write) -> Result<(), Fault> 
 }
 
 fn headers(given: &[String]) -> Result<BTreeMap<String, String>, Fault> {
-    let mut headers = BTreeMap::new();
+    let mut headers = BTreeMap::<String, String>::new();
     for header in given {
         let Some((name, value)) = header.split_once(':') else {
             let text = format!("{header:?} is not a header: write \"Name: value\"");
             return Err(Fault::Input(text));
         };
-        headers.insert(name.trim().to_owned(), value.trim().to_owned());
+        // A repeated field equals one field with a list of values (RFC 3261 §7.3.1).
+        let values = headers.entry(name.trim().to_owned()).or_default();
+        if !values.is_empty() {
+            values.push_str(", ");
+        }
+        values.push_str(value.trim());
     }
     Ok(headers)
 }

@@ -262,6 +262,7 @@ fn trunk_options(options: wire::TrunkTerms) -> Parsed<Box<TrunkOptions>> {
         },
         advertised_host: options.advertised_host.into(),
         international_prefix: options.international_prefix.into(),
+        number_country: country(&options.number_country).map_err(|_| invalid("number_country"))?,
         limits: super::usage_limits::decode(&options.limits.unwrap_or_default())
             .map_err(|_| invalid("limits.allowed_destinations"))?,
         residency: residency(&options.regions)?,

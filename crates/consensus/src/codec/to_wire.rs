@@ -5,9 +5,9 @@ use std::time::Duration;
 use tandem_model::{
     Account, AgentDispatch, AllowedAddress, Auth, CallerPattern, CodecChoice, CountryRoute,
     DispatchRule, HeaderRules, Headers, InboundTrunk, IncludeHeaders, MediaConfig, MediaEncryption,
-    OutboundTrunk, OutboundTrunkSpec, PhoneNumber, Region, Registration, RoomConfig, RoutePolicy,
-    RuleDirection, RuleKind, RuleOptions, SealedPin, SipTransport, Stamps, TrunkId, TrunkOptions,
-    Webhook, WebhookKey,
+    NumberBlock, OutboundTrunk, OutboundTrunkSpec, PhoneNumber, Region, Registration, RoomConfig,
+    RoutePolicy, RuleDirection, RuleKind, RuleOptions, SealedPin, SipTransport, Stamps, TrunkId,
+    TrunkOptions, Webhook, WebhookKey,
 };
 use tandem_provisioning::{Actor, Envelope, Event};
 
@@ -84,6 +84,10 @@ fn inbound_trunk(trunk: &InboundTrunk) -> wire::InboundTrunk {
         media_encryption: encryption(spec.media_encryption).into(),
         media: spec.media.as_ref().map(media),
         terms: spec.options.as_deref().map(trunk_options),
+        has_number_blocks: spec
+            .numbers
+            .iter()
+            .any(|one| NumberBlock::of(one).is_some()),
     }
 }
 
@@ -243,6 +247,10 @@ fn trunk_options(options: &TrunkOptions) -> wire::TrunkTerms {
         advertised_host: options.advertised_host.to_string(),
         international_prefix: options.international_prefix.to_string(),
         regions: options.residency.names(),
+        number_country: options
+            .number_country
+            .map(|code| code.as_str().to_owned())
+            .unwrap_or_default(),
         limits: options.limits.if_set().map(super::usage_limits::encode),
     }
 }

@@ -35,6 +35,10 @@ pub struct InboundTrunk {
     /// 0 is the default status.
     #[prost(uint32, tag = "16")]
     pub ringing_timeout_status: u32,
+    /// Set if `numbers` has a prefix or a range, and never read. It keeps the trunk out of the log while a node would
+    /// compare these as plain text.
+    #[prost(bool, tag = "85")]
+    pub has_number_blocks: bool,
 }
 /// A trunk that places outbound calls.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -212,6 +216,9 @@ pub struct TrunkTerms {
     /// The regions that the calls of an inbound trunk never leave, sorted. Empty for all.
     #[prost(string, repeated, tag = "74")]
     pub regions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The country in whose national form the carrier of an inbound trunk writes numbers. Empty for none.
+    #[prost(string, tag = "85")]
+    pub number_country: ::prost::alloc::string::String,
 }
 /// Allowed destinations, and limits on the volume of calls. 0 means no limit.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

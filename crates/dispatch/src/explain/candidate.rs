@@ -1,4 +1,4 @@
-use tandem_model::DispatchRule;
+use tandem_model::{DispatchRule, NumberBlock};
 
 use super::predicate::{Comparison, FailedPredicate};
 use super::subject::Subject;
@@ -56,6 +56,12 @@ impl Candidate {
 fn advantage(chosen: Subject<'_>, other: Subject<'_>) -> &'static str {
     let names_numbers = if other.numbers().is_empty() && !chosen.numbers().is_empty() {
         "names the called number"
+    } else if other
+        .numbers()
+        .iter()
+        .any(|one| NumberBlock::of(one).is_some())
+    {
+        "names the called number more exactly, or the caller"
     } else {
         "names the caller"
     };

@@ -4,14 +4,15 @@ use std::net::IpAddr;
 use std::rc::Rc;
 
 use tandem_model::{
-    ACCOUNTS_TRUNK, AllowedAddress, CallerPattern, PhoneNumber, RuleDirection, TrunkId, normalize,
+    ACCOUNTS_TRUNK, AllowedAddress, CallerPattern, NumberBlock, PhoneNumber, RuleDirection,
+    TrunkId, normalize,
 };
 use tandem_provisioning::Catalog;
 
 use super::subject::Subject;
 use super::text::{MAX_VALUES, list, near_miss, quoted, shortened};
+use crate::formats::NormalizedNumbers;
 use crate::options::{Caller, rejection};
-use crate::prefixes::NormalizedNumbers;
 use crate::{Attempt, PinInput};
 
 /// A condition of a trunk or rule that a call does not meet.
@@ -72,7 +73,7 @@ impl CallValues<'_> {
     }
 }
 
-/// The spelling that users recognise, unless an international prefix was replaced.
+/// The spelling that users recognise, unless the format of a trunk has changed the number.
 fn as_dialled<'a>(dialled: &'a str, compared: &'a str) -> &'a str {
     if normalize(dialled) == compared {
         dialled
@@ -84,6 +85,12 @@ fn as_dialled<'a>(dialled: &'a str, compared: &'a str) -> &'a str {
 /// Whether a list has this normalised number.
 pub(super) fn has(numbers: &[PhoneNumber], wanted: &str) -> bool {
     numbers.iter().any(|number| number.normalized() == wanted)
+}
+
+/// Whether the called numbers of a trunk or rule have this normalised number, also within a prefix or a range.
+fn serves(entries: &[PhoneNumber], called: &str) -> bool {
+    let mut blocks = entries.iter().filter_map(NumberBlock::of);
+    entries.is_empty() || has(entries, called) || blocks.any(|block| block.contains(called))
 }
 
 fn nearest<'a>(numbers: &'a [PhoneNumber], wanted: &str) -> Option<(&'a str, &'static str)> {
@@ -128,7 +135,7 @@ impl<'a> Comparison<'a> {
                 None => note(Mismatch::NoTrunk, !ids.is_empty() || !values.reaches_rules),
             }
         }
-        note(Mismatch::Number, lacks(subject.numbers(), called));
+        note(Mismatch::Number, !serves(subject.numbers(), called));
         let peer = Caller {
             number: caller,
             source: values.call.source,

@@ -7,7 +7,7 @@ use tandem_model::PhoneNumber;
 
 use super::predicate::{CallValues, Comparison};
 use super::subject::Subject;
-use crate::prefixes::{NormalizedNumbers, prefix};
+use crate::formats::{NormalizedNumbers, format_of};
 use crate::{Attempt, Considered, MAX_CONSIDERED, Refusal, Routed, Routing, Verdict};
 
 /// The maximum number of trunks, and of rules, that a rejected call is compared with besides those of its numbers.
@@ -41,11 +41,10 @@ impl<'a> Search<'a> {
             );
         let needs_no_trunk = call.account.is_some()
             || (matcher.calls_without_trunk().admits(call.source) && !is_refused_by_trunk);
-        let plain = NormalizedNumbers::new(call.caller, call.called);
         let values = Rc::new(CallValues {
             catalog: routing.catalog(),
             call,
-            numbers: matcher.expand_prefix(plain, call.source),
+            numbers: matcher.compared_numbers(&call),
             trunk,
             reaches_rules: trunk.is_some() || needs_no_trunk,
         });
@@ -83,10 +82,9 @@ impl<'a> Search<'a> {
         let others = catalog
             .inbound_trunks()
             .take(scan_limit(self.needs_trunk()));
-        let plain = NormalizedNumbers::new(self.call.caller, self.call.called);
         let others = others.map(|trunk| {
-            // Each trunk reads the numbers with its own international prefix.
-            let numbers = plain.international(prefix(trunk));
+            // Each trunk reads the numbers with its own format.
+            let numbers = NormalizedNumbers::in_format(&self.call, format_of(trunk));
             let values = CallValues {
                 numbers,
                 ..*self.values

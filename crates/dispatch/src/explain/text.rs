@@ -53,7 +53,9 @@ pub(super) fn near_miss(one: &str, other: &str) -> Option<&'static str> {
     }
     let [one, other] = [one, other].map(|number| number.trim_end_matches('*'));
     if one.starts_with(other) || other.starts_with(one) {
-        return Some("in further digits, and numbers are not prefixes or patterns");
+        return Some(
+            "in further digits, and numbers are not prefixes unless an inbound trunk has them with * at the end",
+        );
     }
     let different = one.bytes().zip(other.bytes()).filter(|(a, b)| a != b);
     (one.len() == other.len() && different.count() == 1).then_some("in one digit")

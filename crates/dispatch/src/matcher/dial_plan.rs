@@ -7,8 +7,7 @@ use tandem_provisioning::{Accounts, Catalog};
 
 use super::{Matcher, verdict};
 use crate::considered::Recorder;
-use crate::key::Numbers;
-use crate::options::Caller;
+use crate::formats::NormalizedNumbers;
 use crate::rule_set::best_admitting;
 use crate::trunk_entry::TrunkMatch;
 use crate::{Attempt, BuiltInRule, Decision, Match, PinInput, Refusal, Verdict};
@@ -34,8 +33,7 @@ impl Matcher {
         &self,
         account: &AccountId,
         attempt: &Attempt<'_>,
-        call: Numbers,
-        caller: Caller<'_>,
+        numbers: &NormalizedNumbers<'_>,
         recorder: &mut R,
     ) -> Match<'_> {
         let decision = |verdict, trunk| Decision {
@@ -51,7 +49,7 @@ impl Matcher {
         if !account.admits(attempt.source, account.spec.options().region.as_ref()) {
             return decision(Verdict::Refuse(Refusal::SourceNotAllowed), None);
         }
-        let (verdict, trunk) = self.stored_rule(call, caller, attempt.pin, recorder);
+        let (verdict, trunk) = self.stored_rule(attempt, numbers, recorder);
         let trunk = trunk.map(TrunkMatch::trunk);
         let rule = match verdict {
             Verdict::Enter(rule) | Verdict::AskPin(rule) => Some(rule),
@@ -78,16 +76,20 @@ impl Matcher {
     /// The best rule for an account's call: one for [`ACCOUNTS_TRUNK`], else as for other calls.
     fn stored_rule<R: Recorder>(
         &self,
-        call: Numbers,
-        caller: Caller<'_>,
-        pin: PinInput,
+        attempt: &Attempt<'_>,
+        numbers: &NormalizedNumbers<'_>,
         recorder: &mut R,
     ) -> (Verdict<&Arc<DispatchRule>>, Option<TrunkMatch<'_>>) {
+        let (call, caller) = self.keys(numbers, attempt.source);
+        let pin = attempt.pin;
         let of_accounts = self.rules.of_call(self.hasher.id(ACCOUNTS_TRUNK), call);
         if let Some(found) = best_admitting(of_accounts, call, caller, pin, &mut None) {
             return (verdict(Ok(Some(found)), true, pin), None);
         }
-        let trunk = self.find_trunk(call, caller, recorder).ok().flatten();
+        let trunk = self
+            .find_trunk(call, &numbers.called, caller, recorder)
+            .ok()
+            .flatten();
         let trunk = trunk.filter(|trunk| !trunk.needs_credentials(None));
         let rule = self.find_rule(trunk, call, caller, pin, recorder);
         (verdict(rule, true, pin), trunk)

@@ -11,7 +11,6 @@ use tandem_sip_proto::Flow;
 use tracing::Span;
 
 use super::{Inbound, Side};
-use crate::edge::admits;
 use crate::facts::Facts;
 use crate::login::Origin;
 use crate::services::Services;
@@ -184,7 +183,7 @@ impl<'a> CallProfile<'a> {
             Side::Outbound(_) => None,
         };
         self.facts.account.is_some()
-            || trunk.is_some_and(|trunk| admits(trunk, self.flow.peer.ip()))
+            || trunk.is_some_and(|trunk| trunk.identifies(self.flow.peer.ip()))
     }
 
     /// The limits for this call, or for a transfer of it that `owner` requests.

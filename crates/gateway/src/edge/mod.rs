@@ -142,7 +142,7 @@ impl Edge {
 
     /// How far a caller over this trunk is trusted.
     pub(crate) fn standing(&self, peer: IpAddr, trunk: Option<&InboundTrunk>) -> Standing {
-        if trunk.is_some_and(|trunk| admits(trunk, peer)) || self.is_listed(peer) {
+        if trunk.is_some_and(|trunk| trunk.identifies(peer)) || self.is_listed(peer) {
             Standing::Admitted
         } else if self.verified.get(&peer.into()).is_some() {
             Standing::Verified
@@ -155,12 +155,6 @@ impl Edge {
     pub(crate) fn shares(&mut self) -> &mut CallShares {
         &mut self.calls
     }
-}
-
-/// Whether a trunk admits a caller by password or address. A trunk that is open to every address does not count.
-pub(crate) fn admits(trunk: &InboundTrunk, source: IpAddr) -> bool {
-    let spec = &trunk.spec;
-    spec.auth.password.is_some() || lists(&spec.allowed_addresses, source)
 }
 
 /// Whether an address is listed. A list that admits every address identifies nobody.

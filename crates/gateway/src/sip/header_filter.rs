@@ -1,7 +1,7 @@
 //! Keeps secrets and hidden numbers out of the header fields that applications see, as attributes or by RPC.
 
 use tandem_dispatch::{HiddenParty, header_attributes};
-use tandem_model::{Attributes, HeaderRules};
+use tandem_model::{AssertedAttribute, Attributes, HeaderRules};
 use tandem_sip_proto::Message;
 
 use super::dialog_tags::DialogTags;
@@ -53,7 +53,10 @@ impl<'a> HeaderFilter<'a> {
     /// Whether an attribute that was made from a header field shows a hidden number.
     pub(crate) fn hides_attribute(&self, name: &str, value: &str) -> bool {
         let field = name.strip_prefix("sip.h.").unwrap_or_default();
-        self.hides(field.as_bytes(), value.as_bytes())
+        let is_personal = AssertedAttribute::PERSONAL
+            .iter()
+            .any(|one| one.name() == name);
+        (is_personal && self.hidden.is_some()) || self.hides(field.as_bytes(), value.as_bytes())
     }
 
     fn hides(&self, name: &[u8], value: &[u8]) -> bool {

@@ -2,6 +2,7 @@
 
 mod bench;
 mod byes;
+mod carriers;
 mod details;
 mod hostile;
 mod info;

@@ -5,7 +5,7 @@ use crate::number::{digit, is_invisible, is_separator};
 use crate::{CountryCode, PhoneNumber};
 
 /// The most digits of an extension or short code.
-const EXTENSION_DIGITS: usize = 6;
+pub(super) const EXTENSION_DIGITS: usize = 6;
 /// The most digits of a number that lacks its area code.
 const LOCAL_DIGITS: usize = 7;
 /// The most digits of a technical prefix that `*`, `#` or `+` separates from the number.
@@ -259,7 +259,10 @@ fn behind_prefix<'a>(
 }
 
 /// `None` for digits that fit no plan: they may be any number behind a technical prefix.
-fn likely_reading<'a>(part: &'a str, home: Option<&'static Plan>) -> Option<Reading<'a>> {
+pub(super) fn likely_reading<'a>(
+    part: &'a str,
+    home: Option<&'static Plan>,
+) -> Option<Reading<'a>> {
     let fits = |reading: &Reading<'_>| !reading.is_too_long();
     if let Some(digits) = part.strip_prefix('+') {
         return Reading::international(digits).filter(fits);

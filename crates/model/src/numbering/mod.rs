@@ -3,8 +3,10 @@
 mod allowed;
 mod dialled;
 mod plan;
+mod received;
 #[cfg(test)]
 mod tests;
 
 pub use allowed::{AllowedDestinations, InvalidDestination};
 pub use dialled::DialledNumber;
+pub use received::ReceivedFormat;

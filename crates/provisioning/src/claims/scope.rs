@@ -3,7 +3,7 @@ use std::convert::Infallible;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 use tandem_model::{
-    DispatchRuleSpec, InboundTrunkSpec, PhoneNumber, PinTag, RuleDirection, TrunkId,
+    DispatchRuleSpec, InboundTrunkSpec, PhoneNumber, PinTag, RuleDirection, TrunkId, number_keys,
 };
 
 /// The calls that an object claims: every combination of one value of each list. `None` is the wildcard, which only
@@ -39,7 +39,7 @@ impl<'a> Scope<'a> {
             called: match &spec.options {
                 // No value at all, not even the wildcard, so that an idle trunk has no claims.
                 Some(options) if options.is_idle => Vec::new(),
-                _ => numbers(&spec.numbers),
+                _ => distinct(number_keys(&spec.numbers).into_iter()),
             },
         }
     }
@@ -119,7 +119,11 @@ impl<'a> Scope<'a> {
 
 /// Normalized numbers without duplicates.
 fn numbers(numbers: &[PhoneNumber]) -> Vec<Option<Cow<'_, str>>> {
-    let mut numbers = or_wildcard(numbers.iter().map(PhoneNumber::normalized));
+    distinct(numbers.iter().map(PhoneNumber::normalized))
+}
+
+fn distinct<'a>(keys: impl ExactSizeIterator<Item = Cow<'a, str>>) -> Vec<Option<Cow<'a, str>>> {
+    let mut numbers = or_wildcard(keys);
     if numbers.len() > 1 {
         numbers.sort_unstable();
         numbers.dedup();

@@ -1,11 +1,10 @@
 use std::sync::Arc;
 
-use tandem_model::{InboundTrunk, InboundTrunkSpec, Timestamp, TrunkId, international_prefix};
+use tandem_model::{InboundTrunk, InboundTrunkSpec, ReceivedFormat, Timestamp, TrunkId};
 
 use super::free_trunk_id;
 use crate::list_change::{change_list, check_list};
 use crate::merge::{change_auth, keep_password, set, sync_encryption};
-use crate::numbers::replace_prefix;
 use crate::object::stamps;
 use crate::validate::{check_auth, check_inbound, check_media, check_trunk_claims};
 use crate::{Catalog, Event, InboundTrunkUpdate, Refusal, TrunkOptionsUpdate, texts};
@@ -16,7 +15,7 @@ pub(super) fn create(
     random: u128,
     now: Timestamp,
 ) -> Result<Vec<Event>, Refusal> {
-    let spec = with_replaced_prefix(spec.clone());
+    let spec = with_e164_numbers(spec.clone());
     check_inbound(&spec)?;
     check_auth(&spec.auth)?;
     check_trunk_claims(catalog, None, &spec)?;
@@ -40,7 +39,7 @@ pub(super) fn replace(
     spec.options.clone_from(&stored.spec.options);
     // The empty update only clears the idle mark of a trunk that has numbers again.
     TrunkOptionsUpdate::default().apply_to(&mut spec.options, &spec.numbers);
-    let spec = with_replaced_prefix(spec);
+    let spec = with_e164_numbers(spec);
     check_inbound(&spec)?;
     decide_update(catalog, stored, spec, now)
 }
@@ -54,16 +53,16 @@ pub(super) fn update(
     check_update(update)?;
     let stored = stored(catalog, id)?;
     let spec = updated(&stored.spec, update);
-    let spec = with_replaced_prefix(spec);
+    let spec = with_e164_numbers(spec);
     check_inbound(&spec)?;
     decide_update(catalog, stored, spec, now)
 }
 
-/// Writes the trunk's numbers with `+` in place of its international prefix, as calls are compared.
-fn with_replaced_prefix(mut spec: InboundTrunkSpec) -> InboundTrunkSpec {
-    let prefix = international_prefix(spec.options.as_deref());
-    replace_prefix(&mut spec.numbers, prefix);
-    replace_prefix(&mut spec.allowed_numbers, prefix);
+/// Writes the trunk's numbers in E.164 if they have its international prefix or its national form, as calls are compared.
+fn with_e164_numbers(mut spec: InboundTrunkSpec) -> InboundTrunkSpec {
+    let format = ReceivedFormat::of(spec.options.as_deref());
+    format.rewrite(&mut spec.numbers);
+    format.rewrite(&mut spec.allowed_numbers);
     spec
 }
 

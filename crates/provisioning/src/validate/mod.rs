@@ -49,7 +49,7 @@ pub(crate) fn check_inbound(spec: &InboundTrunkSpec) -> Result<(), Refusal> {
     if is_open {
         return Err(Refusal::invalid("trunk", texts::TRUNK_IS_OPEN));
     }
-    check_numbers("trunk.numbers", &spec.numbers)?;
+    numbers::check_with_blocks("trunk.numbers", &spec.numbers)?;
     check_numbers("trunk.allowed_numbers", &spec.allowed_numbers)?;
     if let Some(options) = &spec.options {
         route::check_count("trunk.regions", options.residency.regions())?;
@@ -120,7 +120,7 @@ pub fn check_inline_trunk(spec: &OutboundTrunkSpec) -> Result<(), Refusal> {
 pub(crate) fn check_rule(spec: &DispatchRuleSpec) -> Result<(), Refusal> {
     check_kind(&spec.kind)?;
     check_numbers("dispatch_rule.inbound_numbers", &spec.scope.inbound_numbers)?;
-    check_numbers("dispatch_rule.numbers", &spec.scope.numbers)?;
+    numbers::check_without_blocks("dispatch_rule.numbers", &spec.scope.numbers)?;
     check_rule_regions(spec)?;
     policies::check_direction(spec)?;
     check_media("dispatch_rule.media", spec.media.as_ref())

@@ -1,4 +1,4 @@
-use tandem_model::{PhoneNumber, TrunkOptions, international_prefix};
+use tandem_model::{NumberBlock, PhoneNumber, TrunkOptions, international_prefix};
 
 use crate::Refusal;
 
@@ -13,6 +13,41 @@ pub(crate) fn check(field: &'static str, numbers: &[PhoneNumber]) -> Result<(), 
         })?;
     }
     Ok(())
+}
+
+/// Checks the numbers of an inbound trunk, which may be prefixes and ranges.
+pub(crate) fn check_with_blocks(
+    field: &'static str,
+    entries: &[PhoneNumber],
+) -> Result<(), Refusal> {
+    for entry in entries {
+        match NumberBlock::parse(entry) {
+            None => check(field, std::slice::from_ref(entry))?,
+            Some(Ok(_)) => {}
+            Some(Err(fault)) => {
+                let text = format!("{field} has {:?}: {fault}", entry.as_str());
+                return Err(Refusal::invalid(field, text));
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Checks the called numbers of a rule. A block there would be compared as text, and match no call.
+pub(crate) fn check_without_blocks(
+    field: &'static str,
+    entries: &[PhoneNumber],
+) -> Result<(), Refusal> {
+    let is_block = |entry: &&PhoneNumber| NumberBlock::parse(entry).is_some();
+    let Some(block) = entries.iter().find(is_block) else {
+        return check(field, entries);
+    };
+    let text = format!(
+        "{field} has {:?}, but only inbound trunks have prefixes and ranges: put it into the numbers of a trunk, and \
+         name that trunk in a rule without numbers",
+        block.as_str()
+    );
+    Err(Refusal::invalid(field, text))
 }
 
 /// Checks the international prefix.

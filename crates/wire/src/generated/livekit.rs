@@ -2931,6 +2931,7 @@ pub struct SipInboundTrunkInfo {
     pub name: ::prost::alloc::string::String,
     #[prost(string, tag = "3")]
     pub metadata: ::prost::alloc::string::String,
+    /// Called numbers. Tandem also accepts a prefix, such as +1510555\*, and a range, such as +15105550100..+15105550149.
     #[prost(string, repeated, tag = "4")]
     pub numbers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(string, repeated, tag = "5")]
@@ -2993,6 +2994,10 @@ pub struct SipInboundTrunkInfo {
     /// Tandem's own: the regions that the trunk's calls never leave. Empty for all; empty in a replace keeps what is stored.
     #[prost(string, repeated, tag = "74")]
     pub regions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Tandem's own: the country, such as DE, in whose national form the carrier writes numbers. Calls then have them in
+    /// E.164. Empty is none. Absent in a replace keeps what is stored.
+    #[prost(string, optional, tag = "85")]
+    pub number_country: ::core::option::Option<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SipInboundTrunkUpdate {
@@ -3031,6 +3036,9 @@ pub struct SipInboundTrunkUpdate {
     /// Tandem's own. Without any region left, calls may be anywhere.
     #[prost(message, optional, tag = "74")]
     pub regions: ::core::option::Option<ListUpdate>,
+    /// Tandem's own. Empty removes the country.
+    #[prost(string, optional, tag = "85")]
+    pub number_country: ::core::option::Option<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SipOutboundTrunkInfo {

@@ -16180,6 +16180,9 @@ impl serde::Serialize for SipInboundTrunkInfo {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("livekit.SIPInboundTrunkInfo", len)?;
         if true {
             struct_ser.serialize_field("sip_trunk_id", &self.sip_trunk_id)?;
@@ -16255,6 +16258,9 @@ impl serde::Serialize for SipInboundTrunkInfo {
         if !self.regions.is_empty() {
             struct_ser.serialize_field("regions", &self.regions)?;
         }
+        if let Some(v) = self.number_country.as_ref() {
+            struct_ser.serialize_field("number_country", v)?;
+        }
         struct_ser.end()
     }
 }
@@ -16310,6 +16316,8 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
             "internationalPrefix",
             "limits",
             "regions",
+            "number_country",
+            "numberCountry",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -16340,6 +16348,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
             InternationalPrefix,
             Limits,
             Regions,
+            NumberCountry,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -16388,6 +16397,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                             "internationalPrefix" | "international_prefix" => Ok(GeneratedField::InternationalPrefix),
                             "limits" => Ok(GeneratedField::Limits),
                             "regions" => Ok(GeneratedField::Regions),
+                            "numberCountry" | "number_country" => Ok(GeneratedField::NumberCountry),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -16433,6 +16443,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                 let mut international_prefix__ = None;
                 let mut limits__ = None;
                 let mut regions__ = None;
+                let mut number_country__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::SipTrunkId => {
@@ -16597,6 +16608,12 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                             }
                             regions__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::NumberCountry => {
+                            if number_country__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("numberCountry"));
+                            }
+                            number_country__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -16629,6 +16646,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                     international_prefix: international_prefix__,
                     limits: limits__,
                     regions: regions__.unwrap_or_default(),
+                    number_country: number_country__,
                 })
             }
         }
@@ -16643,6 +16661,9 @@ impl serde::Serialize for SipInboundTrunkUpdate {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -16734,6 +16755,9 @@ impl serde::Serialize for SipInboundTrunkUpdate {
             struct_ser.serialize_field("ringing_timeout_status", &v)?;
         }
         struct_ser.serialize_field("regions", &self.regions)?;
+        if let Some(v) = self.number_country.as_ref() {
+            struct_ser.serialize_field("number_country", v)?;
+        }
         struct_ser.end()
     }
 }
@@ -16770,6 +16794,8 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
             "ringing_timeout_status",
             "ringingTimeoutStatus",
             "regions",
+            "number_country",
+            "numberCountry",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -16790,6 +16816,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
             Limits,
             RingingTimeoutStatus,
             Regions,
+            NumberCountry,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -16828,6 +16855,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                             "limits" => Ok(GeneratedField::Limits),
                             "ringingTimeoutStatus" | "ringing_timeout_status" => Ok(GeneratedField::RingingTimeoutStatus),
                             "regions" => Ok(GeneratedField::Regions),
+                            "numberCountry" | "number_country" => Ok(GeneratedField::NumberCountry),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -16863,6 +16891,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                 let mut limits__ = None;
                 let mut ringing_timeout_status__ = None;
                 let mut regions__ = None;
+                let mut number_country__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Numbers => {
@@ -16961,6 +16990,12 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                             }
                             regions__ = map_.next_value()?;
                         }
+                        GeneratedField::NumberCountry => {
+                            if number_country__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("numberCountry"));
+                            }
+                            number_country__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -16983,6 +17018,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                     limits: limits__,
                     ringing_timeout_status: ringing_timeout_status__,
                     regions: regions__,
+                    number_country: number_country__,
                 })
             }
         }

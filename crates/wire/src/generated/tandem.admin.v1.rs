@@ -626,6 +626,9 @@ pub struct ExplainRequest {
     /// The id, user or number of the SIP account that calls, in place of `from`.
     #[prost(string, tag = "10")]
     pub account: ::prost::alloc::string::String,
+    /// The Request-URI or its user part, if that differs from `to`. It is the called number where `to` matches nothing.
+    #[prost(string, tag = "85")]
+    pub request_uri: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ExplainResponse {

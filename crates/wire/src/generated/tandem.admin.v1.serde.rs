@@ -8315,6 +8315,9 @@ impl serde::Serialize for ExplainRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ExplainRequest", len)?;
         if true {
             struct_ser.serialize_field("from", &self.from)?;
@@ -8346,6 +8349,9 @@ impl serde::Serialize for ExplainRequest {
         if true {
             struct_ser.serialize_field("account", &self.account)?;
         }
+        if true {
+            struct_ser.serialize_field("request_uri", &self.request_uri)?;
+        }
         struct_ser.end()
     }
 }
@@ -8367,6 +8373,8 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
             "revision",
             "draft",
             "account",
+            "request_uri",
+            "requestUri",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -8381,6 +8389,7 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
             Revision,
             Draft,
             Account,
+            RequestUri,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -8413,6 +8422,7 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
                             "revision" => Ok(GeneratedField::Revision),
                             "draft" => Ok(GeneratedField::Draft),
                             "account" => Ok(GeneratedField::Account),
+                            "requestUri" | "request_uri" => Ok(GeneratedField::RequestUri),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -8442,6 +8452,7 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
                 let mut revision__ = None;
                 let mut draft__ = None;
                 let mut account__ = None;
+                let mut request_uri__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::From => {
@@ -8508,6 +8519,12 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
                             }
                             account__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::RequestUri => {
+                            if request_uri__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("requestUri"));
+                            }
+                            request_uri__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -8524,6 +8541,7 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
                     revision: revision__,
                     draft: draft__,
                     account: account__.unwrap_or_default(),
+                    request_uri: request_uri__.unwrap_or_default(),
                 })
             }
         }

@@ -19,7 +19,7 @@ use tandem_rooms::{Permissions, Publishing, TrackSource};
 use tandem_wire::livekit as wire;
 
 use super::duration::duration;
-use super::options::{OutboundFields as _, OwnFields as _, own_options, region, residency};
+use super::options::{InboundFields as _, OutboundFields as _, own_options, region, residency};
 use crate::ApiError;
 
 /// Converts parts of requests, and seals their secrets.
@@ -33,7 +33,7 @@ impl Reader<'_> {
         &self,
         info: wire::SipInboundTrunkInfo,
     ) -> Result<InboundTrunkSpec, ApiError> {
-        let options = own_options(&info.own_fields()?, residency(&info.regions)?);
+        let options = own_options(&info.inbound_fields()?, residency(&info.regions)?);
         Ok(InboundTrunkSpec {
             name: info.name.into(),
             metadata: info.metadata.into(),
@@ -68,7 +68,7 @@ impl Reader<'_> {
         &self,
         update: wire::SipInboundTrunkUpdate,
     ) -> Result<InboundTrunkUpdate, ApiError> {
-        let mut options = update.own_fields()?;
+        let mut options = update.inbound_fields()?;
         options.regions = update
             .regions
             .map(|change| list(&change, region))

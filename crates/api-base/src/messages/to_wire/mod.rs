@@ -82,6 +82,8 @@ impl Writer<'_> {
             international_prefix: shown_text(options, |options| &options.international_prefix),
             limits: options.and_then(|options| shown_limits(&options.limits)),
             regions: trunk.residency().names(),
+            number_country: options
+                .and_then(|options| Some(options.number_country?.as_str().to_owned())),
         }
     }
 

@@ -120,7 +120,7 @@ struct TrunkOptions {
     /// Name of the trunk
     #[arg(long)]
     name: Option<String>,
-    /// Your phone numbers, separated by commas; "" removes all
+    /// Your phone numbers, separated by commas; "" removes all. Inbound also +1510555* or FIRST..LAST
     #[arg(long, alias = "number")]
     #[serde(serialize_with = "list")]
     numbers: Vec<String>,
@@ -186,6 +186,9 @@ pub struct InboundOptions {
     #[arg(long, value_name = "REGIONS")]
     #[serde(serialize_with = "list")]
     regions: Vec<String>,
+    /// Country whose national numbers the carrier sends, such as DE; "" removes it
+    #[arg(long, value_name = "CODE")]
+    number_country: Option<String>,
 }
 
 /// Fields of an outbound trunk.

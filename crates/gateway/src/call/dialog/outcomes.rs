@@ -29,12 +29,7 @@ pub(super) fn handle_response(
         return;
     };
     match method {
-        Method::Refer => {
-            let input =
-                call.transfer
-                    .handle_response(Some(&message), &call.media, cx.services, cx.now);
-            call.handle_inputs(input, cx.now);
-        }
+        Method::Refer => transfer::handle_response(call, &message, cx),
         Method::Update | Method::Invite => refreshed(call, method, &message, cx),
         Method::Notify => transfer::handle_notify_response(call, Some(message.status()), cx),
         // Every status shows that the peer is there, except these two, which end a dialog (RFC 3261 §12.2.1.2).

@@ -2,6 +2,7 @@
 
 mod account;
 mod claim;
+mod numbers;
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -10,7 +11,8 @@ use tandem_call::{Call, CallConfig, InboundCall, Input};
 use tandem_call_log::CallRecord;
 use tandem_coordination::phones::DialogState;
 use tandem_dispatch::{
-    Attempt, Decision, HiddenParty, PinInput, Verdict, header_rules, merged_media,
+    Attempt, Decision, HiddenParty, PinInput, Verdict, asserted_attributes, header_rules,
+    merged_media,
 };
 use tandem_model::{
     Auth, CallId, DispatchRule, InboundTrunk, ReasonCode, Residency, RoutingPolicy, TrunkId,
@@ -65,6 +67,7 @@ struct Prepared {
 pub(crate) fn handle_invite(invite: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
     let mut intake = Intake::new(invite, cx);
     intake.spans = CallSpans::new(&intake.id, "inbound", &Span::none());
+    intake.read_numbers(cx.services);
     if let Some(reason) = cx.unavailable().or_else(|| cx.overload()) {
         return intake.refuse(None, &try_later(reason, cx.config), cx);
     }
@@ -275,6 +278,13 @@ impl Intake<'_> {
         let filter = HeaderFilter::new(services.tags(), is_hidden.then(hidden));
         let rules = header_rules(trunk, rule);
         let mut attributes = Vec::from_iter(filter.attributes(self.invite, rules.as_deref()));
+        let fields = self.invite.all_headers();
+        attributes.extend(asserted_attributes(
+            fields,
+            &self.attempt(None),
+            trunk,
+            is_hidden,
+        ));
         let sip_call_id = self.invite.call_id().unwrap_or_default();
         let tag = self.invite.from().ok().and_then(|from| from.tag());
         attributes.extend(filter.dialog_attributes(sip_call_id, tag.unwrap_or_default()));

@@ -6,10 +6,11 @@
 pub(crate) mod refer_in;
 pub(super) mod refer_out;
 pub(crate) mod replaces;
+mod sip_target;
 
 use tandem_coordination::outbound::{TransferError, TransferRequest};
 use tandem_model::REFERRER_ATTRIBUTE;
-use tandem_sip_proto::{ReferProgress, Reply};
+use tandem_sip_proto::{Dialog, Message, ReferProgress, Reply, Uri};
 
 use self::refer_in::ReferrerStep;
 use super::{CallContext, LiveCall, ringing};
@@ -59,6 +60,56 @@ fn send_refer(
     }
 }
 
+/// Handles the final response to our REFER.
+pub(super) fn handle_response(call: &mut LiveCall, response: &Message, cx: &mut CallContext<'_>) {
+    let may_refuse_scheme = sip_target::may_refuse_scheme(response.status(), response.reason());
+    if may_refuse_scheme && repeat_with_sip_uri(call, cx) {
+        return;
+    }
+    let input = call
+        .transfer
+        .handle_response(Some(response), &call.media, cx.services, cx.now);
+    call.handle_inputs(input, cx.now);
+}
+
+/// Sends the REFER of a pending transfer to a `tel` URI once more, with a SIP URI. Returns whether it was sent.
+///
+/// The number stays the same and has been admitted, so the limits against toll fraud do not count it again.
+fn repeat_with_sip_uri(call: &mut LiveCall, cx: &mut CallContext<'_>) -> bool {
+    let Some(request) = call.transfer.repeatable() else {
+        return false;
+    };
+    let is_phone = call.facts.account.is_some();
+    let domain = call
+        .side
+        .dialog()
+        .and_then(|dialog| number_domain(dialog, is_phone));
+    let Some(to) = sip_target::sip_target(&request.to, domain, call.peer.flow().peer) else {
+        return false;
+    };
+    let request = TransferRequest {
+        to: to.into(),
+        ..request.clone()
+    };
+    if !call.ask(refer_out::refer(&request, cx.services), cx.endpoint, cx.now) {
+        return false;
+    }
+    tracing::debug!(call = %call.id, "a transfer is repeated with a SIP URI");
+    call.transfer.restart(cx.now);
+    true
+}
+
+/// A URI with the host at which the peer reaches phone numbers.
+fn number_domain(dialog: &Dialog, is_phone: bool) -> Option<Uri<'_>> {
+    if is_phone || dialog.is_caller() {
+        // The domain of the phone's account, or the address of the trunk.
+        Some(dialog.remote_address()?.uri())
+    } else {
+        // The From of an inbound call has the caller's domain, or even ours.
+        dialog.remote_target()
+    }
+}
+
 /// Handles NOTIFY, with which the peer reports the progress of our REFER.
 pub(super) fn handle_notify(
     call: &mut LiveCall,
@@ -69,6 +120,10 @@ pub(super) fn handle_notify(
         return refer_out::refuse_notify(notify, cx.endpoint, cx.now);
     };
     cx.endpoint.respond(notify.tx, &Reply::new(200), cx.now);
+    // Some peers accept every REFER, and only then look at its target. After 416 they have called nobody.
+    if progress.status == 416 && progress.is_last && repeat_with_sip_uri(call, cx) {
+        return call.drive(cx);
+    }
     let body = notify.message.body();
     let input = call
         .transfer

@@ -60,6 +60,24 @@ impl OutgoingTransfer {
         transfer.set_ringback(true, media, services);
     }
 
+    /// The request of a pending transfer that has had only one REFER.
+    pub(super) fn repeatable(&self) -> Option<&TransferRequest> {
+        let transfer = self.last.as_ref()?;
+        let is_repeatable = !transfer.state_machine.is_settled() && !transfer.is_repeated;
+        is_repeatable.then_some(&transfer.request)
+    }
+
+    /// Waits for the outcome of a second REFER, within the time that is left.
+    pub(super) fn restart(&mut self, now: Instant) {
+        let Some(transfer) = &mut self.last else {
+            return;
+        };
+        let deadline = transfer.state_machine.poll_timeout().unwrap_or(now);
+        transfer.state_machine = Transfer::new(deadline.saturating_duration_since(now), now);
+        transfer.was_accepted = false;
+        transfer.is_repeated = true;
+    }
+
     /// Handles the final response to our REFER; `None` if no response came.
     pub(crate) fn handle_response(
         &mut self,
@@ -144,6 +162,8 @@ struct LiveTransfer {
     state_machine: Transfer,
     request: TransferRequest,
     was_accepted: bool,
+    /// Whether the REFER was sent again with a SIP URI.
+    is_repeated: bool,
     /// The last reported step. Peers repeat their NOTIFYs, but each step is reported once.
     last_step: Step,
     /// The reason phrase of the last status.
@@ -157,6 +177,7 @@ impl LiveTransfer {
             state_machine: Transfer::new(order.request.timeout, now),
             request: order.request,
             was_accepted: false,
+            is_repeated: false,
             last_step: Step::Initiated,
             phrase: "".into(),
             requesters: vec![order.requester],

@@ -36,7 +36,7 @@ impl Intake<'_> {
             // Whichever user it names, so that a refusal does not show which users exist.
             return true;
         }
-        let from_user = &*self.facts.caller;
+        let from_user = &*self.written_caller();
         // A PBX writes the username of its trunk into From.
         if trunk_auth.is_some_and(|auth| &*auth.username == from_user) {
             return false;
@@ -59,7 +59,7 @@ impl Intake<'_> {
     /// at another gateway. Returns whether it waits.
     pub(super) fn awaits_bindings(&self, cx: &mut CallContext<'_>) -> bool {
         let catalog = cx.services.plane.catalog();
-        let named = catalog.accounts().dialled(&self.facts.caller);
+        let named = catalog.accounts().dialled(&self.written_caller());
         named.is_some_and(|account| {
             cx.lookups
                 .defer(self.request(), &account.id, NextStep::Invite, cx.now)
@@ -78,6 +78,7 @@ impl Intake<'_> {
         tracing::debug!(call = %self.id, account = %account.id, "an INVITE has proved its account");
         // A phone can write anything into From.
         self.facts.caller = account.spec.caller_id().into();
+        self.facts.called = self.written_called().into();
         self.facts.account = Some(account);
         let uri = Uri::parse(self.invite.request_uri()).ok();
         self.facts.instance = uri.and_then(|uri| uri.param(b"gr")?).map(headers::text);
@@ -93,7 +94,7 @@ impl Intake<'_> {
             .plane
             .matcher()
             .accounts()
-            .dialled(&self.facts.caller)
+            .dialled(&self.written_caller())
             .is_some();
         if let Verdict::Refuse(refusal) = decision.verdict
             && !is_phone

@@ -1,0 +1,163 @@
+//! Reads the numbers of an INVITE: chooses between To and the Request-URI, and applies the format of the call's trunk.
+
+use std::borrow::Cow;
+use std::net::IpAddr;
+
+use tandem_model::{InboundTrunk, normalize};
+
+use super::Matcher;
+use crate::formats::{NormalizedNumbers, format_of};
+use crate::{Attempt, Refusal, Verdict};
+
+/// The numbers by which a call is routed and recorded, and which its participant shows.
+#[derive(Clone, PartialEq, Eq)]
+pub struct CallNumbers<'a> {
+    /// The user of From; in E.164 if the trunk has a `number_country`.
+    pub caller: Cow<'a, str>,
+    /// The user of To or of the Request-URI, likewise.
+    pub called: Cow<'a, str>,
+    /// Whether the Request-URI has taken the place of To.
+    pub is_from_request_uri: bool,
+}
+
+impl CallNumbers<'_> {
+    /// The same call with these numbers.
+    #[must_use]
+    pub fn of<'a>(&'a self, call: &Attempt<'a>) -> Attempt<'a> {
+        Attempt {
+            caller: &self.caller,
+            called: &self.called,
+            ..*call
+        }
+    }
+}
+
+/// How far a called number brings a call, from least to most.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Progress {
+    Unknown,
+    /// The number belongs to the trunk of another carrier, which may have forwarded the call.
+    OtherSource,
+    LacksRule,
+    /// A rule takes the call, or the caller is barred. A barred caller gets no second try.
+    Decided,
+}
+
+impl Matcher {
+    /// Reads the numbers of a new call. `call` has the users of From and To, and `requested` is that of the Request-URI.
+    ///
+    /// A forwarded call keeps the number that was first dialled in To (RFC 3261 §8.2.2.1), so `requested` counts where To
+    /// matches nothing. To comes first, because the Request-URI of a registered line only has the user of its Contact.
+    /// The numbers of an account's call stay as they are.
+    #[must_use]
+    pub fn read_numbers<'a>(&self, call: &Attempt<'a>, requested: &'a str) -> CallNumbers<'a> {
+        let mut numbers = CallNumbers {
+            caller: call.caller.into(),
+            called: call.called.into(),
+            is_from_request_uri: false,
+        };
+        if call.account.is_some() {
+            return numbers;
+        }
+        if self.prefers(requested, call) {
+            numbers.called = requested.into();
+            numbers.is_from_request_uri = true;
+        }
+        if self.formats.iter().any(|format| format.country.is_some()) {
+            self.write_in_e164(&mut numbers, call);
+        }
+        numbers
+    }
+
+    fn prefers(&self, requested: &str, call: &Attempt<'_>) -> bool {
+        // Nearly all calls end here, without a look-up.
+        if requested.is_empty() || requested == call.called {
+            return false;
+        }
+        let retargeted = Attempt {
+            called: requested,
+            ..*call
+        };
+        self.progress(&retargeted) > self.progress(call)
+    }
+
+    /// Assumes the trunk's credentials, so that the INVITE before a challenge is read like the one after it.
+    fn progress(&self, call: &Attempt<'_>) -> Progress {
+        let trunk = self.evaluate(call).trunk;
+        let authenticated = Attempt {
+            authenticated: trunk.map(|trunk| &trunk.id),
+            ..*call
+        };
+        match self.evaluate(&authenticated).verdict {
+            Verdict::Refuse(Refusal::NoTrunk) => Progress::Unknown,
+            Verdict::Refuse(Refusal::SourceNotAllowed) => Progress::OtherSource,
+            Verdict::Refuse(Refusal::NoRule) => Progress::LacksRule,
+            Verdict::Refuse(Refusal::CallerNotAllowed | Refusal::WrongPin)
+            | Verdict::Challenge
+            | Verdict::Enter(_)
+            | Verdict::AskPin(_) => Progress::Decided,
+        }
+    }
+
+    /// A trunk that has only an international prefix keeps the numbers as written, as its applications expect.
+    fn write_in_e164(&self, numbers: &mut CallNumbers<'_>, call: &Attempt<'_>) {
+        let written = numbers.clone();
+        let compared = self.compared_numbers(&written.of(call));
+        let Ok(Some(trunk)) = self.trunk_of(&compared, call.source) else {
+            return;
+        };
+        if format_of(trunk).country.is_none() {
+            return;
+        }
+        for (number, compared) in [
+            (&mut numbers.caller, compared.caller),
+            (&mut numbers.called, compared.called),
+        ] {
+            // Normalising also puts `+` before an extension, which must keep its form.
+            let is_e164 = format_of(trunk).to_e164(number).is_some();
+            if is_e164 || normalize(number) != compared {
+                *number = compared.into_owned().into();
+            }
+        }
+    }
+
+    /// The numbers as the call's trunk compares them. The trunk is not known yet, so they are read in each format that
+    /// some trunk has. A reading counts if it leads to a trunk with that format.
+    pub(crate) fn compared_numbers<'a>(&self, call: &Attempt<'a>) -> NormalizedNumbers<'a> {
+        let plain = NormalizedNumbers::plain(call);
+        let mut for_any_number = None;
+        let mut refused = None;
+        for format in self.formats.iter() {
+            let read = NormalizedNumbers::in_format(call, format);
+            if read == plain {
+                continue;
+            }
+            match self.trunk_of(&read, call.source) {
+                Ok(Some(trunk)) if format_of(trunk) != format => {}
+                Ok(Some(trunk)) if trunk.spec.numbers.is_empty() => for_any_number = Some(read),
+                Ok(Some(_)) => return read,
+                Ok(None) => {}
+                Err(_) => refused = Some(read),
+            }
+        }
+        if for_any_number.is_none() && refused.is_none() {
+            return plain;
+        }
+        match self.trunk_of(&plain, call.source) {
+            Ok(Some(trunk)) if !trunk.spec.numbers.is_empty() => plain,
+            Ok(Some(_)) => for_any_number.unwrap_or(plain),
+            // A refusal stands, or the call could enter through a rule without trunks.
+            Ok(None) | Err(_) => for_any_number.or(refused).unwrap_or(plain),
+        }
+    }
+
+    fn trunk_of(
+        &self,
+        numbers: &NormalizedNumbers<'_>,
+        source: IpAddr,
+    ) -> Result<Option<&InboundTrunk>, Refusal> {
+        let (call, caller) = self.keys(numbers, source);
+        let found = self.find_trunk(call, &numbers.called, caller, &mut ())?;
+        Ok(found.map(|entry| &**entry.trunk()))
+    }
+}

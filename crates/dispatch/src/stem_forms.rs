@@ -1,0 +1,33 @@
+use std::collections::BTreeMap;
+
+use tandem_model::{InboundTrunk, NumberBlock, StemForm};
+
+/// The forms of the stems in all trunks' prefixes and ranges, each with the number of its stems. A called number is
+/// looked up once for each form, however many trunks there are.
+#[derive(Clone, Default)]
+pub(crate) struct StemForms(BTreeMap<StemForm, u32>);
+
+impl StemForms {
+    /// Counts the stems of a trunk that is added or removed.
+    pub(crate) fn update_count(&mut self, trunk: &InboundTrunk, is_added: bool) {
+        for block in trunk.spec.numbers.iter().filter_map(NumberBlock::of) {
+            for stem in block.stems() {
+                let count = self.0.entry(stem.form()).or_default();
+                *count = if is_added {
+                    *count + 1
+                } else {
+                    count.saturating_sub(1)
+                };
+            }
+            self.0.retain(|_, count| *count > 0);
+        }
+    }
+
+    /// The keys of the stems that would have a normalised number, the narrowest first.
+    pub(crate) fn keys_of(&self, called: &str) -> impl Iterator<Item = String> {
+        self.0
+            .keys()
+            .rev()
+            .filter_map(move |form| form.key_of(called))
+    }
+}

@@ -1,0 +1,47 @@
+//! The numbers of an INVITE, as written and as routed.
+
+use std::borrow::Cow;
+
+use tandem_sip_proto::{HeaderError, NameAddr, Uri};
+
+use super::Intake;
+use crate::services::Services;
+
+impl Intake<'_> {
+    /// Replaces the users of From and To by the numbers that the call is routed with. All later steps, the record and
+    /// a gateway that takes the call over see only these.
+    pub(super) fn read_numbers(&mut self, services: &Services) {
+        let uri = Uri::parse(self.invite.request_uri());
+        let requested = uri.map(|uri| uri.user_decoded()).unwrap_or_default();
+        let written = self.attempt(None);
+        let read = services.plane.matcher().read_numbers(&written, &requested);
+        if read.caller == written.caller && read.called == written.called {
+            return;
+        }
+        tracing::debug!(
+            call = %self.id,
+            is_from_request_uri = read.is_from_request_uri,
+            "the numbers of an INVITE differ from its From and To"
+        );
+        let caller = read.caller.into();
+        let called = read.called.into();
+        self.facts.caller = caller;
+        self.facts.called = called;
+    }
+
+    /// The user in From, which may be the user of an account or of a trunk.
+    pub(super) fn written_caller(&self) -> Cow<'_, str> {
+        user(self.invite.from())
+    }
+
+    /// The user in To, which a phone has dialled.
+    pub(super) fn written_called(&self) -> Cow<'_, str> {
+        user(self.invite.to())
+    }
+}
+
+fn user(address: Result<NameAddr<'_>, HeaderError>) -> Cow<'_, str> {
+    address
+        .map(|address| address.uri().user_decoded())
+        .unwrap_or_default()
+}

@@ -1,0 +1,92 @@
+//! Reads the numbers of inbound calls in the form that a carrier writes them.
+
+use super::dialled::{EXTENSION_DIGITS, likely_reading};
+use super::plan::Plan;
+use crate::number::cleaned;
+use crate::{CountryCode, PhoneNumber, TrunkOptions, international};
+
+/// North American numbers have this many digits with their area code. Without it, they have no international form.
+const NANP_DIGITS: usize = 10;
+
+/// The forms beside E.164 in which the carrier of an inbound trunk writes numbers. The default has none.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub struct ReceivedFormat<'a> {
+    /// Digits in place of `+`, such as `00`; empty for none.
+    pub international_prefix: &'a str,
+    /// The country of national numbers. Its own international prefixes count as well.
+    pub country: Option<CountryCode>,
+}
+
+impl<'a> ReceivedFormat<'a> {
+    /// The format of a trunk with these options.
+    #[must_use]
+    pub fn of(options: Option<&'a TrunkOptions>) -> Self {
+        options.map_or_else(Self::default, |options| Self {
+            international_prefix: &options.international_prefix,
+            country: options.number_country,
+        })
+    }
+
+    /// A number in E.164, with `+`. `None` if it has that form already, or has none: extensions, short codes, SIP users,
+    /// and digits that fit no numbering plan.
+    #[must_use]
+    pub fn to_e164(self, number: &str) -> Option<String> {
+        let number = cleaned(number);
+        if !number.bytes().all(|octet| octet.is_ascii_digit()) {
+            return None;
+        }
+        let abroad = international(&number, self.international_prefix);
+        if abroad.starts_with('+') {
+            return Some(abroad.into_owned());
+        }
+        let home = Plan::of_country(self.country?)?;
+        let reading = likely_reading(&number, Some(home))?;
+        let is_complete = number.len() > EXTENSION_DIGITS
+            && reading.has_possible_length()
+            && (reading.plan.code != "1" || reading.national.len() == NANP_DIGITS);
+        is_complete.then(|| format!("+{}", reading.digits()))
+    }
+
+    /// Writes these numbers in E.164, as far as they have that form.
+    pub fn rewrite(self, numbers: &mut [PhoneNumber]) {
+        for number in numbers {
+            if let Some(rewritten) = self.to_e164(number.as_str()) {
+                *number = PhoneNumber::new(&rewritten);
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn national_forms() {
+        for (country, number, expected) in [
+            ("US", "5105550100", Some("+15105550100")),
+            ("US", "1 (510) 555-0100", Some("+15105550100")),
+            ("US", "011493012345678", Some("+493012345678")),
+            ("US", "442079460123", Some("+442079460123")),
+            ("US", "5550100", None),
+            ("US", "911", None),
+            ("DE", "03012345678", Some("+493012345678")),
+            ("DE", "0015105550100", Some("+15105550100")),
+            ("DE", "493012345678", Some("+493012345678")),
+            ("DE", "+493012345678", None),
+            ("DE", "4711", None),
+            ("DE", "anonymous", None),
+            ("DE", "", None),
+            ("GB", "02079460123", Some("+442079460123")),
+            ("IT", "0612345678", Some("+390612345678")),
+            ("ES", "912345678", Some("+34912345678")),
+            ("RU", "84951234567", Some("+74951234567")),
+        ] {
+            let format = ReceivedFormat {
+                international_prefix: "",
+                country: CountryCode::try_new(country).ok(),
+            };
+            assert_eq!(format.to_e164(number).as_deref(), expected, "{number}");
+        }
+    }
+}
