@@ -51,7 +51,7 @@ function parseHeaders(text: string) {
 }
 
 function Inbound() {
-  const {from, to, account, source, revision, headers = ""} = route.value.parameters;
+  const {from, to, request_uri, account, source, revision, headers = ""} = route.value.parameters;
   // A PIN must stay out of the URL.
   const [pin, setPin] = useState("");
   const [authenticated, setAuthenticated] = useState(false);
@@ -60,6 +60,7 @@ function Inbound() {
     const call = {
       from,
       to,
+      request_uri,
       account,
       source: source?.trim(),
       revision,
@@ -90,6 +91,7 @@ function Inbound() {
         <Field label="PIN" hint="If a rule asks for one." autocomplete="off" value={pin} onValue={setPin} />
       )}
       <Field label="Account" hint="The user of a calling phone, in place of From." {...bindParameter("account")} />
+      <Field label="Request-URI" hint="Its number counts where To matches nothing." {...bindParameter("request_uri")} />
       <Field label="Header fields" rows={2} placeholder="Privacy: id" {...bindParameter("headers")} />
       <Field label="Revision" placeholder="Latest" {...bindParameter("revision")} />
       <Checkbox label="The caller has the trunk's credentials" checked={authenticated} onValue={setAuthenticated} />

@@ -253,9 +253,17 @@ export const INBOUND_TRUNK: Kind = {
   label: "inbound trunk",
   settings: [
     NAME,
-    {name: "numbers", label: "Numbers", type: "list", unset: "Any number", listed: true},
+    {
+      name: "numbers",
+      label: "Numbers",
+      type: "list",
+      unset: "Any number",
+      hint: "In each line a number, a prefix such as +1510555*, or a range such as +15105550100..+15105550149.",
+      listed: true,
+    },
     {name: "allowed_addresses", label: "Allowed addresses", type: "list", unset: "Any address", listed: true},
     {name: "allowed_numbers", label: "Allowed callers", type: "list", unset: "Any caller"},
+    {name: "number_country", label: "National format", hint: "A country such as DE, if the carrier omits its code."},
     ...SECURITY,
     {name: "krisp_enabled", label: "Remove background noise", type: "flag"},
     REGIONS,
