@@ -29,6 +29,7 @@ mod memory;
 mod metrics;
 mod nat;
 mod noise;
+mod numbers;
 mod otlp;
 mod outbound;
 mod overload;
