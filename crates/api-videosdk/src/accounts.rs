@@ -236,6 +236,7 @@ impl From<AccountChange> for wire::SipAccountUpdate {
             allowed_destinations: change.allowed_destinations.map(list),
             region: text(change.geo_region),
             outbound_trunk_id: text(change.gateway_id),
+            emergency_numbers: None,
             media: None,
             limits: Some(wire::SipAccountLimits {
                 calls_per_day: change.calls_per_day,

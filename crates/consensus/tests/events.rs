@@ -591,6 +591,7 @@ fn account_samples() -> Vec<Envelope> {
         quota: tandem_model::Quota::default(),
         region: Region::try_new("eu").ok(),
         outbound_trunk: Some(trunk.id),
+        emergency_numbers: tandem_model::EmergencyNumbers::default(),
         media: trunk.spec.media.map(Box::new),
     };
     let spec = AccountSpec {

@@ -292,6 +292,7 @@ impl Originator {
 
 fn stopping() -> CallFailed {
     CallFailed {
+        forward_to: None,
         sip_status: None,
         sip_phrase: "".into(),
         reason: ReasonCode::Draining,

@@ -4,8 +4,8 @@ use std::sync::LazyLock;
 use smol_str::SmolStr;
 
 use crate::{
-    AccountId, AllowedAddress, AllowedDestinations, Attributes, MediaConfig, PhoneNumber, Quota,
-    Region, Sealed, Stamps, TrunkId,
+    AccountId, AllowedAddress, AllowedDestinations, Attributes, EmergencyNumbers, MediaConfig,
+    PhoneNumber, Quota, Region, Sealed, Stamps, TrunkId,
 };
 
 /// The credentials and settings with which phones register, call and are called.
@@ -56,6 +56,8 @@ pub struct AccountOptions {
     pub region: Option<Region>,
     /// The trunk for calls to numbers outside the cluster.
     pub outbound_trunk: Option<TrunkId>,
+    /// The numbers that reach that trunk before any rule, quota or list.
+    pub emergency_numbers: EmergencyNumbers,
     /// Codecs, encryption and media timeout.
     pub media: Option<Box<MediaConfig>>,
 }

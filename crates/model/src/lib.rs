@@ -16,6 +16,7 @@ mod number;
 mod number_block;
 mod numbering;
 mod options;
+mod other_party;
 mod pattern;
 mod place;
 mod policy;
@@ -52,8 +53,12 @@ pub use media::{CodecChoice, MediaConfig, MediaEncryption};
 pub use number::{InvalidNumber, PhoneNumber, international, normalize};
 pub use number_block::{InvalidBlock, NumberBlock, Stem, StemForm, number_keys};
 pub use numbering::ReceivedFormat;
-pub use numbering::{AllowedDestinations, DialledNumber, InvalidDestination};
+pub use numbering::{
+    AllowedDestinations, DialledNumber, EmergencyNumbers, InvalidDestination,
+    InvalidEmergencyNumber,
+};
 pub use options::{RuleDirection, RuleOptions, TrunkOptions, international_prefix};
+pub use other_party::{EARLY_MEDIA_ATTRIBUTE, OtherParty};
 pub use pattern::{CallerPattern, InvalidPattern, matches_pattern};
 pub use place::{CountryCode, InvalidPlace, Region};
 pub use policy::{

@@ -17,8 +17,9 @@ pub const REFERRER_ATTRIBUTE: &str = "sip.referrerCallID";
 
 /// The attributes that tie a participant to a call or an account, or that its carrier asserts. No request and no
 /// mapping of header fields sets them.
-pub const RESERVED_ATTRIBUTES: [&str; 11] = [
+pub const RESERVED_ATTRIBUTES: [&str; 12] = [
     "sip.callID",
+    crate::EARLY_MEDIA_ATTRIBUTE,
     BRIDGE_ATTRIBUTE,
     OUTLASTS_BRIDGE_ATTRIBUTE,
     REFERRER_ATTRIBUTE,

@@ -1,6 +1,6 @@
 use tandem_model::{
-    AccountSpec, AllowedAddress, AllowedDestinations, Attributes, MediaConfig, PhoneNumber, Quota,
-    Region, Sealed, TrunkId,
+    AccountSpec, AllowedAddress, AllowedDestinations, Attributes, EmergencyNumbers, MediaConfig,
+    PhoneNumber, Quota, Region, Sealed, TrunkId,
 };
 
 use crate::list_change::{change_list, check_list};
@@ -36,6 +36,8 @@ pub struct AccountUpdate {
     pub region: Option<Option<Region>>,
     /// The trunk for calls to outside numbers.
     pub outbound_trunk: Option<Option<TrunkId>>,
+    /// Entries of [`EmergencyNumbers`], in the spelling of its `to_texts`.
+    pub emergency_numbers: Option<ListChange<String>>,
     /// Replaces all media settings.
     pub media: Option<Option<Box<MediaConfig>>>,
 }
@@ -95,6 +97,10 @@ impl AccountUpdate {
         options.quota = self.quota.applied_to(options.quota);
         set(&mut options.region, self.region.as_ref());
         set(&mut options.outbound_trunk, self.outbound_trunk.as_ref());
+        if let Some(change) = &self.emergency_numbers {
+            options.emergency_numbers =
+                changed_emergency_numbers(&options.emergency_numbers, change)?;
+        }
         set(&mut options.media, self.media.as_ref());
         spec.options = options.boxed();
         Ok(spec)
@@ -115,4 +121,15 @@ fn changed_destinations(
         return Err(Refusal::invalid(FIELD, text));
     }
     AllowedDestinations::try_new(&texts).map_err(|error| Refusal::invalid(FIELD, error.to_string()))
+}
+
+fn changed_emergency_numbers(
+    stored: &EmergencyNumbers,
+    change: &ListChange<String>,
+) -> Result<EmergencyNumbers, Refusal> {
+    const FIELD: &str = "emergency_numbers";
+    check_list(FIELD, Some(change))?;
+    let mut texts = stored.to_texts();
+    change_list(&mut texts, Some(change));
+    EmergencyNumbers::try_new(&texts).map_err(|error| Refusal::invalid(FIELD, error.to_string()))
 }

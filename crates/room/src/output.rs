@@ -1,6 +1,6 @@
 use std::collections::VecDeque;
 
-use tandem_model::{Attributes, ParticipantSid, TrackId};
+use tandem_model::{Attributes, OtherParty, ParticipantSid, TrackId};
 
 use crate::{Departure, LifecycleEvent, ParticipantInfo, RemovalReason};
 
@@ -64,6 +64,8 @@ pub enum Notification {
     Unattended,
     /// The other party has left the bridge of a call that outlasts it.
     BridgeEnded,
+    /// The state of the other calls has changed, as this call sees it.
+    OtherParty(OtherParty),
     /// The participant's permissions no longer allow this track, which has been unpublished.
     Unpublished(TrackId),
     /// The publisher of a track denies it to the participant, or allows it again.

@@ -1,6 +1,6 @@
 use tandem_model::{
-    BRIDGE_ATTRIBUTE, CallStatus, Hold, OUTLASTS_BRIDGE_ATTRIBUTE, ParticipantSid,
-    RECORDING_ATTRIBUTE, REFERRER_ATTRIBUTE, TrackId, is_listening,
+    BRIDGE_ATTRIBUTE, CallStatus, EARLY_MEDIA_ATTRIBUTE, Hold, OUTLASTS_BRIDGE_ATTRIBUTE,
+    OtherParty, ParticipantSid, RECORDING_ATTRIBUTE, REFERRER_ATTRIBUTE, TrackId, is_listening,
 };
 
 use crate::output::Outputs;
@@ -28,6 +28,8 @@ pub(crate) struct Participant {
     knows_encryption: bool,
     /// Whether the participant has had [`Notification::Agent`].
     knows_agent: bool,
+    /// The last [`Notification::OtherParty`].
+    other_party: OtherParty,
 }
 
 impl Participant {
@@ -43,6 +45,7 @@ impl Participant {
             is_connected: false,
             knows_encryption: false,
             knows_agent: false,
+            other_party: OtherParty::Normal,
         }
     }
 
@@ -200,6 +203,16 @@ impl Participant {
             return None;
         }
         Hold::of(&self.profile.attributes)
+    }
+
+    pub(crate) fn is_held_by_peer(&self) -> bool {
+        self.hold() == Some(Hold::ByPeer)
+    }
+
+    /// The bridge of the caller that this ringing call sends early media to.
+    pub(crate) fn early_media_for(&self) -> Option<&str> {
+        self.attribute(EARLY_MEDIA_ATTRIBUTE)
+            .filter(|_| self.profile.kind == ParticipantKind::Sip)
     }
 
     pub(crate) fn is_answered_call(&self) -> bool {
@@ -366,6 +379,14 @@ impl Participant {
             Notification::Unattended
         };
         outputs.notify(self.sid().clone(), notification);
+    }
+
+    /// Tells a phone the state of the other calls, if it has changed.
+    pub(crate) fn set_other_party(&mut self, state: OtherParty, outputs: &mut Outputs) {
+        if self.profile.kind == ParticipantKind::Sip && self.other_party != state {
+            self.other_party = state;
+            outputs.notify(self.sid().clone(), Notification::OtherParty(state));
+        }
     }
 
     /// Tells a phone once that the room has an agent.

@@ -454,6 +454,7 @@ impl HostedRoom {
                 sink.room_event(RoomEvent::Fault(ReasonCode::EncryptedAudio))
             }
             Notification::BridgeEnded => sink.room_event(RoomEvent::BridgeEnded),
+            Notification::OtherParty(state) => sink.room_event(RoomEvent::OtherParty(state)),
             Notification::Unattended => sink.room_event(RoomEvent::Unattended),
             Notification::Removed { reason, attributes } => {
                 sink.last_attributes(&attributes);
@@ -486,6 +487,9 @@ impl HostedRoom {
                 debug!(%room, %participant, "a participant has somebody to hear")
             }
             Notification::BridgeEnded => debug!(%room, %participant, "a call outlasts its bridge"),
+            Notification::OtherParty(state) => {
+                debug!(%room, %participant, ?state, "the other party of a call has changed its state")
+            }
             Notification::Unattended => debug!(%room, %participant, "a participant is unattended"),
             Notification::EncryptedAudio => {
                 debug!(%room, %participant, "a phone cannot hear an encrypted track");

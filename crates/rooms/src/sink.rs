@@ -1,7 +1,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use tandem_model::{Attributes, ParticipantSid, ReasonCode, Residency, TrackId};
+use tandem_model::{Attributes, OtherParty, ParticipantSid, ReasonCode, Residency, TrackId};
 use tandem_room::{Departure, JoinError, ParticipantInfo, RemovalReason, RoomInfo};
 use tandem_rtc_io::PeerId;
 
@@ -126,6 +126,8 @@ pub enum RoomEvent {
     Unattended,
     /// The other party has left the bridge of a call that outlasts it.
     BridgeEnded,
+    /// The state of the other calls has changed. It is [`OtherParty::Normal`] when a call enters a room.
+    OtherParty(OtherParty),
     /// The call is answered, and a recorder is in its room.
     Recorded,
     /// A fault for the call's record, such as a missing agent worker. May be repeated.

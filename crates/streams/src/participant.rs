@@ -188,6 +188,7 @@ impl ParticipantSink for Inbox {
             | RoomEvent::Unattended
             | RoomEvent::Recorded
             | RoomEvent::BridgeEnded
+            | RoomEvent::OtherParty(_)
             | RoomEvent::Fault(_) => {}
         }
     }

@@ -53,6 +53,7 @@ impl CallService {
             account: None,
             limits: key.usage,
             narrowed,
+            inherited: AllowedDestinations::default(),
             trunks,
         })
     }

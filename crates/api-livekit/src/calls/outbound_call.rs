@@ -219,6 +219,8 @@ impl CallService {
             // A client with an idempotency key may come back for its call, so a lost connection does not end it.
             ends_with_asker: !context.has_idempotency_key,
             may_be_repeat: context.has_idempotency_key,
+            is_emergency: false,
+            passes_early_media: false,
             role: None,
             revision,
         })

@@ -6,13 +6,13 @@ use std::time::Duration;
 use tandem_model::{
     Account, AccountId, AccountOptions, AccountSpec, AgentDispatch, AllowedAddress,
     AllowedDestinations, Auth, CallLimits, CallerPattern, CodecChoice, CountryCode, CountryRoute,
-    CountryRouteSpec, Destination, DispatchRule, DispatchRuleId, DispatchRuleSpec, EventId,
-    HeaderRules, Headers, InboundTrunk, InboundTrunkSpec, IncludeHeaders, MediaConfig,
-    MediaEncryption, OutboundTrunk, OutboundTrunkSpec, PhoneNumber, PinTag, Quota, Region,
-    Registration, Residency, Revision, RoomConfig, RoomName, RoomOptions, RoutePolicy,
-    RuleDirection, RuleKind, RuleOptions, RuleScope, Sealed, SealedPin, SipTransport, Stamps,
-    Timestamp, TrunkId, TrunkOptions, Webhook, WebhookEvent, WebhookId, WebhookKey, WebhookSpec,
-    WebhookUrl,
+    CountryRouteSpec, Destination, DispatchRule, DispatchRuleId, DispatchRuleSpec,
+    EmergencyNumbers, EventId, HeaderRules, Headers, InboundTrunk, InboundTrunkSpec,
+    IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunk, OutboundTrunkSpec, PhoneNumber,
+    PinTag, Quota, Region, Registration, Residency, Revision, RoomConfig, RoomName, RoomOptions,
+    RoutePolicy, RuleDirection, RuleKind, RuleOptions, RuleScope, Sealed, SealedPin, SipTransport,
+    Stamps, Timestamp, TrunkId, TrunkOptions, Webhook, WebhookEvent, WebhookId, WebhookKey,
+    WebhookSpec, WebhookUrl,
 };
 use tandem_provisioning::{Actor, Envelope, Event, Origin};
 
@@ -329,6 +329,8 @@ fn account(account: wire::Account) -> Parsed<Arc<Account>> {
         metadata: account.metadata.into(),
         attributes: map(account.attributes)?,
         allowed_addresses: all(account.allowed_addresses, |text| address(&text))?,
+        emergency_numbers: EmergencyNumbers::try_new(&account.emergency_numbers)
+            .map_err(|_| invalid("emergency_numbers"))?,
         allowed_destinations: AllowedDestinations::try_new(&account.allowed_destinations)
             .map_err(|_| invalid("allowed_destinations"))?,
         quota: Quota {

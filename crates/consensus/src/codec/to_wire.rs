@@ -318,6 +318,7 @@ fn account(account: &Account) -> wire::Account {
         attributes: pairs(&options.attributes),
         allowed_addresses: addresses(&options.allowed_addresses),
         allowed_destinations: options.allowed_destinations.to_texts(),
+        emergency_numbers: options.emergency_numbers.to_texts(),
         region: options.region.as_ref().map_or("", Region::as_str).into(),
         outbound_trunk_id: options
             .outbound_trunk

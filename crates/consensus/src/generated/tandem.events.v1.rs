@@ -632,6 +632,9 @@ pub struct Account {
     pub calls_at_once: u32,
     #[prost(uint32, tag = "19")]
     pub calls_per_second: u32,
+    /// Countries and short codes.
+    #[prost(string, repeated, tag = "105")]
+    pub emergency_numbers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// The events of one command. They are recorded together or not at all, as one revision.
 #[derive(Clone, PartialEq, ::prost::Message)]

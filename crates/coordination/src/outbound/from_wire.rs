@@ -82,6 +82,8 @@ pub(super) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
         may_be_repeat: false,
         revision: Revision(request.revision),
         role,
+        is_emergency: request.is_emergency,
+        passes_early_media: request.passes_early_media,
     })
 }
 
@@ -91,6 +93,7 @@ pub(super) fn call_owner(owner: wire::Sponsor) -> Option<CallOwner> {
         account: AccountId::try_new(owner.account_id).ok(),
         trunks: owner.trunk_ids,
         narrowed: AllowedDestinations::try_new(&owner.narrowed_destinations).ok()?,
+        inherited: AllowedDestinations::try_new(&owner.inherited_destinations).ok()?,
         limits: UsageLimits {
             destinations: AllowedDestinations::try_new(&owner.allowed_destinations).ok()?,
             quota: Quota {
@@ -141,6 +144,7 @@ pub(super) fn failed(why: wire::Failed) -> CallFailed {
     CallFailed {
         sip_status: status.and_then(Result::ok),
         sip_phrase: why.sip_phrase.into(),
+        forward_to: Some(why.forward_to.into_boxed_str()).filter(|target| !target.is_empty()),
         reason: reason(&why.reason),
     }
 }

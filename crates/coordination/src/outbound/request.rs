@@ -42,6 +42,10 @@ pub struct OutboundRequest {
     pub revision: Revision,
     /// Set if the call is one of several that ring for one answer.
     pub role: Option<BranchRole>,
+    /// A phone has dialled an emergency number, so no list, quota or rate applies. No API client can set it.
+    pub is_emergency: bool,
+    /// The caller is a phone that rings, and can hear the early media of a callee behind a trunk.
+    pub passes_early_media: bool,
 }
 
 /// The callee's address, and the caller's identity that the callee sees.
@@ -143,6 +147,8 @@ pub struct CallFailed {
     pub sip_phrase: Box<str>,
     /// The reason code.
     pub reason: ReasonCode,
+    /// The user or number to which a phone has forwarded the call with a 3xx.
+    pub forward_to: Option<Box<str>>,
 }
 
 /// The error of a gateway that does not take a call. No INVITE was sent or will be sent, so another gateway may be
@@ -164,6 +170,7 @@ impl CallFailed {
             sip_status: Some(480),
             sip_phrase: "Temporarily Unavailable".into(),
             reason,
+            forward_to: None,
         }
     }
 }
@@ -206,6 +213,12 @@ impl OutboundRequest {
         let own = std::mem::replace(&mut participant.attributes, account_attributes(account));
         participant.attributes.extend(own);
         self
+    }
+
+    /// Whether the callee is in the room while it rings, so that a calling phone hears its early media.
+    #[must_use]
+    pub fn rings_in_room(&self) -> bool {
+        self.passes_early_media && self.dial.phones.is_none()
     }
 
     /// The destination country, if the request or the trunk names it.

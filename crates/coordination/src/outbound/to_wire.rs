@@ -66,6 +66,8 @@ pub(super) fn request(from: NodeId, request: &OutboundRequest) -> wire::PlaceReq
             .map(|phones| phones.bindings.clone())
             .unwrap_or_default(),
         role: role(request.role).into(),
+        is_emergency: request.is_emergency,
+        passes_early_media: request.passes_early_media,
         max_forwards: request.limits.max_forwards.map(u32::from),
         transfers: request.limits.transfers.into(),
         rule_id: request
@@ -87,6 +89,7 @@ pub(super) fn call_owner(owner: &CallOwner) -> wire::Sponsor {
             .unwrap_or_default(),
         trunk_ids: owner.trunks.clone(),
         narrowed_destinations: owner.narrowed.to_texts(),
+        inherited_destinations: owner.inherited.to_texts(),
         allowed_destinations: owner.limits.destinations.to_texts(),
         calls_per_day: quota.calls_per_day,
         minutes_per_day: quota.minutes_per_day,
@@ -131,6 +134,7 @@ pub(super) fn failed(why: &CallFailed) -> wire::Failed {
     wire::Failed {
         sip_status: why.sip_status.map(u32::from),
         sip_phrase: why.sip_phrase.to_string(),
+        forward_to: why.forward_to.as_deref().unwrap_or_default().to_owned(),
         reason: why.reason.code().to_owned(),
     }
 }

@@ -17,6 +17,8 @@ pub struct CallOwner {
     pub limits: UsageLimits,
     /// The destinations of the token or account. They never allow more than trunk and key do.
     pub narrowed: AllowedDestinations,
+    /// The narrowed destinations of the call that the account's phone has forwarded. They apply too.
+    pub inherited: AllowedDestinations,
     /// The ids of the trunks that key and token may use; empty for all, and for trunks inside the request.
     pub trunks: Vec<String>,
 }

@@ -117,6 +117,7 @@ async fn requester_gets_answer_or_failure() {
     );
 
     let busy = CallFailed {
+        forward_to: None,
         sip_status: Some(486),
         sip_phrase: "Busy Here".into(),
         reason: ReasonCode::CallerHangup,

@@ -367,6 +367,8 @@ pub(crate) fn call(id: &str, country: &str) -> OutboundRequest {
         wait_until_answered: false,
         ends_with_asker: true,
         may_be_repeat: false,
+        is_emergency: false,
+        passes_early_media: false,
         role: None,
         revision: Revision(1),
     }

@@ -23,6 +23,7 @@ pub(crate) fn failed(refused: &Refused, requires_encryption: bool) -> CallFailed
         RefusedBy::BrokenAnswer => ReasonCode::ProtocolError,
     };
     CallFailed {
+        forward_to: None,
         sip_status: refused.message.as_ref().map(Message::status),
         sip_phrase: refused.message.as_ref().map(text).unwrap_or_default(),
         reason,

@@ -374,6 +374,8 @@ fn place(bench: &Bench, callee: &ScriptedDialog, number: &str) -> CallId {
         wait_until_answered: false,
         ends_with_asker: false,
         may_be_repeat: false,
+        is_emergency: false,
+        passes_early_media: false,
         revision: Revision(1),
         role: None,
     };

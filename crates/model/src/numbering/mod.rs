@@ -2,6 +2,7 @@
 
 mod allowed;
 mod dialled;
+mod emergency;
 mod plan;
 mod received;
 #[cfg(test)]
@@ -9,4 +10,5 @@ mod tests;
 
 pub use allowed::{AllowedDestinations, InvalidDestination};
 pub use dialled::DialledNumber;
+pub use emergency::{EmergencyNumbers, InvalidEmergencyNumber};
 pub use received::ReceivedFormat;

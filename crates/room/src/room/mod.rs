@@ -1,6 +1,7 @@
 mod listeners;
 mod media;
 mod moves;
+mod other_party;
 mod report;
 mod subject;
 
@@ -464,6 +465,7 @@ impl Room {
         self.notify_heard(index);
         self.end_waits(index);
         self.notify_encrypted();
+        self.notify_other_parties();
         let participant = &self.participants[index];
         let is_hidden = participant.profile().permissions.is_hidden;
         if is_hidden {
@@ -529,6 +531,7 @@ impl Room {
         // This changes the order, which is why `participants` sorts by the time of joining.
         let participant = self.participants.swap_remove(index);
         self.resume_waits(&participant);
+        self.notify_other_parties();
         self.update_mix();
         if participant.is_recorder() {
             self.show_room();

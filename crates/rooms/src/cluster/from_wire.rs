@@ -7,8 +7,8 @@ use std::time::Duration;
 use bytes::Bytes;
 use prost::Message as _;
 use tandem_model::{
-    AgentDispatch, Attributes, DispatchId, JobId, ParticipantSid, ReasonCode, Region, Residency,
-    RoomConfig, RoomName, RoomSid, Sealed, Timestamp, TrackId, WorkerId,
+    AgentDispatch, Attributes, DispatchId, JobId, OtherParty, ParticipantSid, ReasonCode, Region,
+    Residency, RoomConfig, RoomName, RoomSid, Sealed, Timestamp, TrackId, WorkerId,
 };
 use tandem_room::{
     Assignment, ClientFeatures, Dispatch, JobKind, JobProgress, JobRecord, Permissions, Publishing,
@@ -176,6 +176,15 @@ pub(crate) fn session(id: u64, entered: &wire::Entered) -> Result<RelaySession, 
     })
 }
 
+/// A state of a later version counts as the normal one.
+fn other_party(state: i32) -> OtherParty {
+    match wire::OtherParty::try_from(state).unwrap_or_default() {
+        wire::OtherParty::Normal => OtherParty::Normal,
+        wire::OtherParty::EarlyMedia => OtherParty::EarlyMedia,
+        wire::OtherParty::Holding => OtherParty::Holding,
+    }
+}
+
 /// The event that a message of the room's node reports. `None` if the message answers a request to join, or if only
 /// later versions know it.
 pub(crate) fn event(message: wire::RoomNotice) -> Option<RoomEvent> {
@@ -183,6 +192,7 @@ pub(crate) fn event(message: wire::RoomNotice) -> Option<RoomEvent> {
         Notice::Heard(_) => Some(RoomEvent::Heard),
         Notice::Unattended(_) => Some(RoomEvent::Unattended),
         Notice::BridgeEnded(_) => Some(RoomEvent::BridgeEnded),
+        Notice::OtherParty(state) => Some(RoomEvent::OtherParty(other_party(state))),
         Notice::Recorded(_) => Some(RoomEvent::Recorded),
         Notice::Fault(code) => ReasonCode::of_code(&code).map(RoomEvent::Fault),
         Notice::Removed(removed) => Some(RoomEvent::Removed(removal_reason(removed))),

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use arc_swap::ArcSwapOption;
-use tandem_model::{ParticipantSid, ReasonCode, Residency};
+use tandem_model::{OtherParty, ParticipantSid, ReasonCode, Residency};
 use tandem_rtp_io::RELAY_TIMEOUT;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::room_notice::Notice;
@@ -205,6 +205,10 @@ impl JoinTask {
         loop {
             if self.has_entered {
                 self.renew_request();
+                // The next room only reports a state that differs from this one.
+                self.join
+                    .sink
+                    .room_event(RoomEvent::OtherParty(OtherParty::Normal));
             }
             let span = std::mem::replace(&mut joining, Span::none());
             let joined = match self.follow_move().await? {
@@ -718,6 +722,7 @@ impl JoinTask {
                 Notice::Heard(_)
                 | Notice::Unattended(_)
                 | Notice::BridgeEnded(_)
+                | Notice::OtherParty(_)
                 | Notice::Fault(_)
                 | Notice::Recorded(_)
                 | Notice::Agent(_)

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
-use tandem_model::{BRIDGE_ATTRIBUTE, ReasonCode, RoomName, Timestamp};
+use tandem_model::{BRIDGE_ATTRIBUTE, OtherParty, ReasonCode, RoomName, Timestamp};
 use tandem_rtp_io::{LegId, MediaEvent, MediaEvents, NoSession, RelayKeys, RelaySession};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::room_notice::Notice;
@@ -372,6 +372,9 @@ impl RelayedParticipant {
             }
             ParticipantEvent::Agent(name) => Notice::Agent(name),
             ParticipantEvent::BridgeEnded => Notice::BridgeEnded(wire::Done {}),
+            ParticipantEvent::OtherParty(state) => {
+                Notice::OtherParty(to_wire::other_party(state).into())
+            }
             ParticipantEvent::Recorded => Notice::Recorded(wire::Done {}),
             ParticipantEvent::Fault(reason) => Notice::Fault(reason.code().into()),
             ParticipantEvent::Moved(node, last) => {
@@ -443,6 +446,7 @@ enum ParticipantEvent {
     Heard,
     Unattended,
     BridgeEnded,
+    OtherParty(OtherParty),
     Recorded,
     Agent(String),
     Fault(ReasonCode),
@@ -470,6 +474,7 @@ impl ParticipantSink for EventForwarder {
             RoomEvent::Heard => self.forward(ParticipantEvent::Heard),
             RoomEvent::Unattended => self.forward(ParticipantEvent::Unattended),
             RoomEvent::BridgeEnded => self.forward(ParticipantEvent::BridgeEnded),
+            RoomEvent::OtherParty(state) => self.forward(ParticipantEvent::OtherParty(state)),
             RoomEvent::Recorded => self.forward(ParticipantEvent::Recorded),
             RoomEvent::Fault(_) if self.0.capacity() <= RESERVED_NOTICES => {}
             RoomEvent::Fault(reason) => self.forward(ParticipantEvent::Fault(reason)),

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use prost::Message as _;
-use tandem_model::{AgentDispatch, Attributes, RoomConfig, RoomName};
+use tandem_model::{AgentDispatch, Attributes, OtherParty, RoomConfig, RoomName};
 use tandem_room::{
     JobKind, JobProgress, JobRecord, Permissions, Publishing, SavedRoom, TrackInfo, TrackKind,
     TrackSource,
@@ -223,6 +223,14 @@ pub(crate) fn moving_room(room: &MovingRoom, from: u64) -> wire::AdoptRequest {
         recordings: recordings.collect(),
         is_recording_paused: room.recordings.is_paused,
         is_recorded: room.recordings.is_recorded,
+    }
+}
+
+pub(crate) fn other_party(state: OtherParty) -> wire::OtherParty {
+    match state {
+        OtherParty::Normal => wire::OtherParty::Normal,
+        OtherParty::EarlyMedia => wire::OtherParty::EarlyMedia,
+        OtherParty::Holding => wire::OtherParty::Holding,
     }
 }
 

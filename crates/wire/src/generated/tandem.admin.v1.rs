@@ -51,6 +51,10 @@ pub struct SipAccountInfo {
     pub updated_at: ::core::option::Option<crate::well_known::Timestamp>,
     #[prost(message, optional, tag = "17")]
     pub limits: ::core::option::Option<SipAccountLimits>,
+    /// The numbers that reach the outbound trunk before any rule, quota or list: those of countries such as "US", and short
+    /// codes such as "933". Empty for the countries of the trunk and of the account's number.
+    #[prost(string, repeated, tag = "105")]
+    pub emergency_numbers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Limits on an account's calls to outside numbers, for the whole cluster. 0 stands for the default. A day begins at
 /// 00:00 UTC.
@@ -109,6 +113,10 @@ pub struct SipAccountUpdate {
     /// Absent limits are kept.
     #[prost(message, optional, tag = "17")]
     pub limits: ::core::option::Option<SipAccountLimits>,
+    #[prost(message, optional, tag = "105")]
+    pub emergency_numbers: ::core::option::Option<
+        super::super::super::livekit::ListUpdate,
+    >,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CreateSipAccountRequest {

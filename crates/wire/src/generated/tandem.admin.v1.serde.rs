@@ -19014,6 +19014,9 @@ impl serde::Serialize for SipAccountInfo {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.SIPAccountInfo", len)?;
         if true {
             struct_ser.serialize_field("sip_account_id", &self.sip_account_id)?;
@@ -19060,6 +19063,9 @@ impl serde::Serialize for SipAccountInfo {
         struct_ser.serialize_field("created_at", &self.created_at)?;
         struct_ser.serialize_field("updated_at", &self.updated_at)?;
         struct_ser.serialize_field("limits", &self.limits)?;
+        if true {
+            struct_ser.serialize_field("emergency_numbers", &self.emergency_numbers)?;
+        }
         struct_ser.end()
     }
 }
@@ -19093,6 +19099,8 @@ impl<'de> serde::Deserialize<'de> for SipAccountInfo {
             "updated_at",
             "updatedAt",
             "limits",
+            "emergency_numbers",
+            "emergencyNumbers",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -19114,6 +19122,7 @@ impl<'de> serde::Deserialize<'de> for SipAccountInfo {
             CreatedAt,
             UpdatedAt,
             Limits,
+            EmergencyNumbers,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -19153,6 +19162,7 @@ impl<'de> serde::Deserialize<'de> for SipAccountInfo {
                             "createdAt" | "created_at" => Ok(GeneratedField::CreatedAt),
                             "updatedAt" | "updated_at" => Ok(GeneratedField::UpdatedAt),
                             "limits" => Ok(GeneratedField::Limits),
+                            "emergencyNumbers" | "emergency_numbers" => Ok(GeneratedField::EmergencyNumbers),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -19189,6 +19199,7 @@ impl<'de> serde::Deserialize<'de> for SipAccountInfo {
                 let mut created_at__ = None;
                 let mut updated_at__ = None;
                 let mut limits__ = None;
+                let mut emergency_numbers__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::SipAccountId => {
@@ -19295,6 +19306,12 @@ impl<'de> serde::Deserialize<'de> for SipAccountInfo {
                             }
                             limits__ = map_.next_value()?;
                         }
+                        GeneratedField::EmergencyNumbers => {
+                            if emergency_numbers__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("emergencyNumbers"));
+                            }
+                            emergency_numbers__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -19318,6 +19335,7 @@ impl<'de> serde::Deserialize<'de> for SipAccountInfo {
                     created_at: created_at__,
                     updated_at: updated_at__,
                     limits: limits__,
+                    emergency_numbers: emergency_numbers__.unwrap_or_default(),
                 })
             }
         }
@@ -19532,6 +19550,9 @@ impl serde::Serialize for SipAccountUpdate {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.SIPAccountUpdate", len)?;
         if let Some(v) = self.user.as_ref() {
             struct_ser.serialize_field("user", v)?;
@@ -19567,6 +19588,7 @@ impl serde::Serialize for SipAccountUpdate {
             struct_ser.serialize_field("disabled", v)?;
         }
         struct_ser.serialize_field("limits", &self.limits)?;
+        struct_ser.serialize_field("emergency_numbers", &self.emergency_numbers)?;
         struct_ser.end()
     }
 }
@@ -19594,6 +19616,8 @@ impl<'de> serde::Deserialize<'de> for SipAccountUpdate {
             "media",
             "disabled",
             "limits",
+            "emergency_numbers",
+            "emergencyNumbers",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -19612,6 +19636,7 @@ impl<'de> serde::Deserialize<'de> for SipAccountUpdate {
             Media,
             Disabled,
             Limits,
+            EmergencyNumbers,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -19648,6 +19673,7 @@ impl<'de> serde::Deserialize<'de> for SipAccountUpdate {
                             "media" => Ok(GeneratedField::Media),
                             "disabled" => Ok(GeneratedField::Disabled),
                             "limits" => Ok(GeneratedField::Limits),
+                            "emergencyNumbers" | "emergency_numbers" => Ok(GeneratedField::EmergencyNumbers),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -19681,6 +19707,7 @@ impl<'de> serde::Deserialize<'de> for SipAccountUpdate {
                 let mut media__ = None;
                 let mut disabled__ = None;
                 let mut limits__ = None;
+                let mut emergency_numbers__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::User => {
@@ -19769,6 +19796,12 @@ impl<'de> serde::Deserialize<'de> for SipAccountUpdate {
                             }
                             limits__ = map_.next_value()?;
                         }
+                        GeneratedField::EmergencyNumbers => {
+                            if emergency_numbers__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("emergencyNumbers"));
+                            }
+                            emergency_numbers__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -19789,6 +19822,7 @@ impl<'de> serde::Deserialize<'de> for SipAccountUpdate {
                     media: media__,
                     disabled: disabled__,
                     limits: limits__,
+                    emergency_numbers: emergency_numbers__,
                 })
             }
         }

@@ -111,6 +111,12 @@ pub struct PlaceRequest {
     /// The regions that the call never leaves. Empty for all.
     #[prost(string, repeated, tag = "52")]
     pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// A phone has dialled an emergency number. No list, quota or rate applies.
+    #[prost(bool, tag = "105")]
+    pub is_emergency: bool,
+    /// The caller is a phone that rings, and can hear the early media of a callee behind a trunk.
+    #[prost(bool, tag = "106")]
+    pub passes_early_media: bool,
 }
 /// The API key that a call counts for, with its limits.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -136,6 +142,9 @@ pub struct Sponsor {
     /// The account whose phone has dialled. Empty for other calls.
     #[prost(string, tag = "9")]
     pub account_id: ::prost::alloc::string::String,
+    /// The narrowed destinations of the call that the account's phone has forwarded.
+    #[prost(string, repeated, tag = "105")]
+    pub inherited_destinations: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct PlacedWord {
@@ -192,6 +201,9 @@ pub struct Failed {
     /// The reason code.
     #[prost(string, tag = "3")]
     pub reason: ::prost::alloc::string::String,
+    /// The user or number to which a phone has forwarded the call. Empty for none.
+    #[prost(string, tag = "105")]
+    pub forward_to: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct HasPlacedRequest {
@@ -4387,7 +4399,7 @@ pub struct AgentSettings {
 pub struct RoomNotice {
     #[prost(
         oneof = "room_notice::Notice",
-        tags = "1, 2, 40, 3, 4, 5, 6, 7, 36, 8, 9, 10, 11, 12, 13, 45"
+        tags = "1, 2, 40, 3, 4, 5, 6, 7, 36, 8, 9, 10, 11, 12, 13, 45, 105"
     )]
     pub notice: ::core::option::Option<room_notice::Notice>,
 }
@@ -4439,6 +4451,9 @@ pub mod room_notice {
         /// The room continues on this node. Audio flows on the present path until the caller has entered there.
         #[prost(message, tag = "45")]
         Moved(super::Elsewhere),
+        /// Sent after each change.
+        #[prost(enumeration = "super::OtherParty", tag = "105")]
+        OtherParty(i32),
     }
 }
 /// A message between a caller and one other participant.
@@ -4735,6 +4750,38 @@ pub struct TrackFacts {
     pub width: u32,
     #[prost(uint32, tag = "7")]
     pub height: u32,
+}
+/// The state of the other calls in a caller's room.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum OtherParty {
+    Normal = 0,
+    /// The callee that rings for the caller sends early media.
+    EarlyMedia = 1,
+    /// All participants that the caller could hear have put their calls on hold.
+    Holding = 2,
+}
+impl OtherParty {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Normal => "OTHER_PARTY_NORMAL",
+            Self::EarlyMedia => "OTHER_PARTY_EARLY_MEDIA",
+            Self::Holding => "OTHER_PARTY_HOLDING",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "OTHER_PARTY_NORMAL" => Some(Self::Normal),
+            "OTHER_PARTY_EARLY_MEDIA" => Some(Self::EarlyMedia),
+            "OTHER_PARTY_HOLDING" => Some(Self::Holding),
+            _ => None,
+        }
+    }
 }
 /// Generated client implementations.
 pub mod rooms_client {

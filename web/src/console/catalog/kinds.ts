@@ -240,6 +240,8 @@ export const ACCOUNT: Kind = {
     {group: "Access", name: "disabled", label: "Disabled", type: "flag"},
     {group: "Outside calls", name: "outbound_trunk_id", label: "Outbound trunk", hint: "Its name or id."},
     {group: "Outside calls", ...DESTINATIONS},
+    {group: "Outside calls", name: "emergency_numbers", label: "Emergency numbers", type: "list", unset: "Those of the trunk's country",
+      hint: "Countries such as US, and short codes such as 933. They pass all rules and limits."},
     {...LIMIT, group: "Outside calls", name: "calls_at_once", label: "Calls at once", unset: "5"},
     {...LIMIT, group: "Outside calls", name: "calls_per_second", label: "Calls a second", unset: "5"},
     {...LIMIT, group: "Outside calls", name: "calls_per_day", label: "Calls a day", unset: "100"},

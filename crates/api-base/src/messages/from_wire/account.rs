@@ -5,8 +5,8 @@ mod password;
 use std::fmt::Display;
 
 use tandem_model::{
-    Account, AccountOptions, AccountSpec, AllowedDestinations, MediaConfig, PhoneNumber, Quota,
-    Region, Sealed, TrunkId,
+    Account, AccountOptions, AccountSpec, AllowedDestinations, EmergencyNumbers, MediaConfig,
+    PhoneNumber, Quota, Region, Sealed, TrunkId,
 };
 use tandem_provisioning::{AccountUpdate, QuotaUpdate};
 use tandem_wire::admin as wire;
@@ -32,6 +32,7 @@ impl Reader<'_> {
             quota: quota_update(info.limits).applied_to(Quota::default()),
             region: region(&info.region)?,
             outbound_trunk: trunk(&info.outbound_trunk_id)?,
+            emergency_numbers: emergency_numbers(&info.emergency_numbers)?,
             media: boxed_media(info.media.unwrap_or_default())?,
         };
         let spec = AccountSpec {
@@ -70,6 +71,10 @@ impl Reader<'_> {
             quota: quota_update(update.limits),
             region: update.region.as_deref().map(region).transpose()?,
             outbound_trunk: update.outbound_trunk_id.as_deref().map(trunk).transpose()?,
+            emergency_numbers: update
+                .emergency_numbers
+                .map(|change| list(&change, emergency_number))
+                .transpose()?,
             media: update.media.map(boxed_media).transpose()?,
         };
         let before = stored.map(|account| account.spec.clone());
@@ -144,6 +149,15 @@ fn destinations(texts: &[impl AsRef<str>]) -> Result<AllowedDestinations, ApiErr
 /// One destination in its stored spelling.
 fn destination(text: &str) -> Result<String, ApiError> {
     Ok(destinations(&[text])?.to_texts().concat())
+}
+
+fn emergency_numbers(texts: &[impl AsRef<str>]) -> Result<EmergencyNumbers, ApiError> {
+    EmergencyNumbers::try_new(texts).map_err(|error| wrong("emergency_numbers", error))
+}
+
+/// One entry in its stored spelling.
+fn emergency_number(text: &str) -> Result<String, ApiError> {
+    Ok(emergency_numbers(&[text])?.to_texts().concat())
 }
 
 fn region(text: &str) -> Result<Option<Region>, ApiError> {

@@ -28,6 +28,7 @@ impl Writer<'_> {
             attributes: map(&options.attributes),
             allowed_addresses: addresses.map(|address| address.as_str().into()).collect(),
             allowed_destinations: options.allowed_destinations.to_texts(),
+            emergency_numbers: options.emergency_numbers.to_texts(),
             region: options.region.as_ref().map_or("", Region::as_str).into(),
             outbound_trunk_id: trunk.map_or("", TrunkId::as_str).into(),
             media: options.media.as_deref().map(media),

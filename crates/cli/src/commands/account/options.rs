@@ -37,6 +37,10 @@ pub struct AccountOptions {
     /// Trunk for calls to outside numbers
     #[arg(long = "outbound-trunk", value_name = "NAME|ID")]
     outbound_trunk_id: Option<String>,
+    /// Countries and short codes whose calls pass all rules and limits, such as US,933; "" uses the trunk's country
+    #[arg(long, value_name = "NUMBERS")]
+    #[serde(serialize_with = "list")]
+    emergency_numbers: Vec<String>,
     /// Admit phones only at the gateways of this region
     #[arg(long)]
     region: Option<String>,

@@ -181,6 +181,7 @@ impl Outbound {
     pub(super) fn end(&mut self, reason: ReasonCode) {
         self.stage = Stage::Over;
         let why = self.failure.take().unwrap_or_else(|| CallFailed {
+            forward_to: None,
             sip_status: None,
             sip_phrase: "".into(),
             reason,

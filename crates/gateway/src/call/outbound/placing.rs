@@ -302,6 +302,8 @@ pub(in crate::call) fn request_into_room(
         wait_until_answered: true,
         ends_with_asker: false,
         may_be_repeat: false,
+        is_emergency: false,
+        passes_early_media: false,
         role: None,
         revision,
     }

@@ -16,6 +16,7 @@ pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext
         RoomEvent::Heard => Input::Heard,
         RoomEvent::Unattended => Input::Unattended,
         RoomEvent::BridgeEnded => return dial::handle_bridge_end(call, cx),
+        RoomEvent::OtherParty(_) => return,
         RoomEvent::Recorded => return announce_recording(call, cx),
         RoomEvent::Fault(reason) => return cx.services.notice(&call.id, reason),
         RoomEvent::Entered { heard } => {

@@ -1,0 +1,14 @@
+/// The participant attribute of a callee that sends early media: the bridge that it joins when it answers.
+pub const EARLY_MEDIA_ATTRIBUTE: &str = "sip.earlyMediaFor";
+
+/// The state of the other calls in a room, as far as it decides which audio a call needs.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub enum OtherParty {
+    /// Nothing needs to be done.
+    #[default]
+    Normal,
+    /// The callee that rings for the call sends early media (RFC 3960).
+    EarlyMedia,
+    /// All participants that the call could hear are calls whose peers have put them on hold.
+    Holding,
+}

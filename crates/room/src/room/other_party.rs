@@ -1,0 +1,36 @@
+//! Tells calls when they need the early media of their callee, or music on hold.
+
+use tandem_model::OtherParty;
+
+use super::Room;
+use crate::participant::Participant;
+
+impl Room {
+    /// Notifies the calls for which the state of the other calls has changed.
+    pub(super) fn notify_other_parties(&mut self) {
+        if self.is_echo() {
+            return;
+        }
+        let everybody = self.participants.iter();
+        let early: Vec<Box<str>> = everybody
+            .clone()
+            .filter_map(|one| one.early_media_for().map(Box::from))
+            .collect();
+        // Music replaces the whole room, so it is only for a call that has nobody else to hear.
+        let mut speakers = everybody
+            .clone()
+            .filter(|one| one.is_audible() && !one.is_held_by_peer());
+        let is_held =
+            speakers.nth(1).is_none() && everybody.clone().any(Participant::is_held_by_peer);
+        for participant in &mut self.participants {
+            let state = if early.iter().any(|id| participant.bridge() == Some(&**id)) {
+                OtherParty::EarlyMedia
+            } else if is_held && participant.is_audible() && !participant.is_held_by_peer() {
+                OtherParty::Holding
+            } else {
+                OtherParty::Normal
+            };
+            participant.set_other_party(state, &mut self.outputs);
+        }
+    }
+}
