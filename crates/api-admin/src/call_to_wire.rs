@@ -112,6 +112,11 @@ fn details(details: &CallDetails) -> wire::Call {
         agent_name: text(&details.agent),
         first_word_seconds: details.first_word.map(|time| time.as_secs_f64()),
         attempts: details.attempts.iter().map(attempt).collect(),
+        route_set_id: details
+            .route_set
+            .as_ref()
+            .map(ToString::to_string)
+            .unwrap_or_default(),
         transfers: details.transfers.iter().map(transfer).collect(),
         attributes: details.attributes.iter().map(attribute).collect(),
         route_callback: details.route.as_deref().map(route_callback),
@@ -135,6 +140,11 @@ fn route_callback(route: &RouteRecord) -> wire::RouteCallback {
 fn attempt(attempt: &DialAttempt) -> wire::DialAttempt {
     wire::DialAttempt {
         start_time: Some(timestamp(attempt.started)),
+        trunk_id: attempt
+            .trunk
+            .as_ref()
+            .map(ToString::to_string)
+            .unwrap_or_default(),
         target: attempt.target.to_string(),
         status: attempt.status.unwrap_or_default().into(),
     }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use tandem_model::{CountryCode, Residency, Timestamp};
+use tandem_model::{CountryCode, Residency, Timestamp, TrunkId};
 
 /// The fields of a call's record beyond its routing and its state. Values that do not apply are `None` or empty.
 #[derive(Clone, PartialEq, Default, Debug)]
@@ -25,6 +25,8 @@ pub struct CallDetails {
     pub residency: Residency,
     /// The servers that an outbound call has tried, oldest first.
     pub attempts: Vec<DialAttempt>,
+    /// The route set that has chosen the trunks of an outbound call.
+    pub route_set: Option<TrunkId>,
     /// The transfers of the peer, oldest first.
     pub transfers: Vec<TransferRecord>,
     /// The outcome of the routing callback; `None` if the rule has none.
@@ -66,6 +68,8 @@ impl RouteRecord {
 pub struct DialAttempt {
     /// When the INVITE was sent.
     pub started: Timestamp,
+    /// The server's trunk; `None` for a phone, and for a trunk inside the request.
+    pub trunk: Option<TrunkId>,
     /// The server's address and port.
     pub target: Box<str>,
     /// The final status; `None` while there is none.

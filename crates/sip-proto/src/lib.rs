@@ -76,7 +76,8 @@ pub use stream::{Framed, StreamFramer};
 pub use timer::Deadlines;
 pub use transaction::Timing;
 pub use uac::{
-    Answered, ForkTarget, ForkingUac, Refused, RefusedBy, TriedTarget, Uac, UacEvent, UacPolicy,
+    Answered, ForkTarget, ForkingUac, Refused, RefusedBy, Silence, TriedTarget, Uac, UacEvent,
+    UacPolicy,
 };
 pub use uri::Uri;
 pub use via::{Rport, Via};

@@ -9,7 +9,7 @@ mod forking;
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-pub use event::{Answered, Refused, RefusedBy, TriedTarget, UacEvent};
+pub use event::{Answered, Refused, RefusedBy, Silence, TriedTarget, UacEvent};
 pub use forking::{ForkTarget, ForkingUac};
 
 use crate::digest::{DigestClient, DigestRefusal, Login, add_credentials};
@@ -133,6 +133,13 @@ impl Uac {
     #[must_use]
     pub fn with_features(self, features: &'static str) -> Self {
         Self { features, ..self }
+    }
+
+    /// Continues behind this CSeq number of an earlier INVITE with the same Call-ID. A server that receives both would
+    /// otherwise refuse the second as a merged request (RFC 3261 §8.2.2.2).
+    #[must_use]
+    pub fn after_sequence(self, sequence: u32) -> Self {
+        Self { sequence, ..self }
     }
 
     /// Sets the owner of later requests.
@@ -551,6 +558,7 @@ impl Uac {
             .as_ref()
             .is_some_and(|attempt| attempt.has_progress);
         if let Some(attempt) = self.attempt.take() {
+            endpoint.stop_retransmissions(attempt.tx);
             endpoint.release_call(attempt.tx, self.digest.as_ref(), now);
         }
         match self.targets.pop_front().filter(|_| !has_rung) {

@@ -18,6 +18,7 @@ mod phones;
 mod process;
 mod recordings;
 mod records;
+mod route_sets;
 mod routing;
 mod streams;
 mod threads;
@@ -40,6 +41,7 @@ pub use limits::{api_limited, call_limited, connection_limited, new_destination}
 pub use phones::{phone_bindings, phone_registration, phone_subscriptions};
 pub use recordings::{recording_fault, recordings_active};
 pub use records::{records, records_failing, records_waiting};
+pub use route_sets::{failing_trunks, route_set_failover};
 pub use routing::route_callback;
 pub use streams::{ActiveStream, stream_ended};
 pub use threads::thread_load;
@@ -175,6 +177,7 @@ fn describe() {
     streams::describe();
     threads::describe();
     trunks::describe();
+    route_sets::describe();
     describe_gauge!(TASKS, Unit::Count, "Asynchronous tasks in this process");
 }
 

@@ -191,6 +191,7 @@ impl CallService {
             limits: limits(context, &request)?,
             dial: Dial {
                 trunk_id,
+                route: None,
                 number: called,
                 own,
                 from_number: from_number(&request.sip_number, &trunk)?,

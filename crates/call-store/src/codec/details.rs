@@ -5,7 +5,7 @@ use std::time::Duration;
 use tandem_call_log::{
     CallDetails, DialAttempt, Impairment, QualitySample, RouteRecord, SentQuality, TransferRecord,
 };
-use tandem_model::{CountryCode, Residency, Timestamp};
+use tandem_model::{CountryCode, Residency, Timestamp, TrunkId};
 use tandem_wire::internal as wire;
 
 use super::{optional, status, text};
@@ -17,6 +17,11 @@ pub fn encode(details: &CallDetails) -> wire::StoredDetails {
         started_unix_nanos: started.unix_nanos,
         target: target.to_owned(),
         status: status.unwrap_or(0).into(),
+        trunk_id: String::new(),
+    };
+    let attempt = |one: &DialAttempt| wire::StoredStep {
+        trunk_id: text(one.trunk.as_ref().map(TrunkId::as_str)),
+        ..step(one.started, &one.target, one.status)
     };
     let attempts = details.attempts.iter();
     let transfers = details.transfers.iter();
@@ -32,9 +37,8 @@ pub fn encode(details: &CallDetails) -> wire::StoredDetails {
             .first_word
             .and_then(|time| time.as_nanos().try_into().ok()),
         residency: details.residency.names(),
-        attempts: attempts
-            .map(|one| step(one.started, &one.target, one.status))
-            .collect(),
+        attempts: attempts.map(attempt).collect(),
+        route_set_id: text(details.route_set.as_ref().map(TrunkId::as_str)),
         transfers: transfers
             .map(|one| step(one.started, &one.target, one.status))
             .collect(),
@@ -59,6 +63,7 @@ pub fn decode(stored: &wire::StoredDetails) -> Option<CallDetails> {
         unix_nanos: step.started_unix_nanos,
     };
     let attempts = stored.attempts.iter().map(|step| DialAttempt {
+        trunk: TrunkId::try_new(&step.trunk_id).ok(),
         started: started(step),
         target: step.target.as_str().into(),
         status: status(step.status),
@@ -79,6 +84,7 @@ pub fn decode(stored: &wire::StoredDetails) -> Option<CallDetails> {
         first_word: stored.first_word_nanos.map(Duration::from_nanos),
         residency: Residency::from_names(&stored.residency).ok()?,
         attempts: attempts.collect(),
+        route_set: TrunkId::try_new(&stored.route_set_id).ok(),
         transfers: transfers.collect(),
         attributes: attributes
             .map(|(name, value)| (name.as_str().into(), value.as_str().into()))

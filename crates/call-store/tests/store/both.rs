@@ -82,7 +82,9 @@ fn full_record() -> CallRecord {
             agent: Some("clerk".into()),
             first_word: Some(Duration::from_millis(300)),
             residency: Residency::within(["eu", "us"].map(|name| Region::try_new(name).unwrap())),
+            route_set: tandem_model::TrunkId::try_new("SRS_all").ok(),
             attempts: vec![DialAttempt {
+                trunk: tandem_model::TrunkId::try_new("ST_first").ok(),
                 started,
                 target: "127.0.0.1:5060".into(),
                 status: Some(503),

@@ -9,7 +9,7 @@ use tandem_wire::internal as wire;
 
 use super::{
     CallFailed, Dial, NotTaken, OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses,
-    Phones, PlacedCall,
+    Phones, PlacedCall, TrunkRoute,
 };
 use crate::usage::CallOwner;
 
@@ -39,6 +39,10 @@ pub(super) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
         dial: Dial {
             trunk_id,
             trunk: decode_trunk(request.trunk).map_err(|_| "trunk")?,
+            route: request
+                .route
+                .map(|one| route(one).ok_or("route"))
+                .transpose()?,
             number: PhoneNumber::new(&request.number),
             own: OwnAddresses {
                 request_uri: request.request_uri.map(Into::into),
@@ -85,6 +89,17 @@ pub(super) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
         is_emergency: request.is_emergency,
         passes_early_media: request.passes_early_media,
     })
+}
+
+fn route(route: wire::TrunkRoute) -> Option<Box<TrunkRoute>> {
+    let untried = route.untried_trunk_ids.into_iter().map(TrunkId::try_new);
+    Some(Box::new(TrunkRoute {
+        set: TrunkId::try_new(route.route_set_id).ok()?,
+        untried: untried.collect::<Result<_, _>>().ok()?,
+        attempt_timeout: route.attempt_timeout_ms.map(Duration::from_millis),
+        overrides: decode_trunk(route.overrides).ok()?,
+        trunk_number: route.trunk_number.as_deref().map(PhoneNumber::new),
+    }))
 }
 
 pub(super) fn call_owner(owner: wire::Sponsor) -> Option<CallOwner> {

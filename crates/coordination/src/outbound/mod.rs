@@ -27,6 +27,7 @@ mod script;
 mod service;
 mod to_wire;
 mod transfer;
+mod trunk_route;
 
 pub use gateway::{Begun, GatewayBusy, LocalGateway, Originate, Settlement};
 pub use metrics::{CallPlaced, PlacementMetrics};
@@ -43,3 +44,4 @@ pub use ringer::{RingHandle, Ringer};
 pub use script::{ScriptOutcome, ScriptRefusal, ScriptRequest};
 pub use service::CallsService;
 pub use transfer::{TransferError, TransferRequest, Transferred};
+pub use trunk_route::{NamedTrunk, TrunkRoute, TrunkRouter};

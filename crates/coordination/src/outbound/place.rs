@@ -23,7 +23,7 @@ use super::hand_over::hand_over;
 use super::outcome::RingingCall;
 use super::{
     CallPlaced, LocalGateway, NotTaken, OutboundRequest, PlaceError, PlacedCall, PlacementMetrics,
-    Settlement, from_wire,
+    Settlement, TrunkRouter, from_wire,
 };
 use crate::nodes::Nodes;
 
@@ -43,6 +43,7 @@ pub struct Outbound {
     nodes: Arc<Nodes>,
     gateway: Arc<LocalGateway>,
     metrics: Arc<dyn PlacementMetrics>,
+    router: TrunkRouter,
 }
 
 impl Outbound {
@@ -55,7 +56,14 @@ impl Outbound {
             nodes,
             gateway,
             metrics,
+            router: TrunkRouter::default(),
         }
+    }
+
+    /// Resolves the trunks and route sets that calls name.
+    #[must_use]
+    pub fn router(&self) -> &TrunkRouter {
+        &self.router
     }
 
     pub(super) fn nodes(&self) -> &Nodes {

@@ -9,6 +9,7 @@ use tandem_model::{
     Revision, RoomName, TrunkId,
 };
 
+use super::TrunkRoute;
 use crate::usage::{CallOwner, Denied};
 
 /// A request for an outbound call. It is complete, so that any gateway can place the call without look-ups.
@@ -55,6 +56,8 @@ pub struct Dial {
     pub trunk_id: Option<TrunkId>,
     /// The trunk, with the request's own settings merged in. The password is sealed.
     pub trunk: OutboundTrunkSpec,
+    /// The other trunks of the call, if it has named a route set.
+    pub route: Option<Box<TrunkRoute>>,
     /// The user part of the Request-URI.
     pub number: PhoneNumber,
     /// Addresses from the request that replace the generated ones.

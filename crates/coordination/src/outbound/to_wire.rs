@@ -4,7 +4,7 @@ use tandem_consensus::{NodeId, encode_trunk};
 use tandem_model::{BranchRole, Dialtone};
 use tandem_wire::internal as wire;
 
-use super::{CallFailed, NotTaken, OutboundRequest, PlacedCall};
+use super::{CallFailed, NotTaken, OutboundRequest, PlacedCall, TrunkRoute};
 use crate::usage::CallOwner;
 
 pub(super) fn request(from: NodeId, request: &OutboundRequest) -> wire::PlaceRequest {
@@ -31,6 +31,7 @@ pub(super) fn request(from: NodeId, request: &OutboundRequest) -> wire::PlaceReq
             .map(ToString::to_string)
             .unwrap_or_default(),
         trunk: encode_trunk(&dial.trunk),
+        route: dial.route.as_deref().map(route),
         number: dial.number.as_str().to_owned(),
         from_number: dial.from_number.as_str().to_owned(),
         display_name: text(&dial.display_name),
@@ -95,6 +96,18 @@ pub(super) fn call_owner(owner: &CallOwner) -> wire::Sponsor {
         minutes_per_day: quota.minutes_per_day,
         calls_at_once: quota.calls_at_once,
         calls_per_second: quota.calls_per_second,
+    }
+}
+
+fn route(route: &TrunkRoute) -> wire::TrunkRoute {
+    let timeout = route.attempt_timeout;
+    let number = route.trunk_number.as_ref();
+    wire::TrunkRoute {
+        route_set_id: route.set.to_string(),
+        untried_trunk_ids: route.untried.iter().map(ToString::to_string).collect(),
+        attempt_timeout_ms: timeout.and_then(|span| span.as_millis().try_into().ok()),
+        overrides: encode_trunk(&route.overrides),
+        trunk_number: number.map(|number| number.as_str().to_owned()),
     }
 }
 

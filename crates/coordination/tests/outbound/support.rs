@@ -319,6 +319,7 @@ pub(crate) fn call(id: &str, country: &str) -> OutboundRequest {
         owner: CallOwner::default(),
         dial: Dial {
             trunk_id: Some(TrunkId::try_new("ST_1").expect("an id")),
+            route: None,
             trunk: OutboundTrunkSpec {
                 name: "trunk".into(),
                 address: "sip.example.test:5061".into(),

@@ -12,9 +12,10 @@ use super::texts;
 /// The most attempts, and the most transfers, in a record. The latest are kept, because they have the outcome.
 const MAX_STEPS: usize = 16;
 
-/// Replaces the attempts by all targets that were tried until `now`.
+/// Replaces the attempts at the record's trunk by all of its targets that were tried until `now`.
 pub(crate) fn set_attempts(record: &mut CallRecord, tried: &[TriedTarget], now: Instant) {
     let wall_clock = tandem_telemetry::now();
+    let trunk = record.trunk().cloned();
     let attempt = |target: &TriedTarget| {
         let age = now.saturating_duration_since(target.started).as_nanos();
         let age = u64::try_from(age).unwrap_or(u64::MAX);
@@ -22,12 +23,16 @@ pub(crate) fn set_attempts(record: &mut CallRecord, tried: &[TriedTarget], now: 
         DialAttempt {
             // The two clocks are not read at the same moment.
             started: record.times.started.max(Timestamp { unix_nanos }),
+            trunk: trunk.clone(),
             target: target.peer.to_string().into(),
             status: target.status,
         }
     };
-    let latest = &tried[tried.len().saturating_sub(MAX_STEPS)..];
-    record.details.attempts = latest.iter().map(attempt).collect();
+    let attempts = &mut record.details.attempts;
+    // A route set tries each trunk once, so the attempts at other trunks are over.
+    attempts.retain(|earlier| earlier.trunk != trunk);
+    attempts.extend(tried.iter().map(attempt));
+    attempts.drain(..attempts.len().saturating_sub(MAX_STEPS));
 }
 
 /// Adds a transfer to the target in this value of `Refer-To`. `status` is that of a REFER that is refused at once.

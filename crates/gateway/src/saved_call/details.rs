@@ -57,7 +57,9 @@ mod tests {
             agent: Some("desk".into()),
             first_word: Some(Duration::from_millis(300)),
             residency: Residency::within([region("eu"), region("uk")]),
+            route_set: tandem_model::TrunkId::try_new("SRS_all").ok(),
             attempts: vec![DialAttempt {
+                trunk: tandem_model::TrunkId::try_new("ST_first").ok(),
                 started,
                 target: "192.0.2.7:5060".into(),
                 status: Some(503),

@@ -340,6 +340,7 @@ fn place(bench: &Bench, callee: &ScriptedDialog, number: &str) -> CallId {
         rule: None,
         dial: Dial {
             trunk_id: None,
+            route: None,
             trunk: OutboundTrunkSpec {
                 address: callee.address().to_string().into(),
                 destination_country: country("DE"),

@@ -107,6 +107,15 @@ impl DialledNumber {
         })
     }
 
+    /// The most likely reading in E.164, with `+`. `None` unless the text has exactly one number of a known plan.
+    #[must_use]
+    pub fn international_form(&self) -> Option<String> {
+        let [number] = self.numbers.as_slice() else {
+            return None;
+        };
+        (!number.digits.is_empty()).then(|| format!("+{}", number.digits))
+    }
+
     fn seek_surcharges(&mut self, part: &str, home: Option<&'static Plan>, may_have_prefix: bool) {
         let digits = part.trim_start_matches('+');
         let has_plus = digits.len() < part.len();

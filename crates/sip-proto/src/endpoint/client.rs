@@ -587,6 +587,16 @@ impl Endpoint {
         }
     }
 
+    /// Sends an INVITE no more. A peer that recovers would otherwise ring a callee whom another peer has rung already.
+    pub(crate) fn stop_retransmissions(&mut self, tx: ClientTx) {
+        if let Some(client) = self.clients.get_mut(&tx.0)
+            && let StateMachine::Invite(state_machine, _) = &mut client.state_machine
+        {
+            state_machine.stop_retransmissions();
+            self.update_client(tx.0);
+        }
+    }
+
     pub(super) fn client_due(&mut self, id: u64, now: Instant) {
         let Some(client) = self.clients.get_mut(&id) else {
             return;

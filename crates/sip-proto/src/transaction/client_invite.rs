@@ -110,6 +110,13 @@ impl ClientInvite {
         };
     }
 
+    /// Stops timer A. Responses are still accepted until timer B.
+    pub(crate) fn stop_retransmissions(&mut self) {
+        if let State::Calling { timer_a, .. } = &mut self.state {
+            *timer_a = None;
+        }
+    }
+
     /// Limits the wait for the final response, because a CANCEL has been sent (§9.1).
     pub(crate) fn cancelled(&mut self, timing: &Timing, now: Instant) {
         if let State::Proceeding { give_up_at } = &mut self.state {

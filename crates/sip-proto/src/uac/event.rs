@@ -50,6 +50,15 @@ pub struct TriedTarget {
     pub status: Option<u16>,
 }
 
+/// An INVITE whose callee is not known to ring.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Silence {
+    /// When its target was first sent the INVITE.
+    pub since: Instant,
+    /// Whether the target has sent 100.
+    pub has_response: bool,
+}
+
 /// Why a call was not answered.
 #[derive(Debug)]
 pub struct Refused {

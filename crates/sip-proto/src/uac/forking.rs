@@ -2,7 +2,7 @@ use std::time::{Duration, Instant};
 
 use smallvec::{SmallVec, smallvec};
 
-use super::{Refused, TriedTarget, Uac, UacEvent, UacPolicy};
+use super::{Refused, RefusedBy, Silence, TriedTarget, Uac, UacEvent, UacPolicy};
 use crate::{ClientTx, Dialog, Endpoint, Failure, Flow, Message, PendingInvite};
 
 /// How long a contact may take for its first response: three retransmissions. With 64·T1, an unplugged phone would delay
@@ -17,6 +17,8 @@ pub struct ForkingUac {
     refusal: Option<Refused>,
     /// The targets of the branches that have ended.
     tried: Vec<TriedTarget>,
+    /// The highest CSeq number of the branches that have ended.
+    sequence: u32,
 }
 
 /// A registered contact.
@@ -51,6 +53,7 @@ impl ForkingUac {
             branches,
             refusal: None,
             tried: Vec::new(),
+            sequence: 0,
         }
     }
 
@@ -98,6 +101,35 @@ impl ForkingUac {
     /// Cancels all branches.
     pub fn cancel(&mut self, endpoint: &mut Endpoint, now: Instant) {
         self.uacs().for_each(|uac| uac.cancel(endpoint, now));
+    }
+
+    /// The INVITE that has no response beyond 100 yet, if there is one.
+    #[must_use]
+    pub fn silence(&self) -> Option<Silence> {
+        let uac = &self.branches.first()?.uac;
+        let attempt = uac.attempt.as_ref().filter(|one| !one.has_progress)?;
+        Some(Silence {
+            since: uac.tried.last()?.started,
+            has_response: attempt.has_response,
+        })
+    }
+
+    /// Gives up a call that will be placed elsewhere. Its INVITE is not repeated, counts as timed out, and is cancelled as
+    /// soon as RFC 3261 §9.1 allows.
+    pub fn abandon(&mut self, endpoint: &mut Endpoint, now: Instant) {
+        for uac in self.uacs() {
+            if let Some(attempt) = &uac.attempt {
+                endpoint.stop_retransmissions(attempt.tx);
+            }
+            uac.cancel_with(408, RefusedBy::Failure(Failure::Timeout), endpoint, now);
+        }
+    }
+
+    /// The highest CSeq number that was sent in an INVITE.
+    #[must_use]
+    pub fn sequence(&self) -> u32 {
+        let pending = self.branches.iter().map(|branch| branch.uac.sequence);
+        pending.fold(self.sequence, u32::max)
     }
 
     /// The INVITEs without a final response, for [`Endpoint::cancel_inherited`] in another process.
@@ -213,6 +245,7 @@ impl ForkingUac {
 
     fn remove_branch(&mut self, index: usize) {
         let branch = self.branches.remove(index);
+        self.sequence = self.sequence.max(branch.uac.sequence);
         self.tried.extend(branch.uac.tried);
     }
 

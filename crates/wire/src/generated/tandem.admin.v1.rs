@@ -1075,9 +1075,12 @@ pub struct DialAttempt {
     /// The server's address and port.
     #[prost(string, tag = "2")]
     pub target: ::prost::alloc::string::String,
-    /// The final status. 0 while there is none.
+    /// The final status. 0 while there is none, and 408 after silence.
     #[prost(uint32, tag = "3")]
     pub status: u32,
+    /// The server's trunk. Empty for a phone, and for a trunk inside the request.
+    #[prost(string, tag = "4")]
+    pub trunk_id: ::prost::alloc::string::String,
 }
 /// One transfer of a call's peer (RFC 3515).
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1594,6 +1597,9 @@ pub struct Call {
     /// The servers that an outbound call has tried, oldest first.
     #[prost(message, repeated, tag = "59")]
     pub attempts: ::prost::alloc::vec::Vec<DialAttempt>,
+    /// The route set that has chosen the trunks of an outbound call. `trunk_id` is then the last trunk that was tried.
+    #[prost(string, tag = "95")]
+    pub route_set_id: ::prost::alloc::string::String,
     #[prost(message, repeated, tag = "60")]
     pub transfers: ::prost::alloc::vec::Vec<CallTransfer>,
     /// Absent unless the rule has a routing callback.

@@ -963,6 +963,9 @@ impl serde::Serialize for Call {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Call", len)?;
         if true {
             struct_ser.serialize_field("call_id", &self.call_id)?;
@@ -1100,6 +1103,9 @@ impl serde::Serialize for Call {
             struct_ser.serialize_field("attempts", &self.attempts)?;
         }
         if true {
+            struct_ser.serialize_field("route_set_id", &self.route_set_id)?;
+        }
+        if true {
             struct_ser.serialize_field("transfers", &self.transfers)?;
         }
         struct_ser.serialize_field("route_callback", &self.route_callback)?;
@@ -1199,6 +1205,8 @@ impl<'de> serde::Deserialize<'de> for Call {
             "q850_cause",
             "q850Cause",
             "attempts",
+            "route_set_id",
+            "routeSetId",
             "transfers",
             "route_callback",
             "routeCallback",
@@ -1259,6 +1267,7 @@ impl<'de> serde::Deserialize<'de> for Call {
             FirstWordSeconds,
             Q850Cause,
             Attempts,
+            RouteSetId,
             Transfers,
             RouteCallback,
             Attributes,
@@ -1334,6 +1343,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                             "firstWordSeconds" | "first_word_seconds" => Ok(GeneratedField::FirstWordSeconds),
                             "q850Cause" | "q850_cause" => Ok(GeneratedField::Q850Cause),
                             "attempts" => Ok(GeneratedField::Attempts),
+                            "routeSetId" | "route_set_id" => Ok(GeneratedField::RouteSetId),
                             "transfers" => Ok(GeneratedField::Transfers),
                             "routeCallback" | "route_callback" => Ok(GeneratedField::RouteCallback),
                             "attributes" => Ok(GeneratedField::Attributes),
@@ -1406,6 +1416,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                 let mut first_word_seconds__ = None;
                 let mut q850_cause__ = None;
                 let mut attempts__ = None;
+                let mut route_set_id__ = None;
                 let mut transfers__ = None;
                 let mut route_callback__ = None;
                 let mut attributes__ = None;
@@ -1708,6 +1719,12 @@ impl<'de> serde::Deserialize<'de> for Call {
                             }
                             attempts__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::RouteSetId => {
+                            if route_set_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("routeSetId"));
+                            }
+                            route_set_id__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::Transfers => {
                             if transfers__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("transfers"));
@@ -1799,6 +1816,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                     first_word_seconds: first_word_seconds__,
                     q850_cause: q850_cause__.unwrap_or_default(),
                     attempts: attempts__.unwrap_or_default(),
+                    route_set_id: route_set_id__.unwrap_or_default(),
                     transfers: transfers__.unwrap_or_default(),
                     route_callback: route_callback__,
                     attributes: attributes__.unwrap_or_default(),
@@ -6904,6 +6922,9 @@ impl serde::Serialize for DialAttempt {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.DialAttempt", len)?;
         struct_ser.serialize_field("start_time", &self.start_time)?;
         if true {
@@ -6911,6 +6932,9 @@ impl serde::Serialize for DialAttempt {
         }
         if true {
             struct_ser.serialize_field("status", &self.status)?;
+        }
+        if true {
+            struct_ser.serialize_field("trunk_id", &self.trunk_id)?;
         }
         struct_ser.end()
     }
@@ -6926,6 +6950,8 @@ impl<'de> serde::Deserialize<'de> for DialAttempt {
             "startTime",
             "target",
             "status",
+            "trunk_id",
+            "trunkId",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -6933,6 +6959,7 @@ impl<'de> serde::Deserialize<'de> for DialAttempt {
             StartTime,
             Target,
             Status,
+            TrunkId,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -6958,6 +6985,7 @@ impl<'de> serde::Deserialize<'de> for DialAttempt {
                             "startTime" | "start_time" => Ok(GeneratedField::StartTime),
                             "target" => Ok(GeneratedField::Target),
                             "status" => Ok(GeneratedField::Status),
+                            "trunkId" | "trunk_id" => Ok(GeneratedField::TrunkId),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -6980,6 +7008,7 @@ impl<'de> serde::Deserialize<'de> for DialAttempt {
                 let mut start_time__ = None;
                 let mut target__ = None;
                 let mut status__ = None;
+                let mut trunk_id__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::StartTime => {
@@ -7002,6 +7031,12 @@ impl<'de> serde::Deserialize<'de> for DialAttempt {
                                 Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
                             ;
                         }
+                        GeneratedField::TrunkId => {
+                            if trunk_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("trunkId"));
+                            }
+                            trunk_id__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -7011,6 +7046,7 @@ impl<'de> serde::Deserialize<'de> for DialAttempt {
                     start_time: start_time__,
                     target: target__.unwrap_or_default(),
                     status: status__.unwrap_or_default(),
+                    trunk_id: trunk_id__.unwrap_or_default(),
                 })
             }
         }

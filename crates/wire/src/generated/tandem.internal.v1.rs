@@ -32,6 +32,9 @@ pub struct PlaceRequest {
     /// encrypted.
     #[prost(bytes = "bytes", tag = "4")]
     pub trunk: ::prost::bytes::Bytes,
+    /// Set if a route set has chosen the trunk.
+    #[prost(message, optional, tag = "95")]
+    pub route: ::core::option::Option<TrunkRoute>,
     /// The called number: the user part of the Request-URI.
     #[prost(string, tag = "5")]
     pub number: ::prost::alloc::string::String,
@@ -117,6 +120,23 @@ pub struct PlaceRequest {
     /// The caller is a phone that rings, and can hear the early media of a callee behind a trunk.
     #[prost(bool, tag = "106")]
     pub passes_early_media: bool,
+}
+/// The trunks that a route set offers for one call.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TrunkRoute {
+    #[prost(string, tag = "1")]
+    pub route_set_id: ::prost::alloc::string::String,
+    /// The trunks that the call has not tried, preferred first.
+    #[prost(string, repeated, tag = "2")]
+    pub untried_trunk_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(uint64, optional, tag = "3")]
+    pub attempt_timeout_ms: ::core::option::Option<u64>,
+    /// The request's own settings, which apply over those of each trunk. Encoded like PlaceRequest.trunk.
+    #[prost(bytes = "bytes", tag = "4")]
+    pub overrides: ::prost::bytes::Bytes,
+    /// The calling number, if it was taken from the trunk. Another trunk then shows a number of its own.
+    #[prost(string, optional, tag = "5")]
+    pub trunk_number: ::core::option::Option<::prost::alloc::string::String>,
 }
 /// The API key that a call counts for, with its limits.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1933,6 +1953,8 @@ pub struct StoredDetails {
     pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(message, repeated, tag = "9")]
     pub attempts: ::prost::alloc::vec::Vec<StoredStep>,
+    #[prost(string, tag = "95")]
+    pub route_set_id: ::prost::alloc::string::String,
     #[prost(message, repeated, tag = "10")]
     pub transfers: ::prost::alloc::vec::Vec<StoredStep>,
     #[prost(btree_map = "string, string", tag = "11")]
@@ -1971,6 +1993,9 @@ pub struct StoredStep {
     pub target: ::prost::alloc::string::String,
     #[prost(uint32, tag = "3")]
     pub status: u32,
+    /// Only for attempts.
+    #[prost(string, tag = "4")]
+    pub trunk_id: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, PartialEq, ::prost::Message)]
 pub struct StoredSentQuality {

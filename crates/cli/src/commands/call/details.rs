@@ -28,6 +28,7 @@ const ATTEMPTS: &[Column<DialAttempt>] = &[
         Cell::text(&NonZeroU32::new(attempt.status))
     }),
     ("STARTED", |attempt| Cell::text(&attempt.start_time)),
+    ("TRUNK", |attempt| Cell::text(&attempt.trunk_id)),
 ];
 
 const TRANSFERS: &[Column<CallTransfer>] = &[

@@ -216,6 +216,7 @@ impl Callees<'_> {
         let (from_number, display_name) = caller_id(self.call);
         let dial = Dial {
             trunk_id: None,
+            route: None,
             trunk: OutboundTrunkSpec::default(),
             number,
             own: OwnAddresses::default(),

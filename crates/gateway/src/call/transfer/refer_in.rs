@@ -375,6 +375,7 @@ fn dial(
     let from_number = trunk.spec.numbers.choose(&mut rand::rng()).cloned()?;
     Some(Dial {
         trunk_id: Some(trunk.id.clone()),
+        route: None,
         number,
         own: OwnAddresses {
             // Enough to find the server; `ReferTarget::complete` writes the exact octets.

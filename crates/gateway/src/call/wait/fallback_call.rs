@@ -129,6 +129,7 @@ fn request(
         .filter(|trunk| node.services.may_call(&catalog, trunk))?;
     let dial = Dial {
         trunk_id: Some(trunk.id.clone()),
+        route: None,
         trunk: trunk.spec.clone(),
         number: number.without_prefix(international_prefix(trunk.spec.options.as_deref())),
         own: OwnAddresses::default(),
