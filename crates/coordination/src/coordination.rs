@@ -5,10 +5,13 @@ use std::sync::Arc;
 
 use tandem_call_log::trunks::TrunkStates;
 use tandem_control_plane::ControlPlane;
+use tokio::task::JoinSet;
 
 use crate::failover::{CallCopies, HandOver, Replication};
+use crate::lines::Lines;
 use crate::nodes::Nodes;
-use crate::outbound::{LocalGateway, Outbound, PlacementMetrics, Ringer};
+use crate::outbound::{Departures, LocalGateway, Outbound, PlacementMetrics, Ringer};
+use crate::pacing::Pacer;
 use crate::phones::{PhoneRegistry, PhoneWriter};
 use crate::sip_relay::SipRelay;
 use crate::usage::{Usage, UsageOwner};
@@ -31,6 +34,8 @@ struct Handles {
     replication: Arc<Replication>,
     hand_over: Arc<HandOver>,
     trunk_states: TrunkStates,
+    lines: Arc<Lines>,
+    pacer: Arc<Pacer>,
 }
 
 /// Owns the tasks that count usage, store and ring phones, and relay SIP.
@@ -38,6 +43,8 @@ struct Handles {
 pub struct CoordinationOwner {
     usage: UsageOwner,
     phone_writer: PhoneWriter,
+    /// Those of lines and pacing.
+    trunk_tasks: JoinSet<()>,
     sip_relay: Arc<SipRelay>,
     ringer: Arc<Ringer>,
 }
@@ -54,9 +61,16 @@ impl Coordination {
         let phones = Arc::new(PhoneRegistry::new(Arc::clone(&nodes)));
         let sip_relay = Arc::new(SipRelay::new(Arc::clone(&nodes)));
         let gateway = Arc::new(LocalGateway::new(Arc::clone(&nodes)));
+        let mut trunk_tasks = JoinSet::new();
+        let lines = Lines::start(Arc::clone(&nodes), dir.join("lines"), &mut trunk_tasks).await;
+        let pacer = Pacer::start(Arc::clone(&nodes), &mut trunk_tasks);
         let outbound = Arc::new(Outbound::new(
             Arc::clone(&nodes),
             Arc::clone(&gateway),
+            Departures {
+                lines: Arc::clone(&lines),
+                pacer: Arc::clone(&pacer),
+            },
             metrics,
         ));
         let ringer = Arc::new(Ringer::new(Arc::clone(&outbound), Arc::clone(&phones)));
@@ -78,6 +92,7 @@ impl Coordination {
             phone_writer: PhoneWriter::start(&phones, dir.join("phones.journal")).await,
             sip_relay: Arc::clone(&sip_relay),
             ringer: Arc::clone(&ringer),
+            trunk_tasks,
         };
         let handles = Handles {
             plane,
@@ -91,6 +106,8 @@ impl Coordination {
             replication,
             hand_over,
             trunk_states: TrunkStates::default(),
+            lines,
+            pacer,
         };
         (Self(Arc::new(handles)), owner)
     }
@@ -161,6 +178,18 @@ impl Coordination {
         self.0.replication.copies()
     }
 
+    /// The gateway that has registered each trunk.
+    #[must_use]
+    pub fn lines(&self) -> &Arc<Lines> {
+        &self.0.lines
+    }
+
+    /// Lets calls wait for the rate of their trunk.
+    #[must_use]
+    pub fn pacer(&self) -> &Arc<Pacer> {
+        &self.0.pacer
+    }
+
     /// The state of the outbound trunks that this node monitors.
     #[must_use]
     pub fn trunk_states(&self) -> &TrunkStates {
@@ -170,7 +199,8 @@ impl Coordination {
 
 impl CoordinationOwner {
     /// Saves the usage and the phones, and ends the tasks. Call it before the control plane is shut down.
-    pub async fn shutdown(self) {
+    pub async fn shutdown(mut self) {
+        self.trunk_tasks.shutdown().await;
         self.usage.shutdown().await;
         self.phone_writer.shutdown().await;
         self.sip_relay.shutdown().await;

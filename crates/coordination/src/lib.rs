@@ -6,6 +6,8 @@
 //! | [`usage`] | Counts of calls and minutes, for quotas |
 //! | [`phones`] | Bindings, calls and waiting messages of accounts |
 //! | [`sip_relay`] | SIP messages between a call and its phone's connection at another node |
+//! | [`lines`] | The gateway that has registered each trunk |
+//! | [`pacing`] | Calls that wait for the rate of their trunk |
 //! | [`outbound`] | Outbound calls on their way to a gateway |
 //! | [`failover`] | Copies of live calls, from which another process continues them |
 //!
@@ -13,8 +15,10 @@
 
 mod coordination;
 pub mod failover;
+pub mod lines;
 pub mod nodes;
 pub mod outbound;
+pub mod pacing;
 pub mod phones;
 pub mod sip_relay;
 pub mod usage;

@@ -97,7 +97,7 @@ impl Gateway {
         key: [u8; 32],
     ) -> impl FnMut(CommandSender<GatewayCommand>) -> Self {
         let config = Arc::new(config);
-        let trunk_monitor = TrunkMonitor::new(services.coordination.trunk_states().clone());
+        let trunk_monitor = TrunkMonitor::new(&services.coordination);
         let shared = Arc::new(Shared::new(trunk_monitor));
         let shared_auth = Arc::new(SharedAuth::new(key, config.edge.lockout));
         move |sender: CommandSender<GatewayCommand>| {

@@ -13,7 +13,7 @@ use tandem_coordination::outbound::{
     TransferError, TransferRequest, Transferred,
 };
 use tandem_coordination::phones::{Binding, PhoneRegistry};
-use tandem_coordination::usage::Usage;
+use tandem_coordination::usage::{Denied, Usage};
 use tandem_model::{BranchRole, CallId, ParticipantSid, ReasonCode, RoomName};
 use tandem_rooms::Cluster;
 use tandem_sip_io::{CommandSender, LookupError, Resolver};
@@ -106,6 +106,14 @@ impl Originate for Originator {
         sender
             .post(GatewayCommand::CutOff(call.clone(), reason))
             .map_err(|_| GatewayBusy)
+    }
+
+    fn check(&self, request: &OutboundRequest) -> Result<(), Denied> {
+        toll::check_destination(&self.plane, request)
+    }
+
+    fn record_refusal(&self, request: &OutboundRequest, denied: &Denied) {
+        toll::record_refusal(&self.plane, request, denied);
     }
 
     fn abandon(&self, call: &CallId) {

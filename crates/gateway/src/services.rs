@@ -6,6 +6,7 @@ use tandem_call_log::{CallEvent, TransferStep};
 use tandem_control_plane::ControlPlane;
 use tandem_coordination::Coordination;
 use tandem_coordination::nodes::Capacity;
+use tandem_coordination::outbound::OutboundRequest;
 use tandem_dispatch::placement::may_serve;
 use tandem_model::{CallId, OutboundTrunk, ReasonCode};
 use tandem_provisioning::Catalog;
@@ -86,6 +87,14 @@ impl Services {
 
     pub(crate) fn tags(&self) -> DialogTags<'_> {
         DialogTags::new(self.plane.vault())
+    }
+
+    /// Whether a call must wait for the rate of its trunk, or leave from the gateway that has registered it. A SIP thread can
+    /// do neither, so the call rings as a branch.
+    pub(crate) fn needs_placement(&self, request: &OutboundRequest) -> bool {
+        let trunk = request.dial.trunk_id.as_ref();
+        request.rate().is_some()
+            || trunk.is_some_and(|trunk| !self.coordination.lines().may_call_here(trunk))
     }
 
     /// Whether calls over a trunk may leave from this gateway. Calls that a peer requests cannot leave from another

@@ -64,6 +64,9 @@ pub struct TrunkOptions {
     /// Registers this node at the provider, which then sends calls here; `None` registers nothing. Outbound trunks
     /// only.
     pub registration: Option<Registration>,
+    /// How long a call above `calls_per_second` waits for its turn; a minute by default. Zero refuses such calls.
+    /// Outbound trunks only.
+    pub max_queue_time: Option<Duration>,
     /// The outbound trunk for calls that peers request by REFER; `None` rejects such requests.
     pub refer_trunk: Option<TrunkId>,
     /// This node's host name in Via and Contact of the trunk's calls; empty uses the configured one.

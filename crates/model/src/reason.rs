@@ -231,7 +231,7 @@ reasons! {
     /// The trunk, API key or account has reached its limit of concurrent calls.
     CallsAtOnce = "calls-at-once", "The trunk, API key or account has reached its limit of concurrent calls.", "Wait until a call ends, or raise calls_at_once.";
     /// The trunk, API key or account has reached its limit of new calls a second.
-    CallsPerSecond = "calls-per-second", "The trunk, API key or account has reached its limit of new calls a second.", "Call more slowly, or raise calls_per_second.";
+    CallsPerSecond = "calls-per-second", "The trunk, API key or account has reached its limit of new calls a second.", "Call more slowly, or raise calls_per_second or the outbound trunk's max_queue_time.";
     /// The call's account was disabled or deleted.
     AccountDisabled = "account-disabled", "The call's account was disabled or deleted.", "Enable the account, and call again.";
     /// A part of the call would be outside the regions that it must never leave.

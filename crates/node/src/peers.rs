@@ -101,6 +101,9 @@ fn services(
     let records = InterceptedService::new(api.call_records(), require_cluster.clone());
     let successor =
         InterceptedService::new(coordination.hand_over().server(), require_cluster.clone());
+    let lines = InterceptedService::new(coordination.lines().server(), require_cluster.clone());
+    let pacing = coordination.pacer().queues().server();
+    let pacing = InterceptedService::new(pacing, require_cluster.clone());
     // Raft and forwarding need no interceptor, because they check the cluster's name themselves.
     let mut services = Routes::new(coordination.plane().raft_server())
         .add_service(api.forward.clone())
@@ -109,6 +112,8 @@ fn services(
         .add_service(phones)
         .add_service(sip_relay)
         .add_service(usage)
+        .add_service(lines)
+        .add_service(pacing)
         .add_service(standby)
         .add_service(successor)
         .add_service(nodes)

@@ -291,6 +291,8 @@ impl Node {
     /// Refuses new calls with 503, opens no more rooms, and gives up the leadership.
     async fn refuse_new_work(&mut self) {
         let coordination = self.state.coordination();
+        // First, because providers send calls here until other gateways have registered.
+        coordination.lines().hand_over().await;
         tracing::info!(calls = self.state.plane().calls().live(), "draining");
         self.api.drain();
         self.rooms.all().set_draining(true);

@@ -180,6 +180,8 @@ pub struct TrunkOptionsUpdate {
     pub health_interval: Option<Option<Duration>>,
     /// The registration at the provider; `Some(None)` removes it.
     pub registration: Option<Option<Registration>>,
+    /// How long a call above the rate waits for its turn.
+    pub max_queue_time: Option<Duration>,
     /// The outbound trunk for calls that peers request by REFER; `Some(None)` rejects such requests.
     pub refer_trunk: Option<Option<TrunkId>>,
     /// This node's host name in Via and Contact; empty uses the configured one.
@@ -209,6 +211,7 @@ impl TrunkOptionsUpdate {
         );
         set(&mut options.health_interval, self.health_interval.as_ref());
         set(&mut options.registration, self.registration.as_ref());
+        options.max_queue_time = self.max_queue_time.or(options.max_queue_time);
         set(&mut options.refer_trunk, self.refer_trunk.as_ref());
         set(&mut options.advertised_host, self.advertised_host.as_ref());
         set(

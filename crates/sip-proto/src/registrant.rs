@@ -3,8 +3,11 @@
 //! The *owner* is a number chosen by the transaction user. The endpoint repeats it in the events of each request, so
 //! that they can be routed back here.
 
+mod take_over;
+
 use std::time::{Duration, Instant};
 
+use self::take_over::TakeOver;
 use crate::cursor::number;
 use crate::dialog::contact_of;
 use crate::digest::{DigestClient, Login, add_credentials};
@@ -81,6 +84,8 @@ pub struct Registrant {
     until: Option<Instant>,
     failures: u32,
     next: Option<Instant>,
+    /// `None` once this node's Contact has replaced those of other nodes.
+    take_over: Option<TakeOver>,
 }
 
 #[derive(Debug)]
@@ -112,6 +117,7 @@ impl Registrant {
             until: None,
             failures: 0,
             next: None,
+            take_over: None,
         }
     }
 
@@ -166,6 +172,36 @@ impl Registrant {
         }
     }
 
+    /// This node's Contact, without parameters; `None` without a target.
+    #[must_use]
+    pub fn contact(&self) -> Option<String> {
+        let flow = *self.targets.get(self.at)?;
+        let binding = &self.binding;
+        Some(contact_of(&binding.user, flow, false, &binding.host))
+    }
+
+    /// Registers at once, and removes the `former` Contacts of other nodes in the same request (RFC 3261 §10.2.2). So a
+    /// registrar that allows one Contact always has one. The state is `Trying` until the outcome.
+    pub fn take_over(&mut self, former: Vec<String>, endpoint: &mut Endpoint, now: Instant) {
+        if self.is_ending() {
+            return;
+        }
+        self.release_open(endpoint, now);
+        self.take_over = Some(TakeOver::new(former));
+        self.state = RegistrationState::Trying;
+        self.until = None;
+        self.next = Some(now);
+    }
+
+    /// Ends without a request, because another node has replaced this one's Contact. At a registrar that keeps one
+    /// Contact for each account, a removal could remove the new one.
+    pub fn abandon(&mut self, endpoint: &mut Endpoint, now: Instant) {
+        self.release_open(endpoint, now);
+        self.state = RegistrationState::Removed;
+        self.until = None;
+        self.next = None;
+    }
+
     /// Removes the registration from the registrar.
     pub fn remove(&mut self, endpoint: &mut Endpoint, now: Instant) {
         if self.is_ending() {
@@ -175,6 +211,7 @@ impl Registrant {
         let may_be_there = self.until.is_some() || self.open.is_some();
         self.release_open(endpoint, now);
         self.next = None;
+        self.take_over = None;
         self.state = RegistrationState::Removing;
         if may_be_there && !self.targets.is_empty() {
             self.send(endpoint, now);
@@ -236,6 +273,9 @@ impl Registrant {
             return;
         };
         self.status = Some(status);
+        if self.continue_take_over(message, now) {
+            return;
+        }
         match status {
             200..=299 => self.handle_success(message, &open.flow, now),
             401 | 407 if self.answer_challenge(message) => self.send(endpoint, now),
@@ -253,6 +293,24 @@ impl Registrant {
                 self.wait_at_least(at_least, now);
             }
         }
+    }
+
+    /// Returns whether the response calls for another request of a take-over, which is then scheduled.
+    fn continue_take_over(&mut self, message: &Message, now: Instant) -> bool {
+        let status = message.status();
+        let is_answer = matches!(status, 200..=499) && !matches!(status, 401 | 407 | 408 | 423);
+        let Some(take_over) = self.take_over.as_mut().filter(|_| is_answer) else {
+            return false;
+        };
+        let Some(wait) = take_over.handle_answer(message) else {
+            return false;
+        };
+        // Each request may be challenged anew.
+        if let Some(digest) = &mut self.digest {
+            digest.accepted();
+        }
+        self.next = Some(now + wait);
+        true
     }
 
     fn answer_challenge(&mut self, message: &Message) -> bool {
@@ -289,6 +347,7 @@ impl Registrant {
         }
         self.state = RegistrationState::Registered;
         self.failures = 0;
+        self.take_over = None;
         self.until = Some(now + Duration::from_secs(granted_s.into()));
         // Four fifths of the time, which leaves the rest for retries.
         self.next = Some(now + Duration::from_millis(u64::from(granted_s) * 800));
@@ -375,18 +434,23 @@ impl Registrant {
             ..
         } = &self.binding;
         let contact = contact_of(user, flow, false, host);
+        let (contacts, expires_s) = match &mut self.take_over {
+            Some(take_over) => take_over.next_request(&contact, expires_s),
+            None => (vec![format!("{contact};expires={expires_s}")], expires_s),
+        };
         let headers = [
             ("From", format!("<{record}>;tag={}", self.tag)),
             ("To", format!("<{record}>")),
             ("Call-ID", self.call_id.clone()),
             ("CSeq", format!("{} REGISTER", self.sequence)),
-            ("Contact", format!("{contact};expires={expires_s}")),
             ("Expires", expires_s.to_string()),
             // Allows proxies on the path to the registrar to stay on it (RFC 3327 §5.1).
             ("Supported", "path".to_owned()),
         ];
+        let contacts = contacts.into_iter().map(|contact| ("Contact", contact));
+        let headers = headers.into_iter().chain(contacts);
         let headers = headers.map(|(name, value)| (name.to_owned(), value.into_bytes()));
-        let request = OutgoingRequest::new(Method::Register, registrar.clone(), headers.into());
+        let request = OutgoingRequest::new(Method::Register, registrar.clone(), headers.collect());
         let mut request = request.of(self.owner).with_host_name(host.clone());
         let uri = request.uri.clone();
         add_credentials(self.digest.as_mut(), &mut request, &uri);

@@ -82,6 +82,7 @@ macro_rules! outbound_fields {
                 Ok(TrunkOptionsUpdate {
                     health_interval: interval.map(or_none),
                     registration: registration.map(registration_of).transpose()?,
+                    max_queue_time: duration("max_queue_time", self.max_queue_time.clone())?,
                     ..self.own_fields()?
                 })
             }

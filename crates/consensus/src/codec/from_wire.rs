@@ -256,6 +256,7 @@ fn trunk_options(options: wire::TrunkTerms) -> Parsed<Box<TrunkOptions>> {
         noise_suppression: options.noise_suppression,
         health_interval: options.health_interval.map(span).transpose()?,
         registration: options.registration.map(registration).transpose()?,
+        max_queue_time: options.max_queue_time.map(span).transpose()?,
         refer_trunk: match &*options.refer_trunk_id {
             "" => None,
             id => Some(trunk_id(id.to_owned())?),

@@ -239,6 +239,7 @@ fn trunk_options(options: &TrunkOptions) -> wire::TrunkTerms {
         noise_suppression: options.noise_suppression,
         health_interval: options.health_interval.map(span),
         registration: options.registration.as_ref().map(registration),
+        max_queue_time: options.max_queue_time.map(span),
         refer_trunk_id: options
             .refer_trunk
             .as_ref()

@@ -201,6 +201,9 @@ pub struct TrunkTerms {
     pub health_interval: ::core::option::Option<Span>,
     #[prost(message, optional, tag = "65")]
     pub registration: ::core::option::Option<Registration>,
+    /// How long a call above the rate waits for its turn. Absent for the default.
+    #[prost(message, optional, tag = "100")]
+    pub max_queue_time: ::core::option::Option<Span>,
     /// The outbound trunk for calls that peers request by REFER. Empty to reject these requests.
     #[prost(string, tag = "66")]
     pub refer_trunk_id: ::prost::alloc::string::String,

@@ -68,6 +68,7 @@ fn pulse(pulse: &wire::PulseReply) -> Option<Pulse> {
         },
         facts,
         is_ready: pulse.is_ready,
+        shares_trunks: pulse.shares_trunks,
         is_draining: pulse.is_draining,
         revision: Revision(pulse.revision),
         staleness: pulse.staleness_ms.map(Duration::from_millis),

@@ -242,6 +242,7 @@ impl Nodes {
             schema_level: SchemaLevel::own(),
             uptime: self.process.started_at.elapsed(),
             disk: *lock(&self.disk),
+            shares_trunks: true,
         }
     }
 
@@ -273,6 +274,27 @@ impl Nodes {
             .filter_map(|(id, status)| self.gateway(*id, Some(&status.member)));
         let own = self.gateway(self.plane.node_id(), None);
         own.into_iter().chain(others).collect()
+    }
+
+    /// Like [`Self::gateways`], but a gateway whose process has ended is away at once, and not only when its heartbeat
+    /// expires.
+    pub(crate) fn running_gateways(&self) -> Vec<GatewayView> {
+        let mut gateways = self.gateways();
+        let liveness = self.watch_liveness();
+        let liveness = liveness.borrow();
+        for gateway in &mut gateways {
+            let verdict = liveness.get(&gateway.node);
+            if verdict.is_some_and(|verdict| verdict.state == NodeState::Dead) {
+                gateway.state = GatewayState::Away;
+            }
+        }
+        gateways
+    }
+
+    /// Whether a member is known to run a release that neither hands registered trunks over nor paces calls.
+    pub(crate) fn lacks_trunk_services(&self, node: NodeId) -> bool {
+        let heard = self.members.last_heartbeat(node);
+        heard.is_some_and(|(pulse, _)| !pulse.shares_trunks)
     }
 
     fn gateway(&self, node: NodeId, member: Option<&Member>) -> Option<GatewayView> {

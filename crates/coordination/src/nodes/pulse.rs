@@ -51,6 +51,8 @@ pub struct Pulse {
     pub uptime: Duration,
     /// `None` before the first measurement.
     pub disk: Option<DiskUsage>,
+    /// Whether the node hands registered trunks over, and paces calls. Earlier releases do neither.
+    pub shares_trunks: bool,
 }
 
 /// The file system of a node's data directory.
@@ -100,6 +102,7 @@ pub(super) mod tests {
             schema_level: SchemaLevel::own(),
             uptime: Duration::ZERO,
             disk: None,
+            shares_trunks: true,
         }
     }
 

@@ -54,6 +54,7 @@ fn report(report: &Report) -> wire::PulseReply {
         cpu_permille: pulse.load.cpu_permille,
         is_overloaded: pulse.load.is_overloaded,
         is_ready: pulse.is_ready,
+        shares_trunks: pulse.shares_trunks,
         is_draining: pulse.is_draining,
         revision: pulse.revision.0,
         staleness_ms: pulse.staleness.map(millis),

@@ -16,6 +16,7 @@ use super::{
 };
 use crate::lock;
 use crate::nodes::Nodes;
+use crate::usage::Denied;
 
 /// The time for which a placed call is remembered by its id.
 const KNOWN_FOR: Duration = Duration::from_secs(600);
@@ -28,6 +29,17 @@ pub trait Originate: Send + Sync + 'static {
     /// stack. An error means that no INVITE was sent or will be sent. Called once for each call; the call must continue
     /// if the future is dropped.
     fn originate(&self, request: OutboundRequest) -> BoxFuture<'static, Result<Begun, NotTaken>>;
+
+    /// Checks the trunk and the destination of a call that is about to wait for its turn. By default all pass.
+    ///
+    /// # Errors
+    /// [`Denied`]; the refusal is recorded.
+    fn check(&self, _request: &OutboundRequest) -> Result<(), Denied> {
+        Ok(())
+    }
+
+    /// Records a call that the queue of its trunk has refused. By default nothing is recorded.
+    fn record_refusal(&self, _request: &OutboundRequest, _denied: &Denied) {}
 
     /// Ends an unanswered call because its requester is gone. Ignored for answered calls.
     fn abandon(&self, call: &CallId);
@@ -206,6 +218,18 @@ impl LocalGateway {
         match self.originate.get() {
             Some(originate) => originate.change_script(request).await,
             None => Err(ScriptRefusal::UnknownCall),
+        }
+    }
+
+    /// On a node without a gateway all calls pass, and are checked by the gateway that places them.
+    pub(super) fn check(&self, request: &OutboundRequest) -> Result<(), Denied> {
+        let originate = self.originate.get();
+        originate.map_or(Ok(()), |gateway| gateway.check(request))
+    }
+
+    pub(super) fn record_refusal(&self, request: &OutboundRequest, denied: &Denied) {
+        if let Some(gateway) = self.originate.get() {
+            gateway.record_refusal(request, denied);
         }
     }
 

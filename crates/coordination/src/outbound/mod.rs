@@ -12,6 +12,7 @@
 
 mod branches;
 mod codec;
+mod departure;
 mod from_wire;
 mod gateway;
 mod hand_over;
@@ -29,6 +30,7 @@ mod to_wire;
 mod transfer;
 mod trunk_route;
 
+pub(crate) use departure::Departures;
 pub use gateway::{Begun, GatewayBusy, LocalGateway, Originate, Settlement};
 pub use metrics::{CallPlaced, PlacementMetrics};
 pub use outcome::PlaceError;

@@ -3,6 +3,7 @@
 //! A remote gateway sends its INVITE only after this node confirms with the message `go`; see `hand_over.rs`.
 
 use std::collections::BTreeMap;
+use std::future::pending;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -22,10 +23,11 @@ use tracing::Instrument as _;
 use super::hand_over::hand_over;
 use super::outcome::RingingCall;
 use super::{
-    CallPlaced, LocalGateway, NotTaken, OutboundRequest, PlaceError, PlacedCall, PlacementMetrics,
-    Settlement, TrunkRouter, from_wire,
+    CallFailed, CallPlaced, Departures, LocalGateway, NotTaken, OutboundRequest, PlaceError,
+    PlacedCall, PlacementMetrics, Settlement, TrunkRouter, from_wire,
 };
 use crate::nodes::Nodes;
+use crate::pacing::Rate;
 
 /// The number of gateways that a call is offered to, one after the other, unless they refuse within ten seconds.
 pub const MAX_TRIES: usize = 4;
@@ -42,6 +44,7 @@ const SETTLE_TIMEOUT: Duration = Duration::from_secs(5);
 pub struct Outbound {
     nodes: Arc<Nodes>,
     gateway: Arc<LocalGateway>,
+    departures: Departures,
     metrics: Arc<dyn PlacementMetrics>,
     router: TrunkRouter,
 }
@@ -50,11 +53,13 @@ impl Outbound {
     pub(crate) fn new(
         nodes: Arc<Nodes>,
         gateway: Arc<LocalGateway>,
+        departures: Departures,
         metrics: Arc<dyn PlacementMetrics>,
     ) -> Self {
         Self {
             nodes,
             gateway,
+            departures,
             metrics,
             router: TrunkRouter::default(),
         }
@@ -73,15 +78,17 @@ impl Outbound {
     /// Decides the placement of a call without placing it.
     #[must_use]
     pub fn explain_placement(&self, wanted: &PlacementRequest<'_>) -> Placed {
-        self.decide_placement(wanted, &BTreeMap::new())
+        self.decide_placement(wanted, &BTreeMap::new(), None)
     }
 
     fn decide_placement(
         &self,
         wanted: &PlacementRequest<'_>,
         tried: &BTreeMap<NodeId, GatewayState>,
+        only: Option<NodeId>,
     ) -> Placed {
         let mut gateways = self.nodes.gateways();
+        gateways.retain(|one| only.is_none_or(|only| one.node == only));
         // A refusal is newer than the last heartbeat of that gateway.
         for GatewayView { node, state, .. } in &mut gateways {
             if let Some(found) = tried.get(node) {
@@ -102,15 +109,41 @@ impl Outbound {
     /// # Errors
     /// [`PlaceError`], which says whether an INVITE may have been sent.
     pub async fn place_call(&self, request: OutboundRequest) -> Result<PlacedCall, PlaceError> {
-        let ringing = self.begin_call(&request, None).await?;
+        let ringing = self.begin_call(&request, None, pending()).await?;
         if request.wait_until_answered {
             ringing.answer.await?;
         }
         Ok(ringing.call)
     }
 
-    /// Places a call from the `preferred` gateway if that takes it, else from one that placement chooses.
+    /// Places a call when its turn has come, unless `cancelled` resolves before that.
     pub(super) async fn begin_call(
+        &self,
+        request: &OutboundRequest,
+        preferred: Option<NodeId>,
+        cancelled: impl Future<Output = ()>,
+    ) -> Result<RingingCall, PlaceError> {
+        // A repeated request whose call is placed needs no turn.
+        if request.rate().is_none()
+            || (request.may_be_repeat && self.find_placed(&request.call).await.is_some())
+        {
+            return self.begin_now(request, preferred).await;
+        }
+        let turn = tokio::select! {
+            turn = self.departures.turn(request, &self.gateway) => turn?,
+            () = cancelled => return Err(CallFailed::unavailable(ReasonCode::Cancelled).into()),
+        };
+        let mut request = request.clone();
+        Rate::lift(&mut request.dial.trunk);
+        let begun = self.begin_now(&request, preferred).await;
+        if let (Some(turn), Err(PlaceError::Unplaced(_))) = (turn, &begun) {
+            turn.give_back();
+        }
+        begun
+    }
+
+    /// Places a call from the `preferred` gateway if that takes it, else from one that placement chooses.
+    async fn begin_now(
         &self,
         request: &OutboundRequest,
         preferred: Option<NodeId>,
@@ -151,13 +184,15 @@ impl Outbound {
         };
         let began = Instant::now();
         loop {
-            let mut placed = self.decide_placement(&wanted, &tried);
+            let refusal = |node| tried.get(&node).copied();
+            let line = self.departures.gateway(request, refusal, began).await;
+            let mut placed = self.decide_placement(&wanted, &tried, line);
             let outcome = placed.outcome.as_ref();
             if preferred.is_none() && outcome.is_err_and(|why| may_try_another_gateway(why.reason))
             {
                 // A gateway may have become free since its last heartbeat.
                 self.nodes.refresh_heartbeats().await;
-                placed = self.decide_placement(&wanted, &tried);
+                placed = self.decide_placement(&wanted, &tried, line);
             }
             *metric = CallPlaced::of(&placed);
             // The preferred gateway holds the flow of a phone, and is tried once, before the choice of placement.

@@ -8,7 +8,7 @@ use futures::stream::FuturesUnordered;
 use futures::{FutureExt as _, StreamExt as _};
 use tandem_consensus::NodeId;
 use tandem_model::{BranchRole, CallId, ReasonCode};
-use tokio::sync::oneshot;
+use tokio::sync::{oneshot, watch};
 
 use super::branches::branches;
 use super::outcome::RingingCall;
@@ -47,6 +47,8 @@ pub(super) struct Ring<'a> {
     /// Resolves with the reason if the ringing must stop.
     stop: BoxFuture<'static, ReasonCode>,
     is_stopped: bool,
+    /// Changes when a step is over. Its branches that still wait for their turn are then not placed.
+    step_over: watch::Sender<()>,
     /// Receives the lead once it is in the room.
     lead: Option<oneshot::Sender<Branch>>,
 }
@@ -65,6 +67,7 @@ impl<'a> Ring<'a> {
             unsettled: Vec::new(),
             stop,
             is_stopped: false,
+            step_over: watch::Sender::new(()),
             lead,
         }
     }
@@ -99,8 +102,10 @@ impl<'a> Ring<'a> {
             .into_iter()
             .flat_map(|request| branches(outbound.nodes(), self.phones, request));
         for (request, holder) in branches.take(MAX_BRANCHES) {
+            let mut step_over = self.step_over.subscribe();
             self.events.push(Box::pin(async move {
-                let result = outbound.begin_call(&request, holder).await;
+                let cancelled = step_over.changed().map(drop);
+                let result = outbound.begin_call(&request, holder, cancelled).await;
                 let is_lead = request.role == Some(BranchRole::Lead);
                 Event::Placed {
                     id: request.call,
@@ -177,6 +182,7 @@ impl<'a> Ring<'a> {
     /// Ends all branches, also those that are still being placed.
     async fn end_branches(&mut self, reason: ReasonCode) {
         let outbound = self.outbound;
+        self.step_over.send_replace(());
         loop {
             let branches = std::mem::take(&mut self.unsettled).into_iter();
             join_all(branches.map(|branch| async move {

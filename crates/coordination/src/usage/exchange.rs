@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use tandem_consensus::NodeId;
-use tandem_model::{CallId, ReasonCode};
+use tandem_model::{CallId, Quota, ReasonCode};
 use tandem_wire::internal::UsageReport;
 use tandem_wire::internal::usage_client::UsageClient;
 use tandem_wire::internal::usage_server::{self, UsageServer};
@@ -111,6 +111,14 @@ impl Usage {
             return Ok(());
         }
         self.admit(call, budgets)?;
+        // A paced call without further limits is only counted, and need not wait for far nodes.
+        let paced = Quota {
+            calls_per_second: u32::MAX,
+            ..Quota::default()
+        };
+        if budgets.iter().all(|budget| budget.quota == paced) {
+            return Ok(());
+        }
         let began = tokio::time::Instant::now();
         let mut outcome = self.confirm(call, budgets).await;
         // The first exchange has measured the round trip. Competing calls must pause for longer to miss each other.

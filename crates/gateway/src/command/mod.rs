@@ -10,6 +10,7 @@ use std::time::Instant;
 use bytes::Bytes;
 use http::Response;
 use tandem_coordination::failover::{Advice, LocalCall, OfferOutcome};
+use tandem_coordination::lines::LineDuty;
 use tandem_coordination::outbound::{Branch, PlaceError, PlacedCall, Settlement};
 use tandem_model::{Attributes, CallId, OutboundTrunk, ReasonCode, Residency};
 use tandem_rooms::{RoomEvent, RpcRequest};
@@ -188,4 +189,6 @@ pub struct TrunkPlan {
     pub(crate) targets: Option<LookupResult>,
     /// The registrars to register with. Absent if this gateway does not register the trunk.
     pub(crate) registrars: Option<LookupResult>,
+    /// The part of this gateway in the trunk's registration.
+    pub(crate) duty: LineDuty,
 }

@@ -227,7 +227,7 @@ fn check_host(request: &OutboundRequest) -> Result<(), Denied> {
     })
 }
 
-fn record_refusal(plane: &ControlPlane, request: &OutboundRequest, denied: &Denied) {
+pub(crate) fn record_refusal(plane: &ControlPlane, request: &OutboundRequest, denied: &Denied) {
     report(&request.call, &request.owner, denied);
     let mut entry = record::unplaced(request);
     // Until it begins, a call that continues another one only has the regions of that call.

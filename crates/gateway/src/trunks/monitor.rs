@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::net::IpAddr;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
@@ -12,6 +13,8 @@ use tandem_call_log::trunks::{
     TrunkStates,
 };
 use tandem_control_plane::Vault;
+use tandem_coordination::Coordination;
+use tandem_coordination::lines::{ClaimStage, LineDuty, LineTerm, Lines};
 use tandem_model::{Timestamp, TrunkId};
 use tandem_sip_proto::{
     ClientTx, Deadlines, Endpoint, Flow, Health, Message, Probe, Registrant, RegistrationState,
@@ -38,6 +41,7 @@ pub(crate) struct TrunkMonitor {
     last_owner: u32,
     pending: usize,
     states: TrunkStates,
+    lines: Arc<Lines>,
     is_draining: bool,
 }
 
@@ -49,6 +53,8 @@ struct MonitoredTrunk {
     /// The owners of its probes, in the order of its targets.
     probes: Vec<u64>,
     registrant: Option<u64>,
+    /// The number of the take-over that the registrant has begun.
+    term: Option<u64>,
     /// The trunk is no longer monitored, and its registration is being removed.
     is_leaving: bool,
 }
@@ -80,14 +86,15 @@ impl Work {
 }
 
 impl TrunkMonitor {
-    pub(crate) fn new(states: TrunkStates) -> Self {
+    pub(crate) fn new(coordination: &Coordination) -> Self {
         Self {
             trunks: BTreeMap::new(),
             tasks: HashMap::default(),
             deadlines: Deadlines::default(),
             last_owner: 0,
             pending: 0,
-            states,
+            states: coordination.trunk_states().clone(),
+            lines: Arc::clone(coordination.lines()),
             is_draining: false,
         }
     }
@@ -213,7 +220,13 @@ impl TrunkMonitor {
         let fault = faults.filter_map(|found| found.as_ref().err()).next();
         monitored.fault = fault.map(|error| error.to_string().into());
         self.update_probes(plan, config, endpoint, now);
+        if plan.duty == LineDuty::Yield {
+            self.abandon_registration(id, endpoint, now);
+        }
         self.update_registration(plan, vault, config, endpoint, now);
+        if let LineDuty::Register(term) = &plan.duty {
+            self.begin_term(id, term, endpoint, now);
+        }
         self.publish_state(id, now);
     }
 
@@ -328,6 +341,37 @@ impl TrunkMonitor {
         }
     }
 
+    /// Replaces the Contacts of other nodes, once for each term.
+    fn begin_term(&mut self, id: &TrunkId, term: &LineTerm, endpoint: &mut Endpoint, now: Instant) {
+        let Some(monitored) = self.trunks.get_mut(id) else {
+            return;
+        };
+        let is_new = monitored.term.replace(term.number) != Some(term.number);
+        if is_new
+            && let Some(owner) = monitored.registrant
+            && let Some(former) = term.former.clone()
+        {
+            tracing::debug!(trunk = %id, term = term.number, "this gateway takes over a registration");
+            self.update_task(owner, now, |work| {
+                if let Work::Register(registrant) = work {
+                    registrant.take_over(former, endpoint, now);
+                }
+            });
+        }
+    }
+
+    /// Ends a registration that another gateway has replaced.
+    fn abandon_registration(&mut self, id: &TrunkId, endpoint: &mut Endpoint, now: Instant) {
+        let monitored = self.trunks.get(id);
+        if let Some(owner) = monitored.and_then(|monitored| monitored.registrant) {
+            self.update_task(owner, now, |work| {
+                if let Work::Register(registrant) = work {
+                    registrant.abandon(endpoint, now);
+                }
+            });
+        }
+    }
+
     /// Stops monitoring a trunk, and removes its registration.
     fn stop_monitoring(&mut self, id: &TrunkId, endpoint: &mut Endpoint, now: Instant) {
         let Some(monitored) = self.trunks.get_mut(id) else {
@@ -351,6 +395,7 @@ impl TrunkMonitor {
     fn forget_registrant(&mut self, id: &TrunkId) {
         if let Some(monitored) = self.trunks.get_mut(id) {
             monitored.registrant = None;
+            monitored.term = None;
         }
     }
 
@@ -418,6 +463,12 @@ impl TrunkMonitor {
             self.trunks.remove(id);
             return self.states.set(id, None);
         }
+        if let Some(term) = monitored.term {
+            let contact = registrant.and_then(Registrant::contact);
+            let stage = claim_stage(registrant, now);
+            self.lines
+                .note(id, term, contact.unwrap_or_default(), stage);
+        }
         let targets = monitored
             .probes
             .iter()
@@ -479,6 +530,17 @@ fn target_state(probe: &Probe) -> TargetState {
         },
         status: probe.status(),
         round_trip: probe.round_trip(),
+    }
+}
+
+/// A registration without a password or an address of its registrar counts as failed, so that no call waits for it.
+fn claim_stage(registrant: Option<&Registrant>, now: Instant) -> ClaimStage {
+    let registrant = registrant.filter(|one| !one.targets().is_empty());
+    match registrant.map(|one| one.state(now)) {
+        Some(RegistrationState::Trying) => ClaimStage::Trying,
+        Some(RegistrationState::Registered) => ClaimStage::Registered,
+        Some(RegistrationState::Failed) | None => ClaimStage::Failed,
+        Some(RegistrationState::Removing | RegistrationState::Removed) => ClaimStage::Released,
     }
 }
 

@@ -7,7 +7,8 @@ use std::time::{Duration, Instant};
 
 use futures::StreamExt as _;
 use tandem_coordination::Coordination;
-use tandem_dispatch::placement::{GatewayView, may_serve, registrar_of};
+use tandem_coordination::lines::LineDuty;
+use tandem_dispatch::placement::{GatewayView, may_serve};
 use tandem_model::{OutboundTrunk, Revision, TrunkId};
 use tandem_provisioning::Catalog;
 use tandem_sip_io::{CommandSender, LookupError, LookupResult, Resolver};
@@ -16,13 +17,13 @@ use tandem_sip_proto::locate::Destination;
 use tokio::sync::{oneshot, watch};
 use tokio::task::JoinHandle;
 
-use super::binding::{registrar_at, registration};
+use super::binding::registrar_at;
 use super::monitor::is_same;
 use crate::command::{GatewayCommand, TrunkPlan};
 use crate::sip::next_hop::destination;
 
-/// How often the catalog and the other gateways are checked.
-const CHECK_INTERVAL: Duration = Duration::from_secs(1);
+/// How often the catalog and the other gateways are checked. A registered trunk needs two checks to change its gateway.
+const CHECK_INTERVAL: Duration = Duration::from_millis(250);
 /// How long a DNS result is kept. Records with a shorter lifetime are looked up by each call anyway.
 const LOOKUP_LIFETIME: Duration = Duration::from_secs(60);
 /// How long a failed look-up is kept.
@@ -104,7 +105,7 @@ struct Lookup {
 struct TrunkTasks {
     trunk: Arc<OutboundTrunk>,
     probes: bool,
-    registers: bool,
+    duty: LineDuty,
 }
 
 impl PlannerTask {
@@ -120,7 +121,12 @@ impl PlannerTask {
             }
             let gateways = self.coordination.nodes().gateways();
             let own = self.coordination.plane().node_id();
-            let tasks = |trunk| tasks(&catalog, trunk, &gateways, own);
+            let mut duties = self.coordination.lines().duties(&self.trunks);
+            let tasks = |trunk: Arc<OutboundTrunk>| TrunkTasks {
+                probes: probes(&catalog, &trunk, &gateways, own),
+                duty: duties.remove(&trunk.id).unwrap_or(LineDuty::None),
+                trunk,
+            };
             let all_tasks: Vec<TrunkTasks> = self.trunks.iter().cloned().map(tasks).collect();
             self.look_up(&all_tasks).await;
             self.send_plans(&all_tasks);
@@ -160,7 +166,8 @@ impl PlannerTask {
                     destination(&tasks.trunk.spec),
                 );
             }
-            let registrar = registrar_at(&tasks.trunk.spec).filter(|_| tasks.registers);
+            let registers = matches!(tasks.duty, LineDuty::Register(_));
+            let registrar = registrar_at(&tasks.trunk.spec).filter(|_| registers);
             if let Some(registrar) = registrar {
                 needed.insert((id.clone(), AddressKind::Registrar), registrar);
             }
@@ -201,8 +208,9 @@ impl PlannerTask {
             trunk: Arc::clone(&tasks.trunk),
             targets: found(tasks, AddressKind::Trunk),
             registrars: found(tasks, AddressKind::Registrar),
+            duty: tasks.duty.clone(),
         };
-        let is_any = |tasks: &&TrunkTasks| tasks.probes || tasks.registers;
+        let is_any = |tasks: &&TrunkTasks| tasks.probes || tasks.duty != LineDuty::None;
         let plans: Vec<TrunkPlan> = all_tasks.iter().filter(is_any).map(plan).collect();
         let is_known = plans.len() == self.sent.len()
             && plans
@@ -236,6 +244,7 @@ impl TrunkPlan {
     /// time.
     fn is_same_as(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.trunk, &other.trunk)
+            && self.duty == other.duty
             && are_same(self.targets.as_ref(), other.targets.as_ref())
             && are_same(self.registrars.as_ref(), other.registrars.as_ref())
     }
@@ -251,27 +260,13 @@ fn are_same(one: Option<&LookupResult>, other: Option<&LookupResult>) -> bool {
     }
 }
 
-fn tasks(
-    catalog: &Catalog,
-    trunk: Arc<OutboundTrunk>,
-    gateways: &[GatewayView],
-    own: u64,
-) -> TrunkTasks {
+/// Every gateway that may call over a trunk probes it, because one may reach what another cannot.
+fn probes(catalog: &Catalog, trunk: &OutboundTrunk, gateways: &[GatewayView], own: u64) -> bool {
     let spec = &trunk.spec;
-    let country = spec.destination_country;
     let has_interval = spec
         .options
         .as_ref()
         .is_some_and(|options| options.health_interval.is_some());
     let here = gateways.iter().find(|gateway| gateway.node == own);
-    // Every gateway that may call over the trunk probes it, because one may reach what another cannot. Only one
-    // registers, and all nodes with the same view choose the same one.
-    let probes = has_interval && here.is_some_and(|here| may_serve(catalog, country, here));
-    let registers = registration(spec).is_some()
-        && registrar_of(catalog, country, trunk.id.as_str(), gateways) == Some(own);
-    TrunkTasks {
-        trunk,
-        probes,
-        registers,
-    }
+    has_interval && here.is_some_and(|here| may_serve(catalog, spec.destination_country, here))
 }

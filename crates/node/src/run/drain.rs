@@ -21,6 +21,10 @@ pub(super) async fn follow_admission(
     // The API starts before the gateway, so a Drain may have arrived already.
     admission.mark_changed();
     while admission.changed().await.is_ok() {
+        if coordination.nodes().is_draining() {
+            // Providers send calls here until other gateways have registered.
+            coordination.lines().wait_for_successors().await;
+        }
         let is_draining = coordination.nodes().is_draining();
         rooms.set_draining(is_draining);
         // Otherwise the leadership could come back to a drained node because of its region.

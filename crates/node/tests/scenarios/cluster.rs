@@ -1,6 +1,9 @@
 //! Clusters of several processes, connected with TLS.
 
+mod line_provider;
+mod lines;
 mod maintenance;
+mod pacing;
 mod regions;
 mod relayed_clients;
 mod replication;

@@ -7,6 +7,8 @@ use crate::Refusal;
 
 /// The shortest and the longest interval between health checks of a target.
 const HEALTH_INTERVAL: [Duration; 2] = [Duration::from_secs(1), Duration::from_secs(3600)];
+/// The shortest and the longest time that a call waits for its turn.
+const QUEUE_TIME: [Duration; 2] = [Duration::ZERO, Duration::from_secs(300)];
 /// The longest host name, in characters (RFC 1035 §2.3.4).
 const MAX_HOST: usize = 253;
 /// The shortest and the longest lifetime of a registration.
@@ -35,6 +37,8 @@ pub(super) fn check(spec: &OutboundTrunkSpec) -> Result<(), Refusal> {
     let options = spec.options.as_ref();
     let interval = options.and_then(|options| options.health_interval);
     check_span("trunk.health_interval", interval, HEALTH_INTERVAL)?;
+    let queue_time = options.and_then(|options| options.max_queue_time);
+    check_span("trunk.max_queue_time", queue_time, QUEUE_TIME)?;
     let registration = options.and_then(|options| options.registration.as_ref());
     registration.map_or(Ok(()), |registration| {
         check_registration(spec, registration)

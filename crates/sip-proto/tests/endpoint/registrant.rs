@@ -279,3 +279,65 @@ fn challenges_are_answered_after_many_failures() {
         bench.advance(seconds(300));
     }
 }
+
+const FORMER: &str = "<sip:ann@192.0.2.77:5060>";
+
+impl Bench {
+    /// Takes over from [`FORMER`].
+    fn taking_over() -> Self {
+        let mut bench = Self::new(vec![udp()]);
+        let rig = &mut bench.rig;
+        let former = vec![FORMER.to_owned()];
+        bench
+            .registrant
+            .take_over(former, &mut rig.endpoint, rig.now);
+        bench
+    }
+
+    /// The Contacts of the REGISTER that is due within this time.
+    fn next_contacts(&mut self, within: Duration) -> Vec<String> {
+        let sent = self.advance(within);
+        sent.last()
+            .map_or_else(Vec::new, |one| one.headers("Contact"))
+    }
+}
+
+#[test]
+fn take_over_replaces_contact_in_one_request() {
+    let mut bench = Bench::taking_over();
+    let own = format!("<sip:ann@{LOCAL}>;expires=600");
+    let contacts = bench.next_contacts(Duration::ZERO);
+    assert_eq!(contacts, [own.clone(), format!("{FORMER};expires=0")]);
+    bench.receive(200, &[]);
+    assert_eq!(bench.state(), RegistrationState::Registered);
+    assert_eq!(bench.next_contacts(seconds(480)), [own]);
+}
+
+#[test]
+fn take_over_in_two_requests() {
+    let still_listed = format!("Contact: {FORMER};expires=300");
+    for (status, lines) in [(400, vec![]), (403, vec![]), (200, vec![&*still_listed])] {
+        let mut bench = Bench::taking_over();
+        bench.advance(Duration::ZERO);
+        bench.receive(status, &lines);
+        let removal = bench.next_contacts(Duration::ZERO);
+        assert_eq!(removal, [format!("{FORMER};expires=0")]);
+        bench.receive(200, &[]);
+        let own = bench.next_contacts(Duration::ZERO);
+        assert_eq!(own, [format!("<sip:ann@{LOCAL}>;expires=600")]);
+        bench.receive(200, &[]);
+        assert_eq!(bench.state(), RegistrationState::Registered);
+    }
+}
+
+#[test]
+fn forbidden_take_over_is_repeated_a_few_times() {
+    let mut bench = Bench::taking_over();
+    let mut requests = 0;
+    while requests < 10 && !bench.next_contacts(seconds(1)).is_empty() {
+        bench.receive(403, &[]);
+        requests += 1;
+    }
+    assert_eq!(requests, 6);
+    assert_eq!(bench.state(), RegistrationState::Failed);
+}

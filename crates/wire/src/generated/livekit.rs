@@ -3093,6 +3093,10 @@ pub struct SipOutboundTrunkInfo {
     pub health_interval: ::core::option::Option<crate::well_known::Duration>,
     #[prost(message, optional, tag = "65")]
     pub registration: ::core::option::Option<SipRegistration>,
+    /// Tandem's own: how long a call above limits.calls_per_second waits for its turn, up to 300 s; 60 s by default. With 0,
+    /// such a call is refused.
+    #[prost(message, optional, tag = "100")]
+    pub max_queue_time: ::core::option::Option<crate::well_known::Duration>,
     /// Tandem's own: the outbound trunk over which peers of this trunk's calls may have others called by REFER; empty lets
     /// nobody.
     #[prost(string, optional, tag = "66")]
@@ -3166,6 +3170,8 @@ pub struct SipOutboundTrunkUpdate {
     pub health_interval: ::core::option::Option<crate::well_known::Duration>,
     #[prost(message, optional, tag = "65")]
     pub registration: ::core::option::Option<SipRegistration>,
+    #[prost(message, optional, tag = "100")]
+    pub max_queue_time: ::core::option::Option<crate::well_known::Duration>,
     #[prost(string, optional, tag = "66")]
     pub refer_trunk_id: ::core::option::Option<::prost::alloc::string::String>,
     #[prost(string, optional, tag = "67")]

@@ -17721,6 +17721,9 @@ impl serde::Serialize for SipOutboundTrunkInfo {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("livekit.SIPOutboundTrunkInfo", len)?;
         if true {
             struct_ser.serialize_field("sip_trunk_id", &self.sip_trunk_id)?;
@@ -17782,6 +17785,9 @@ impl serde::Serialize for SipOutboundTrunkInfo {
         if let Some(v) = self.registration.as_ref() {
             struct_ser.serialize_field("registration", v)?;
         }
+        if let Some(v) = self.max_queue_time.as_ref() {
+            struct_ser.serialize_field("max_queue_time", v)?;
+        }
         if let Some(v) = self.refer_trunk_id.as_ref() {
             struct_ser.serialize_field("refer_trunk_id", v)?;
         }
@@ -17836,6 +17842,8 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
             "health_interval",
             "healthInterval",
             "registration",
+            "max_queue_time",
+            "maxQueueTime",
             "refer_trunk_id",
             "referTrunkId",
             "advertised_host",
@@ -17867,6 +17875,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
             Media,
             HealthInterval,
             Registration,
+            MaxQueueTime,
             ReferTrunkId,
             AdvertisedHost,
             InternationalPrefix,
@@ -17913,6 +17922,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                             "media" => Ok(GeneratedField::Media),
                             "healthInterval" | "health_interval" => Ok(GeneratedField::HealthInterval),
                             "registration" => Ok(GeneratedField::Registration),
+                            "maxQueueTime" | "max_queue_time" => Ok(GeneratedField::MaxQueueTime),
                             "referTrunkId" | "refer_trunk_id" => Ok(GeneratedField::ReferTrunkId),
                             "advertisedHost" | "advertised_host" => Ok(GeneratedField::AdvertisedHost),
                             "internationalPrefix" | "international_prefix" => Ok(GeneratedField::InternationalPrefix),
@@ -17956,6 +17966,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                 let mut media__ = None;
                 let mut health_interval__ = None;
                 let mut registration__ = None;
+                let mut max_queue_time__ = None;
                 let mut refer_trunk_id__ = None;
                 let mut advertised_host__ = None;
                 let mut international_prefix__ = None;
@@ -18088,6 +18099,12 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                             }
                             registration__ = map_.next_value()?;
                         }
+                        GeneratedField::MaxQueueTime => {
+                            if max_queue_time__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("maxQueueTime"));
+                            }
+                            max_queue_time__ = map_.next_value()?;
+                        }
                         GeneratedField::ReferTrunkId => {
                             if refer_trunk_id__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("referTrunkId"));
@@ -18138,6 +18155,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                     media: media__,
                     health_interval: health_interval__,
                     registration: registration__,
+                    max_queue_time: max_queue_time__,
                     refer_trunk_id: refer_trunk_id__,
                     advertised_host: advertised_host__,
                     international_prefix: international_prefix__,
@@ -18156,6 +18174,9 @@ impl serde::Serialize for SipOutboundTrunkUpdate {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -18243,6 +18264,7 @@ impl serde::Serialize for SipOutboundTrunkUpdate {
         struct_ser.serialize_field("media", &self.media)?;
         struct_ser.serialize_field("health_interval", &self.health_interval)?;
         struct_ser.serialize_field("registration", &self.registration)?;
+        struct_ser.serialize_field("max_queue_time", &self.max_queue_time)?;
         if let Some(v) = self.refer_trunk_id.as_ref() {
             struct_ser.serialize_field("refer_trunk_id", v)?;
         }
@@ -18284,6 +18306,8 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
             "health_interval",
             "healthInterval",
             "registration",
+            "max_queue_time",
+            "maxQueueTime",
             "refer_trunk_id",
             "referTrunkId",
             "advertised_host",
@@ -18308,6 +18332,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
             Media,
             HealthInterval,
             Registration,
+            MaxQueueTime,
             ReferTrunkId,
             AdvertisedHost,
             InternationalPrefix,
@@ -18347,6 +18372,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                             "media" => Ok(GeneratedField::Media),
                             "healthInterval" | "health_interval" => Ok(GeneratedField::HealthInterval),
                             "registration" => Ok(GeneratedField::Registration),
+                            "maxQueueTime" | "max_queue_time" => Ok(GeneratedField::MaxQueueTime),
                             "referTrunkId" | "refer_trunk_id" => Ok(GeneratedField::ReferTrunkId),
                             "advertisedHost" | "advertised_host" => Ok(GeneratedField::AdvertisedHost),
                             "internationalPrefix" | "international_prefix" => Ok(GeneratedField::InternationalPrefix),
@@ -18383,6 +18409,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                 let mut media__ = None;
                 let mut health_interval__ = None;
                 let mut registration__ = None;
+                let mut max_queue_time__ = None;
                 let mut refer_trunk_id__ = None;
                 let mut advertised_host__ = None;
                 let mut international_prefix__ = None;
@@ -18467,6 +18494,12 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                             }
                             registration__ = map_.next_value()?;
                         }
+                        GeneratedField::MaxQueueTime => {
+                            if max_queue_time__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("maxQueueTime"));
+                            }
+                            max_queue_time__ = map_.next_value()?;
+                        }
                         GeneratedField::ReferTrunkId => {
                             if refer_trunk_id__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("referTrunkId"));
@@ -18510,6 +18543,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                     media: media__,
                     health_interval: health_interval__,
                     registration: registration__,
+                    max_queue_time: max_queue_time__,
                     refer_trunk_id: refer_trunk_id__,
                     advertised_host: advertised_host__,
                     international_prefix: international_prefix__,

@@ -119,6 +119,9 @@ impl Writer<'_> {
             registration: options
                 .and_then(|options| options.registration.as_ref())
                 .map(registration),
+            max_queue_time: options
+                .and_then(|options| options.max_queue_time)
+                .map(wire_duration),
             refer_trunk_id: refer_trunk(options),
             advertised_host: shown_text(options, |options| &options.advertised_host),
             international_prefix: shown_text(options, |options| &options.international_prefix),

@@ -200,6 +200,9 @@ pub struct OutboundOptions {
     /// The provider's SIP server
     #[arg(long, value_name = "HOST[:PORT]")]
     address: Option<String>,
+    /// How long a call above --calls-per-second waits for its turn, 60s by default; 0s refuses it
+    #[arg(long, value_name = "DURATION")]
+    max_queue_time: Option<String>,
     /// auto, udp, tcp or tls
     #[arg(long)]
     transport: Option<String>,

@@ -14,10 +14,10 @@ use slotmap::SparseSecondaryMap;
 use tandem_audio::Sound;
 use tandem_call::{Input, RingOutcome};
 use tandem_coordination::outbound::{
-    Branch, PlaceError, PlacedCall, RingHandle, RingStep, RingSteps, Settlement, TransferError,
-    Transferred,
+    Branch, OutboundRequest, PlaceError, PlacedCall, RingHandle, RingStep, RingSteps, Settlement,
+    TransferError, Transferred,
 };
-use tandem_model::{Fallback, ParticipantSid, ReasonCode, RoomName};
+use tandem_model::{BRIDGE_ATTRIBUTE, Fallback, ParticipantSid, ReasonCode, RoomName};
 use tandem_rtp_io::Music;
 use tokio::sync::oneshot;
 
@@ -230,6 +230,28 @@ pub(super) fn ring_wait_fallback(
         cx.node(),
     );
     true
+}
+
+/// Rings the fallback number of a caller that has waited too long, from any gateway.
+pub(super) fn ring_fallback_number(
+    call: &mut LiveCall,
+    mut request: OutboundRequest,
+    cx: &mut CallContext<'_>,
+) {
+    bridge::join(
+        call.id.as_str(),
+        &mut call.participant,
+        &mut call.facts,
+        cx.services,
+    );
+    let bridge = call.facts.bridge.clone();
+    let attribute = bridge.map(|bridge| (BRIDGE_ATTRIBUTE.into(), bridge));
+    request.participant.attributes.extend(attribute);
+    request.participant.dialtone = None;
+    request.ends_with_asker = true;
+    let steps = vec![RingStep::All(vec![request])];
+    cx.ringing
+        .start(call.profile(), steps, Purpose::WaitFallback, cx.node());
 }
 
 /// Starts or stops ringback for a caller that was answered for its PIN, and so gets no 180. A wait policy has its own

@@ -172,7 +172,7 @@ pub(super) fn handle_refer(
     tracing::debug!(call = %call.id, new_call = %request.call, "a REFER is accepted");
     // A new subscription gets its first NOTIFY at once (RFC 3515 §2.4.4).
     call.notify_referrer(100, cx);
-    // Only `referred_by_phone` sets a role. Its call rings as a branch, which another gateway may place.
+    // A call with a role rings as a branch, which another gateway may place.
     if request.role.is_some() {
         return ringing::transfer::ring_referred(call, request, cx);
     }

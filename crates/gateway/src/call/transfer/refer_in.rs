@@ -8,13 +8,14 @@ use tandem_call::{Input, Referral, ReferralStep};
 use tandem_call_log::TransferStep;
 use tandem_coordination::outbound::{Dial, OutboundRequest, OwnAddresses};
 use tandem_model::{
-    BRIDGE_ATTRIBUTE, CallId, OutboundTrunk, PhoneNumber, ReasonCode, international_prefix,
+    BRIDGE_ATTRIBUTE, BranchRole, CallId, OutboundTrunk, PhoneNumber, ReasonCode,
+    international_prefix,
 };
 use tandem_sip_io::{LookupError, Resolver};
 use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{
-    DialogRequest, Endpoint, Flow, Message, Method, ReferRequest, RefusedNetworks, Reply, Uri,
-    reason_phrase,
+    DialogRequest, Endpoint, Flow, Message, Method, ReferRequest, RefusedNetworks, Replaces, Reply,
+    Uri, reason_phrase,
 };
 use tracing::Span;
 
@@ -208,9 +209,36 @@ pub(super) fn referred_request(
         return Err(Refused::new(603, ReasonCode::OutsideRegions));
     }
     let replaces_own_call = authority::replaced_call(&refer_request, node.services).is_some();
+    if !replaces_own_call && node.services.needs_placement(&request) {
+        toll::check_destination(&node.services.plane, &request)
+            .map_err(|denied| Refused::new(toll::status_of(&denied), denied.reason))?;
+        let branch = as_branch(request, &refer_request);
+        return Ok((refer_request, branch, resolver));
+    }
     toll::admit_outbound(node.services, &request, replaces_own_call)
         .map_err(|denied| Refused::new(toll::status_of(&denied), denied.reason))?;
     Ok((refer_request, request, resolver))
+}
+
+/// Makes a call complete without its REFER, so that any gateway can place it. That gateway counts it for its quota.
+fn as_branch(mut request: OutboundRequest, refer: &ReferRequest) -> OutboundRequest {
+    request.role = Some(BranchRole::Lead);
+    let fields = &mut request.dial.trunk.headers.literal;
+    for (name, value) in &refer.to.headers {
+        // The trunk's own fields take precedence.
+        if !fields.keys().any(|own| own.eq_ignore_ascii_case(name)) {
+            fields.insert(name.as_str().into(), headers::text(value));
+        }
+    }
+    let replaces = refer.to.replaces.as_ref().map(Replaces::value);
+    let by = refer.referred_by.clone();
+    for (name, value) in [("Replaces", replaces), ("Referred-By", by)] {
+        if let Some(value) = value {
+            fields.retain(|own, _| !own.eq_ignore_ascii_case(name));
+            fields.insert(name.into(), headers::text(&value));
+        }
+    }
+    request
 }
 
 /// The transfers that have led to a call.

@@ -9,7 +9,7 @@ use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
 use crate::call::outbound::placing;
 use crate::call::outbound::placing::request_into_room;
-use crate::call::ringing::bridge;
+use crate::call::ringing::{self, bridge};
 use crate::call::table::CallTable;
 use crate::call::{CallContext, LiveCall};
 use crate::command::GatewayCommand;
@@ -75,15 +75,27 @@ impl FallbackCalls {
 
 /// Looks up the trunk; [`begin`] follows. Returns `false` if this gateway cannot call over the trunk.
 pub(super) fn order(
-    call: CallProfile<'_>,
+    call: &mut LiveCall,
     number: &PhoneNumber,
     trunk: &TrunkId,
+    cx: &mut CallContext<'_>,
+) -> bool {
+    let Some(request) = request(call.profile(), number, trunk, cx.node()) else {
+        return false;
+    };
+    if cx.services.needs_placement(&request) {
+        ringing::ring_fallback_number(call, request, cx);
+        return true;
+    }
+    look_up(call.profile(), request, cx.node(), cx.fallback_calls)
+}
+
+fn look_up(
+    call: CallProfile<'_>,
+    request: OutboundRequest,
     node: LocalNode<'_>,
     pairs: &mut FallbackCalls,
 ) -> bool {
-    let Some(request) = request(call, number, trunk, node) else {
-        return false;
-    };
     let (Some(resolver), Ok(hop)) = (node.resolver.cloned(), next_hop(&request)) else {
         return false;
     };

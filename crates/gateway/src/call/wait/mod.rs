@@ -37,13 +37,7 @@ pub(super) fn fall_back(call: &mut LiveCall, cx: &mut CallContext<'_>) {
                 .replace_agents(&call.id, Some(&name), cx.services),
         ),
         Fallback::Number(number, trunk) => {
-            let is_ordered = fallback_call::order(
-                call.profile(),
-                &number,
-                &trunk,
-                cx.node(),
-                cx.fallback_calls,
-            );
+            let is_ordered = fallback_call::order(call, &number, &trunk, cx);
             ("number", is_ordered)
         }
         Fallback::Account(name) => ("account", ringing::ring_wait_fallback(call, &name, cx)),
