@@ -75,6 +75,7 @@ method_table! {
         AnyNode "ListWebhookEvents" => webhooks.list_webhook_events,
         AnyNode "ResendWebhookEvents" => webhooks.resend_webhook_events,
         AnyNode "Explain" => explain.explain,
+        AnyNode "ExplainInvite" => explain.explain_invite,
         AnyNode "WhatIf" => explain.what_if,
         AnyNode "RunPolicyTests" => explain.run_policy_tests,
         Leader "RequirePolicyTests" => explain.require_policy_tests,

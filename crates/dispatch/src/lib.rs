@@ -24,6 +24,7 @@ mod listed_networks;
 mod map;
 mod matcher;
 mod options;
+pub mod parties;
 pub mod parts;
 pub mod placement;
 pub mod policy_tests;

@@ -8,6 +8,7 @@ mod address;
 mod asserted;
 mod call_status;
 mod dialtone;
+mod habits;
 mod header_rules;
 mod hold;
 mod id;
@@ -43,6 +44,10 @@ pub use address::{AllowedAddress, InvalidAddress};
 pub use asserted::AssertedAttribute;
 pub use call_status::{CallStatus, SEND_ONLY_ATTRIBUTE, is_listening};
 pub use dialtone::Dialtone;
+pub use habits::{
+    CallOrigin, DtmfMethod, Forwarded, ForwardingReason, ForwardingStyle, Habits, IdentityHeader,
+    NumberFormat, Preset, PrivacyStyle, UnknownChoice,
+};
 pub use header_rules::{HeaderRules, IncludeHeaders};
 pub use hold::Hold;
 pub use id::{

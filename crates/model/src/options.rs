@@ -1,8 +1,8 @@
 use std::time::Duration;
 
 use crate::{
-    AllowedAddress, CallerPattern, CountryCode, HeaderRules, Registration, Residency, TrunkId,
-    UsageLimits,
+    AllowedAddress, CallerPattern, CountryCode, Habits, HeaderRules, Registration, Residency,
+    TrunkId, UsageLimits,
 };
 
 /// Settings of a dispatch rule that LiveKit's API does not have.
@@ -67,6 +67,8 @@ pub struct TrunkOptions {
     /// How long a call above `calls_per_second` waits for its turn; a minute by default. Zero refuses such calls.
     /// Outbound trunks only.
     pub max_queue_time: Option<Duration>,
+    /// The conventions of the carrier; `None` if none is set. Outbound trunks only.
+    pub habits: Option<Box<Habits>>,
     /// The outbound trunk for calls that peers request by REFER; `None` rejects such requests.
     pub refer_trunk: Option<TrunkId>,
     /// This node's host name in Via and Contact of the trunk's calls; empty uses the configured one.

@@ -1,4 +1,8 @@
+use crate::uri::percent_octets;
 use crate::{HeaderName, Message, NameAddr};
+
+/// The most Identity fields that are taken from a redirection. Each forwarding of a call adds one (RFC 8946).
+const MAX_IDENTITIES: usize = 4;
 
 /// The alternative addresses of a redirected callee (RFC 3261 §8.1.3.4), most preferred first.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
@@ -26,6 +30,37 @@ impl Contacts {
         contacts.sort_by_key(|(quality, _)| std::cmp::Reverse(*quality));
         Self(contacts.into_iter().map(|(_, uri)| uri).collect())
     }
+
+    /// The Identity fields (RFC 8224) that a 3xx has for the INVITE to one of its contacts. Signing services put them
+    /// into the URI of the contact (RFC 3261 §19.1.5), or else into the response.
+    #[must_use]
+    pub fn identities(message: &Message, contact: &[u8]) -> Vec<Vec<u8>> {
+        let contacts = message.list(HeaderName::Contact);
+        let mut uris = contacts.filter_map(|value| Some(NameAddr::parse(value).ok()?.uri()));
+        let uri = uris.find(|uri| *uri.as_target() == *contact);
+        let fields = uri.map_or(&[][..], |uri| uri.headers());
+        let in_uri: Vec<Vec<u8>> = fields
+            .split(|octet| *octet == b'&')
+            .filter_map(identity_in_uri)
+            .take(MAX_IDENTITIES)
+            .collect();
+        if !in_uri.is_empty() {
+            return in_uri;
+        }
+        let fields = message.all_headers().filter(|(name, _)| is_identity(name));
+        let values = fields.map(|(_, value)| value.to_vec());
+        values.take(MAX_IDENTITIES).collect()
+    }
+}
+
+fn identity_in_uri(field: &[u8]) -> Option<Vec<u8>> {
+    let equals = memchr::memchr(b'=', field)?;
+    is_identity(&field[..equals]).then(|| percent_octets(&field[equals + 1..]))
+}
+
+/// Whether a field has the name Identity, or its compact form.
+pub(crate) fn is_identity(name: &[u8]) -> bool {
+    name.eq_ignore_ascii_case(b"Identity") || name.eq_ignore_ascii_case(b"y")
 }
 
 #[cfg(test)]

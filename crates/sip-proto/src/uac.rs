@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 pub use event::{Answered, Refused, RefusedBy, Silence, TriedTarget, UacEvent};
 pub use forking::{ForkTarget, ForkingUac};
 
+use crate::contacts::is_identity;
 use crate::digest::{DigestClient, DigestRefusal, Login, add_credentials};
 use crate::session_timer::{self, SessionExpires};
 use crate::{
@@ -192,6 +193,25 @@ impl Uac {
         }
         self.place(targets, endpoint, now);
         Ok(())
+    }
+
+    /// Replaces the Identity fields of later INVITEs by those of [`Contacts::identities`]. Without values, or with one
+    /// that could inject a field, nothing changes.
+    pub fn set_identities(&mut self, values: Vec<Vec<u8>>) {
+        if values.is_empty() {
+            return;
+        }
+        let mut signed = self.invitation.clone();
+        signed
+            .headers
+            .retain(|(name, _)| !is_identity(name.as_bytes()));
+        let fields = values
+            .into_iter()
+            .map(|value| ("Identity".to_owned(), value));
+        signed.headers.extend(fields);
+        if signed.check().is_ok() {
+            self.invitation = signed;
+        }
     }
 
     /// Fails a redirected call instead of following the redirection.

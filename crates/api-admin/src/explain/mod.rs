@@ -7,6 +7,7 @@ mod diagnosis;
 mod dry_run;
 mod evidence;
 pub(crate) mod from_wire;
+mod invite;
 mod numbers;
 mod offer;
 mod policy_tests;

@@ -5,6 +5,7 @@
 pub mod duration;
 pub mod egress_secrets;
 pub mod from_wire;
+mod habits;
 pub mod limits;
 pub mod options;
 pub mod to_wire;

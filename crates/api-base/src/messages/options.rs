@@ -83,6 +83,7 @@ macro_rules! outbound_fields {
                     health_interval: interval.map(or_none),
                     registration: registration.map(registration_of).transpose()?,
                     max_queue_time: duration("max_queue_time", self.max_queue_time.clone())?,
+                    habits: self.habits.as_ref().map(super::habits::read).transpose()?,
                     ..self.own_fields()?
                 })
             }

@@ -14,9 +14,9 @@ use tandem_coordination::outbound::{Dial, OutboundLimits, OutboundParticipant, O
 use tandem_dispatch::placement::Unplaced;
 use tandem_dispatch::residency;
 use tandem_model::{
-    ACCOUNTS_TRUNK, Account, Attributes, CallId, CountryCode, DispatchRuleId, IncludeHeaders,
-    MediaConfig, MediaEncryption, OutboundTrunkSpec, PhoneNumber, ReasonCode, Region, Revision,
-    StreamSpec, TrunkId, VoicePolicy, WaitPolicy, international_prefix,
+    ACCOUNTS_TRUNK, Account, Attributes, CallId, CallOrigin, CountryCode, DispatchRuleId,
+    IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunkSpec, PhoneNumber, ReasonCode,
+    Region, Revision, StreamSpec, TrunkId, VoicePolicy, WaitPolicy, international_prefix,
 };
 use tandem_provisioning::{check_call, check_inline_trunk, texts};
 use tandem_wire::livekit as wire;
@@ -196,6 +196,7 @@ impl CallService {
                 own,
                 from_number: from_number(&request.sip_number, &trunk)?,
                 display_name: request.display_name.map(Into::into),
+                origin: CallOrigin::default(),
                 dtmf: request.dtmf.into(),
                 phones: None,
                 trunk,

@@ -40,6 +40,7 @@ const ROWS: [(Needs, &[&str]); 12] = [
             "ListAgents",
             "ListWebhookEvents",
             "Explain",
+            "ExplainInvite",
             "ListCalls",
             "GetCall",
             "GetCallStats",

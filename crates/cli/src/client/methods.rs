@@ -11,10 +11,11 @@ use tandem_wire::admin::{
     ClusterRepairResponse, ClusterStatusRequest, ClusterStatusResponse,
     ClusterTransferLeaderRequest, CountryRoute, CreateSipAccountRequest, DeleteCountryRouteRequest,
     DeleteSipAccountRequest, DeleteWebhookRequest, DeleteWebhookResponse, DiffRequest,
-    DiffResponse, DrainRequest, ExplainPlacementRequest, ExplainPlacementResponse, ExplainRequest,
-    ExplainResponse, ExportRequest, ExportResponse, GetCallRequest, GetObjectsRequest,
-    GetObjectsResponse, GetSipAccountRequest, GetSipAccountResponse, HangUpCallRequest,
-    HangUpCallResponse, ListAgentsRequest, ListAgentsResponse, ListCallsRequest, ListCallsResponse,
+    DiffResponse, DrainRequest, ExplainInviteRequest, ExplainInviteResponse,
+    ExplainPlacementRequest, ExplainPlacementResponse, ExplainRequest, ExplainResponse,
+    ExportRequest, ExportResponse, GetCallRequest, GetObjectsRequest, GetObjectsResponse,
+    GetSipAccountRequest, GetSipAccountResponse, HangUpCallRequest, HangUpCallResponse,
+    ListAgentsRequest, ListAgentsResponse, ListCallsRequest, ListCallsResponse,
     ListCountryRoutesRequest, ListCountryRoutesResponse, ListHistoryRequest, ListHistoryResponse,
     ListSipAccountRequest, ListSipAccountResponse, ListSipPresenceRequest, ListSipPresenceResponse,
     ListSipServerRequest, ListSipServerResponse, ListTrunkHealthRequest, ListTrunkHealthResponse,
@@ -81,6 +82,8 @@ impl<Request, Response> Method<Request, Response> {
 }
 
 pub(crate) const EXPLAIN: Method<ExplainRequest, ExplainResponse> = Method::new(ADMIN, "Explain");
+pub(crate) const EXPLAIN_INVITE: Method<ExplainInviteRequest, ExplainInviteResponse> =
+    Method::new(ADMIN, "ExplainInvite");
 pub(crate) const WHAT_IF: Method<WhatIfRequest, WhatIfResponse> = Method::new(ADMIN, "WhatIf");
 pub(crate) const RUN_POLICY_TESTS: Method<RunPolicyTestsRequest, RunPolicyTestsResponse> =
     Method::new(ADMIN, "RunPolicyTests");

@@ -257,6 +257,8 @@ fn trunk_options(options: wire::TrunkTerms) -> Parsed<Box<TrunkOptions>> {
         health_interval: options.health_interval.map(span).transpose()?,
         registration: options.registration.map(registration).transpose()?,
         max_queue_time: options.max_queue_time.map(span).transpose()?,
+        habits: super::habits::decode(&options.habits.unwrap_or_default())
+            .map_err(|_| invalid("habits"))?,
         refer_trunk: match &*options.refer_trunk_id {
             "" => None,
             id => Some(trunk_id(id.to_owned())?),

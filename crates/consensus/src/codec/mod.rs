@@ -1,6 +1,7 @@
 //! Encodes envelopes as `tandem.events.v1`, which every later release must read.
 
 mod from_wire;
+mod habits;
 mod outline;
 mod policy_tests;
 mod to_wire;

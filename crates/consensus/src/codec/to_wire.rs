@@ -240,6 +240,7 @@ fn trunk_options(options: &TrunkOptions) -> wire::TrunkTerms {
         health_interval: options.health_interval.map(span),
         registration: options.registration.as_ref().map(registration),
         max_queue_time: options.max_queue_time.map(span),
+        habits: options.habits.as_deref().map(super::habits::encode),
         refer_trunk_id: options
             .refer_trunk
             .as_ref()

@@ -204,6 +204,9 @@ pub struct TrunkTerms {
     /// How long a call above the rate waits for its turn. Absent for the default.
     #[prost(message, optional, tag = "100")]
     pub max_queue_time: ::core::option::Option<Span>,
+    /// Absent if none is set.
+    #[prost(message, optional, tag = "80")]
+    pub habits: ::core::option::Option<Habits>,
     /// The outbound trunk for calls that peers request by REFER. Empty to reject these requests.
     #[prost(string, tag = "66")]
     pub refer_trunk_id: ::prost::alloc::string::String,
@@ -236,6 +239,34 @@ pub struct UsageLimits {
     pub calls_at_once: u32,
     #[prost(uint32, tag = "5")]
     pub calls_per_second: u32,
+}
+/// The conventions of a carrier, with the names and values of livekit.SIPHabits. Empty texts are not set.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Habits {
+    #[prost(string, tag = "1")]
+    pub preset: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub number_format: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub caller_format: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub tech_prefix: ::prost::alloc::string::String,
+    #[prost(bool, tag = "5")]
+    pub user_phone: bool,
+    #[prost(string, tag = "6")]
+    pub outbound_proxy: ::prost::alloc::string::String,
+    #[prost(string, tag = "7")]
+    pub from_user: ::prost::alloc::string::String,
+    #[prost(string, tag = "8")]
+    pub identity_header: ::prost::alloc::string::String,
+    #[prost(string, tag = "9")]
+    pub privacy: ::prost::alloc::string::String,
+    #[prost(bool, tag = "10")]
+    pub always_withhold: bool,
+    #[prost(string, tag = "11")]
+    pub forwarding: ::prost::alloc::string::String,
+    #[prost(string, tag = "12")]
+    pub dtmf_method: ::prost::alloc::string::String,
 }
 /// Settings for registering with a provider, which then sends calls to this node.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -2,8 +2,9 @@ use std::time::Duration;
 
 use tandem_consensus::decode_trunk;
 use tandem_model::{
-    AccountId, AllowedDestinations, BranchRole, CallId, Dialtone, DispatchRuleId, ParticipantSid,
-    PhoneNumber, Quota, ReasonCode, Residency, Revision, RoomName, TrunkId, UsageLimits,
+    AccountId, AllowedDestinations, BranchRole, CallId, CallOrigin, Dialtone, DispatchRuleId,
+    Forwarded, ForwardingReason, ParticipantSid, PhoneNumber, Quota, ReasonCode, Residency,
+    Revision, RoomName, TrunkId, UsageLimits,
 };
 use tandem_wire::internal as wire;
 
@@ -52,6 +53,10 @@ pub(super) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
             },
             from_number: PhoneNumber::new(&request.from_number),
             display_name: request.display_name.map(Into::into),
+            origin: CallOrigin {
+                is_withheld: request.is_withheld,
+                forwarded: request.forwarded.as_ref().map(forwarded),
+            },
             dtmf: request.dtmf.into(),
             phones: AccountId::try_new(request.account_id)
                 .ok()
@@ -119,6 +124,18 @@ pub(super) fn call_owner(owner: wire::Sponsor) -> Option<CallOwner> {
             },
         },
     })
+}
+
+fn forwarded(call: &wire::ForwardedCall) -> Forwarded {
+    Forwarded {
+        caller: call.caller.as_deref().map(PhoneNumber::new),
+        called: PhoneNumber::new(&call.called),
+        reason: match call.reason() {
+            wire::ForwardingReason::Unspecified => ForwardingReason::Unconditional,
+            wire::ForwardingReason::NoAnswer => ForwardingReason::NoAnswer,
+            wire::ForwardingReason::Deflection => ForwardingReason::Deflection,
+        },
+    }
 }
 
 fn dialtone(tone: wire::Dialtone) -> Dialtone {

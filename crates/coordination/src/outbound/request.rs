@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use tandem_dispatch::account_attributes;
 use tandem_model::{
-    Account, AccountId, Attributes, BranchRole, CallId, CountryCode, Dialtone, DispatchRuleId,
-    MediaConfig, OutboundTrunkSpec, ParticipantSid, PhoneNumber, ReasonCode, Region, Residency,
-    Revision, RoomName, TrunkId,
+    Account, AccountId, Attributes, BranchRole, CallId, CallOrigin, CountryCode, Dialtone,
+    DispatchRuleId, MediaConfig, OutboundTrunkSpec, ParticipantSid, PhoneNumber, ReasonCode,
+    Region, Residency, Revision, RoomName, TrunkId,
 };
 
 use super::TrunkRoute;
@@ -66,6 +66,8 @@ pub struct Dial {
     pub from_number: PhoneNumber,
     /// The display name in From. `None` leaves the choice to the gateway; an empty text shows no name.
     pub display_name: Option<Box<str>>,
+    /// Whether the number is withheld, and the call that this one passes on.
+    pub origin: CallOrigin,
     /// DTMF digits to send after the answer; `w` waits half a second.
     pub dtmf: Box<str>,
     /// Registered phones that are called in place of the trunk's address.

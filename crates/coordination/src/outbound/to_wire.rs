@@ -1,7 +1,7 @@
 use std::time::Duration;
 
 use tandem_consensus::{NodeId, encode_trunk};
-use tandem_model::{BranchRole, Dialtone};
+use tandem_model::{BranchRole, Dialtone, Forwarded, ForwardingReason};
 use tandem_wire::internal as wire;
 
 use super::{CallFailed, NotTaken, OutboundRequest, PlacedCall, TrunkRoute};
@@ -35,6 +35,8 @@ pub(super) fn request(from: NodeId, request: &OutboundRequest) -> wire::PlaceReq
         number: dial.number.as_str().to_owned(),
         from_number: dial.from_number.as_str().to_owned(),
         display_name: text(&dial.display_name),
+        is_withheld: dial.origin.is_withheld,
+        forwarded: dial.origin.forwarded.as_ref().map(forwarded),
         dtmf: dial.dtmf.to_string(),
         room: participant.room.as_str().to_owned(),
         identity: participant.identity.to_string(),
@@ -108,6 +110,22 @@ fn route(route: &TrunkRoute) -> wire::TrunkRoute {
         attempt_timeout_ms: timeout.and_then(|span| span.as_millis().try_into().ok()),
         overrides: encode_trunk(&route.overrides),
         trunk_number: number.map(|number| number.as_str().to_owned()),
+    }
+}
+
+fn forwarded(call: &Forwarded) -> wire::ForwardedCall {
+    let reason = match call.reason {
+        ForwardingReason::Unconditional => wire::ForwardingReason::Unspecified,
+        ForwardingReason::NoAnswer => wire::ForwardingReason::NoAnswer,
+        ForwardingReason::Deflection => wire::ForwardingReason::Deflection,
+    };
+    wire::ForwardedCall {
+        caller: call
+            .caller
+            .as_ref()
+            .map(|number| number.as_str().to_owned()),
+        called: call.called.as_str().to_owned(),
+        reason: reason.into(),
     }
 }
 

@@ -20,9 +20,9 @@ use tandem_coordination::outbound::{
 use tandem_coordination::usage::CallOwner;
 use tandem_coordination::{Coordination, CoordinationOwner};
 use tandem_model::{
-    Auth, CallId, CountryCode, CountryRouteSpec, Destination, DispatchRuleId, MediaConfig,
-    OutboundTrunkSpec, ParticipantSid, PhoneNumber, Region, Revision, RoomName, RoutePolicy,
-    Sealed, SipTransport, TrunkId,
+    Auth, CallId, CallOrigin, CountryCode, CountryRouteSpec, Destination, DispatchRuleId,
+    MediaConfig, OutboundTrunkSpec, ParticipantSid, PhoneNumber, Region, Revision, RoomName,
+    RoutePolicy, Sealed, SipTransport, TrunkId,
 };
 use tandem_provisioning::{Actor, Command};
 use tandem_test_kit::{TIMEOUT, wait_until_async};
@@ -343,6 +343,7 @@ pub(crate) fn call(id: &str, country: &str) -> OutboundRequest {
             },
             from_number: PhoneNumber::new("+4930111"),
             display_name: Some("Anna".into()),
+            origin: CallOrigin::default(),
             dtmf: "1w2".into(),
             phones: None,
         },

@@ -5,7 +5,7 @@ use std::time::Instant;
 use tandem_call::{CallStatus, Input, Output};
 use tandem_call_log::{CallEvent, CallRecord, CallState};
 use tandem_coordination::phones::DialogState;
-use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, ReasonCode, StatusEvent};
+use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, DtmfMethod, ReasonCode, StatusEvent};
 use tandem_rtp_io::LegReport;
 use tandem_rtp_proto::sdp::AudioStream;
 use tandem_telemetry::instruments;
@@ -13,6 +13,7 @@ use tandem_twiml::Action;
 
 use super::failover::save;
 use super::inbound::routing;
+use super::media::info_keys::InfoStep;
 use super::media::trace;
 use super::outbound::responses;
 use super::session_timer::SessionStep;
@@ -84,6 +85,15 @@ impl LiveCall {
                 if !is_sent {
                     self.session
                         .handle_unsent(&self.id, &mut self.media, cx.now);
+                }
+            }
+        }
+        match self.info_keys.handle_timeout(cx.now) {
+            None => {}
+            Some(InfoStep::Done) => self.handle_input(Input::DtmfSent, cx.now),
+            Some(InfoStep::Send(info)) => {
+                if !self.ask(info, cx.endpoint, cx.now) {
+                    tracing::debug!(call = %self.id, "a key is lost, because the peer answers no requests");
                 }
             }
         }
@@ -163,6 +173,7 @@ impl LiveCall {
             self.transfer.poll_timeout(),
             self.session.poll_timeout(),
             self.media.poll_timeout(),
+            self.info_keys.poll_timeout(),
             self.failover.poll_timeout(),
             self.announcement.poll_timeout(),
             self.script.poll_timeout().filter(|_| script::may_run(self)),
@@ -238,7 +249,10 @@ impl LiveCall {
             }
             Output::SendDtmf => {
                 if let Side::Outbound(outbound) = &self.side {
-                    return outbound.send_dtmf(&self.media, cx.services);
+                    if self.profile().dtmf_method() != DtmfMethod::Info {
+                        return outbound.send_dtmf(&self.media, cx.services);
+                    }
+                    self.info_keys.queue(&outbound.request().dial.dtmf, cx.now);
                 }
             }
             Output::Release(reason) => self.release(reason, cx),
@@ -271,6 +285,7 @@ impl LiveCall {
     pub(super) fn open_leg(&mut self, cx: &CallContext<'_>) {
         if self.media.awaits_leg() {
             let options = self.profile().media_options();
+            self.media.set_dtmf_method(self.profile().dtmf_method());
             let cookie = media_cookie(self.slot, cx.command_sender);
             self.media
                 .open_leg(&options, cookie, self.peer.flow(), cx.services);

@@ -25,6 +25,7 @@ mod media;
 mod media_events;
 mod node;
 mod options;
+mod origin;
 pub(crate) mod outbound;
 mod peer;
 mod recording;
@@ -57,6 +58,7 @@ use self::hold::CallHold;
 use self::inbound::routing::CallRouting;
 use self::media::CallMedia;
 use self::media::dtmf::DtmfFilter;
+use self::media::info_keys::InfoKeys;
 use self::node::LocalNode;
 use self::options::CallProfile;
 use self::outbound::Outbound;
@@ -102,6 +104,7 @@ pub(crate) struct LiveCall {
     media: CallMedia,
     /// DTMF from the peer.
     dtmf: DtmfFilter,
+    info_keys: InfoKeys,
     session: SessionRefresh,
     participant: RoomParticipant,
     hold: CallHold,
@@ -398,6 +401,7 @@ impl LiveCall {
             media: call.media,
 
             dtmf: DtmfFilter::default(),
+            info_keys: InfoKeys::default(),
             session: call.session,
             participant: RoomParticipant::Absent,
             hold: CallHold::default(),

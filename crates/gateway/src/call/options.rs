@@ -4,8 +4,8 @@ use tandem_coordination::phones::{DialogRole, DialogState};
 use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::{Attempt, BuiltInRule, HiddenParty, PinInput, merged_media};
 use tandem_model::{
-    Attributes, CallId, HeaderRules, MediaConfig, Residency, RingPolicy, StreamSpec, TrunkOptions,
-    VoicePolicy, WaitPolicy,
+    Attributes, CallId, DtmfMethod, HeaderRules, MediaConfig, Residency, RingPolicy, StreamSpec,
+    TrunkOptions, VoicePolicy, WaitPolicy,
 };
 use tandem_sip_proto::Flow;
 use tracing::Span;
@@ -68,6 +68,13 @@ impl<'a> CallProfile<'a> {
             Side::Inbound(inbound) => inbound.trunk.as_ref().map(|trunk| &trunk.spec.headers),
             Side::Outbound(outbound) => Some(&outbound.request().dial.trunk.headers),
         }
+    }
+
+    /// How keys are sent to the peer. Only outbound trunks have a choice.
+    pub(super) fn dtmf_method(&self) -> DtmfMethod {
+        let habits = self.options().and_then(|options| options.habits.as_ref());
+        let method = habits.and_then(|habits| habits.dtmf_method);
+        method.unwrap_or_default()
     }
 
     /// Whether noise is removed from the peer's audio.

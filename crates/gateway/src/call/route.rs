@@ -6,7 +6,7 @@ use std::net::{IpAddr, SocketAddr};
 use tandem_call::Input;
 use tandem_call_log::{CallEvent, MoveStep};
 use tandem_coordination::outbound::{MoveError, ScriptRefusal, ScriptRequest, TransferError};
-use tandem_model::{Attributes, CallId, ReasonCode};
+use tandem_model::{Attributes, CallId, DtmfMethod, ReasonCode};
 use tandem_rtp_io::MediaEvent;
 use tandem_sip_io::LookupResult;
 use tandem_sip_proto::{DialogError, ServerTx};
@@ -93,7 +93,15 @@ pub(crate) fn last_attributes(slot: Slot, attributes: Attributes, cx: &mut CallC
 
 /// Passes on a key that another participant has sent to the peer.
 pub(crate) fn key(slot: Slot, key: char, cx: &mut CallContext<'_>) {
-    cx.with_call(slot, |call, cx| call.media.play_key(key, cx.services));
+    cx.with_call(slot, |call, cx| {
+        // Before the answer, there is no dialog for an INFO.
+        if call.is_answered() && call.profile().dtmf_method() == DtmfMethod::Info {
+            call.info_keys.queue(key.encode_utf8(&mut [0; 4]), cx.now);
+            call.drive(cx);
+        } else {
+            call.media.play_key(key, cx.services);
+        }
+    });
 }
 
 /// Passes on the addresses of the host name in the peer's SDP.

@@ -8,17 +8,31 @@ use tandem_sip_proto::{NameAddr, Transport};
 /// Maximum number of targets of one call. All are addresses of one host name.
 pub(crate) const MAX_TARGETS: usize = 8;
 
-/// The first Route of a request, else its custom Request-URI, else the trunk's address.
+/// The outbound proxy, else the first Route of a request, else its custom Request-URI, else the trunk's address.
 ///
 /// # Errors
 /// Names the invalid Route or Request-URI, and the cause.
 pub(crate) fn next_hop(request: &OutboundRequest) -> Result<Destination, String> {
-    hop(&request.dial.trunk, request.dial.own.request_uri.as_deref())
+    let trunk = &request.dial.trunk;
+    let hop = hop(trunk, request.dial.own.request_uri.as_deref())?;
+    Ok(proxy(trunk).unwrap_or(hop))
+}
+
+/// The server that gets a trunk's requests: its outbound proxy, or else its address.
+pub(crate) fn first_hop(trunk: &OutboundTrunkSpec) -> Destination {
+    proxy(trunk).unwrap_or_else(|| destination(trunk))
+}
+
+/// The destination of a trunk's outbound proxy.
+pub(crate) fn proxy(trunk: &OutboundTrunkSpec) -> Option<Destination> {
+    Some(destination_at(trunk.outbound_proxy()?, trunk.transport))
 }
 
 /// Whether a request goes to the host of its trunk. Only that host may receive credentials of a stored trunk.
 pub(crate) fn is_at_trunk(request: &OutboundRequest) -> bool {
-    next_hop(request).is_ok_and(|hop| is_at(&hop, &request.dial.trunk))
+    // The outbound proxy does not count, because it would relay the challenge of any host.
+    let hop = hop(&request.dial.trunk, request.dial.own.request_uri.as_deref());
+    hop.is_ok_and(|hop| is_at(&hop, &request.dial.trunk))
 }
 
 fn is_at(hop: &Destination, trunk: &OutboundTrunkSpec) -> bool {

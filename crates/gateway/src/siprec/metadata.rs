@@ -8,7 +8,7 @@ use tandem_model::Timestamp;
 use tandem_sip_proto::HostName;
 
 use super::RecordedCall;
-use crate::sip::invitation::escaped;
+use tandem_dispatch::parties::escaped;
 
 /// The boundary can be fixed, because no text of a peer begins a line.
 pub(super) const CONTENT_TYPE: &str = "multipart/mixed;boundary=siprec";

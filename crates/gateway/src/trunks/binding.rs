@@ -8,8 +8,8 @@ use tandem_sip_proto::digest::Login;
 use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{Binding, HostName};
 
-use crate::sip::invitation::transport_parameter;
-use crate::sip::next_hop::{destination_at, host_and_port};
+use crate::sip::next_hop::{destination_at, host_and_port, proxy};
+use tandem_dispatch::parties::transport_parameter;
 
 /// The Request-URI of OPTIONS to a trunk.
 pub(crate) fn probe_uri(spec: &OutboundTrunkSpec) -> String {
@@ -25,10 +25,10 @@ pub(crate) fn registration(spec: &OutboundTrunkSpec) -> Option<&Registration> {
     spec.options.as_ref()?.registration.as_ref()
 }
 
-/// The destination of a trunk's registrar, by default the trunk's address.
+/// The destination of REGISTER: the outbound proxy, or else the registrar, which by default is the trunk's address.
 pub(crate) fn registrar_at(spec: &OutboundTrunkSpec) -> Option<Destination> {
     registration(spec)?;
-    Some(destination_at(registrar(spec), spec.transport))
+    proxy(spec).or_else(|| Some(destination_at(registrar(spec), spec.transport)))
 }
 
 fn registrar(spec: &OutboundTrunkSpec) -> &str {

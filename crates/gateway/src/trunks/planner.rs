@@ -20,7 +20,7 @@ use tokio::task::JoinHandle;
 use super::binding::registrar_at;
 use super::monitor::is_same;
 use crate::command::{GatewayCommand, TrunkPlan};
-use crate::sip::next_hop::destination;
+use crate::sip::next_hop::first_hop;
 
 /// How often the catalog and the other gateways are checked. A registered trunk needs two checks to change its gateway.
 const CHECK_INTERVAL: Duration = Duration::from_millis(250);
@@ -163,7 +163,7 @@ impl PlannerTask {
             if tasks.probes {
                 needed.insert(
                     (id.clone(), AddressKind::Trunk),
-                    destination(&tasks.trunk.spec),
+                    first_hop(&tasks.trunk.spec),
                 );
             }
             let registers = matches!(tasks.duty, LineDuty::Register(_));

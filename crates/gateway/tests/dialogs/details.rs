@@ -13,8 +13,9 @@ use tandem_coordination::outbound::{
 };
 use tandem_coordination::usage::CallOwner;
 use tandem_model::{
-    AgentDispatch, Attributes, CallId, CountryCode, DispatchRuleSpec, OutboundTrunkSpec,
-    PhoneNumber, Pin, ReasonCode, Region, Residency, Revision, RoomConfig, RoomName, RuleOptions,
+    AgentDispatch, Attributes, CallId, CallOrigin, CountryCode, DispatchRuleSpec,
+    OutboundTrunkSpec, PhoneNumber, Pin, ReasonCode, Region, Residency, Revision, RoomConfig,
+    RoomName, RuleOptions,
 };
 use tandem_provisioning::Command;
 use tandem_rooms::{Join, ParticipantKind, ParticipantSink, Replaces, RoomEvent};
@@ -351,6 +352,7 @@ fn place(bench: &Bench, callee: &ScriptedDialog, number: &str) -> CallId {
             own: OwnAddresses::default(),
             from_number: PhoneNumber::new("+4930111"),
             display_name: None,
+            origin: CallOrigin::default(),
             dtmf: "".into(),
             phones: None,
         },

@@ -7,7 +7,7 @@ use crate::{CountryCode, PhoneNumber};
 /// The most digits of an extension or short code.
 pub(super) const EXTENSION_DIGITS: usize = 6;
 /// The most digits of a number that lacks its area code.
-const LOCAL_DIGITS: usize = 7;
+pub(super) const LOCAL_DIGITS: usize = 7;
 /// The most digits of a technical prefix that `*`, `#` or `+` separates from the number.
 const TECHNICAL_PREFIX_DIGITS: usize = 9;
 /// The most digits of an international number (ITU-T E.164 §6.1).

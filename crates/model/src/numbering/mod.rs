@@ -3,6 +3,7 @@
 mod allowed;
 mod dialled;
 mod emergency;
+mod format;
 mod plan;
 mod received;
 #[cfg(test)]

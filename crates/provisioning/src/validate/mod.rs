@@ -3,6 +3,7 @@
 mod account;
 mod auth;
 mod claims;
+mod habits;
 mod headers;
 mod limits;
 mod media;

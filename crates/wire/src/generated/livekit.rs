@@ -3097,6 +3097,9 @@ pub struct SipOutboundTrunkInfo {
     /// such a call is refused.
     #[prost(message, optional, tag = "100")]
     pub max_queue_time: ::core::option::Option<crate::well_known::Duration>,
+    /// Tandem's own: replaces all habits. An update without it keeps them.
+    #[prost(message, optional, tag = "80")]
+    pub habits: ::core::option::Option<SipHabits>,
     /// Tandem's own: the outbound trunk over which peers of this trunk's calls may have others called by REFER; empty lets
     /// nobody.
     #[prost(string, optional, tag = "66")]
@@ -3126,6 +3129,50 @@ pub struct SipUsageLimits {
     pub calls_at_once: u32,
     #[prost(uint32, tag = "5")]
     pub calls_per_second: u32,
+}
+/// Tandem's own: how the carrier of an outbound trunk wants its INVITEs written.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SipHabits {
+    /// "twilio", "telnyx", "plivo", "vonage", "asterisk", "freeswitch" or "kamailio". Fills the fields that are empty.
+    #[prost(string, tag = "1")]
+    pub preset: ::prost::alloc::string::String,
+    /// The called number: "unchanged" (default), "e164" (+4930123456), "plain" (4930123456), "international"
+    /// (004930123456) or "national" (030123456). Extensions, short codes and SIP users are never changed.
+    #[prost(string, tag = "2")]
+    pub number_format: ::prost::alloc::string::String,
+    /// The format of calling and forwarding numbers. Empty for that of number_format.
+    #[prost(string, tag = "3")]
+    pub caller_format: ::prost::alloc::string::String,
+    /// Up to 32 digits, \*, # or + in front of the called number.
+    #[prost(string, tag = "4")]
+    pub tech_prefix: ::prost::alloc::string::String,
+    /// Adds ;user=phone to the URIs that have a phone number.
+    #[prost(bool, tag = "5")]
+    pub user_phone: bool,
+    /// The host, with an optional port, that receives the trunk's requests in place of its address.
+    #[prost(string, tag = "6")]
+    pub outbound_proxy: ::prost::alloc::string::String,
+    /// The user in From: a fixed one, "{number}" or "{account}". Empty is "{account}" for a trunk that registers, and
+    /// "{number}" for all others.
+    #[prost(string, tag = "7")]
+    pub from_user: ::prost::alloc::string::String,
+    /// "auto" (default) sends P-Asserted-Identity if From lacks the calling number, or if that is withheld. "asserted"
+    /// always sends it, "preferred" always sends P-Preferred-Identity, and "off" sends neither.
+    #[prost(string, tag = "8")]
+    pub identity_header: ::prost::alloc::string::String,
+    /// From of a withheld call: "anonymous" (default), or "header", which keeps the number. Both send Privacy: id.
+    #[prost(string, tag = "9")]
+    pub privacy: ::prost::alloc::string::String,
+    /// Withholds the number in every call, apart from emergency calls.
+    #[prost(bool, tag = "10")]
+    pub always_withhold: bool,
+    /// How a fallback, Dial or transfer names its caller: "display-name" (default), "diversion", "history-info", "from"
+    /// or "off".
+    #[prost(string, tag = "11")]
+    pub forwarding: ::prost::alloc::string::String,
+    /// How keys are sent: "rfc4733" (default), "info" or "tones".
+    #[prost(string, tag = "12")]
+    pub dtmf_method: ::prost::alloc::string::String,
 }
 /// Tandem's own: registers the trunk, so that its provider sends calls here.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -3172,6 +3219,9 @@ pub struct SipOutboundTrunkUpdate {
     pub registration: ::core::option::Option<SipRegistration>,
     #[prost(message, optional, tag = "100")]
     pub max_queue_time: ::core::option::Option<crate::well_known::Duration>,
+    /// Tandem's own: replaces all habits. An update without it keeps them.
+    #[prost(message, optional, tag = "80")]
+    pub habits: ::core::option::Option<SipHabits>,
     #[prost(string, optional, tag = "66")]
     pub refer_trunk_id: ::core::option::Option<::prost::alloc::string::String>,
     #[prost(string, optional, tag = "67")]

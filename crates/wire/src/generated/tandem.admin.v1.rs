@@ -638,6 +638,45 @@ pub struct ExplainRequest {
     #[prost(string, tag = "85")]
     pub request_uri: ::prost::alloc::string::String,
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ExplainInviteRequest {
+    /// The id of an outbound trunk.
+    #[prost(string, tag = "1")]
+    pub trunk_id: ::prost::alloc::string::String,
+    /// The called number.
+    #[prost(string, tag = "2")]
+    pub to: ::prost::alloc::string::String,
+    /// The calling number. Empty for the trunk's first number.
+    #[prost(string, tag = "3")]
+    pub from: ::prost::alloc::string::String,
+    /// Whether the caller withholds the number.
+    #[prost(bool, tag = "4")]
+    pub is_withheld: bool,
+    /// The number of a caller whose call is forwarded. Empty for a call that begins here.
+    #[prost(string, tag = "5")]
+    pub forwarded_from: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ExplainInviteResponse {
+    #[prost(string, tag = "1")]
+    pub request_uri: ::prost::alloc::string::String,
+    /// The host and optional port that would receive the INVITE.
+    #[prost(string, tag = "2")]
+    pub next_hop: ::prost::alloc::string::String,
+    /// From, To, and the fields that the trunk's habits add. "gateway.invalid" stands for the host of the gateway.
+    #[prost(message, repeated, tag = "3")]
+    pub fields: ::prost::alloc::vec::Vec<InviteField>,
+    /// How keys would be sent: "rfc4733", "info" or "tones".
+    #[prost(string, tag = "4")]
+    pub dtmf_method: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct InviteField {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub value: ::prost::alloc::string::String,
+}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ExplainResponse {
     /// "enter", "ask-pin", "challenge", or the reason code of the rejection. "place" for an outbound call.
@@ -2629,6 +2668,31 @@ pub mod admin_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "Explain"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Shows the parties of the INVITE that an outbound trunk would send, without placing a call.
+        pub async fn explain_invite(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ExplainInviteRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ExplainInviteResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/ExplainInvite",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ExplainInvite"));
             self.inner.unary(req, path, codec).await
         }
         /// Replays the recorded calls of all nodes against a draft, and lists those whose routing would change.

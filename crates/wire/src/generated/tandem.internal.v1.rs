@@ -43,6 +43,12 @@ pub struct PlaceRequest {
     pub from_number: ::prost::alloc::string::String,
     #[prost(string, optional, tag = "7")]
     pub display_name: ::core::option::Option<::prost::alloc::string::String>,
+    /// Whether the calling number is withheld.
+    #[prost(bool, tag = "80")]
+    pub is_withheld: bool,
+    /// Absent unless the call continues that of another caller.
+    #[prost(message, optional, tag = "81")]
+    pub forwarded: ::core::option::Option<ForwardedCall>,
     #[prost(string, tag = "8")]
     pub room: ::prost::alloc::string::String,
     #[prost(string, tag = "9")]
@@ -137,6 +143,18 @@ pub struct TrunkRoute {
     /// The calling number, if it was taken from the trunk. Another trunk then shows a number of its own.
     #[prost(string, optional, tag = "5")]
     pub trunk_number: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// The call that a fallback, a Dial or a transfer passes on.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ForwardedCall {
+    /// Absent if the number is withheld or hidden.
+    #[prost(string, optional, tag = "1")]
+    pub caller: ::core::option::Option<::prost::alloc::string::String>,
+    /// The number that the caller has dialled.
+    #[prost(string, tag = "2")]
+    pub called: ::prost::alloc::string::String,
+    #[prost(enumeration = "ForwardingReason", tag = "3")]
+    pub reason: i32,
 }
 /// The API key that a call counts for, with its limits.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -248,6 +266,35 @@ pub struct SettleReply {
     /// Present if the call is connected.
     #[prost(message, optional, tag = "1")]
     pub placed: ::core::option::Option<Placed>,
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum ForwardingReason {
+    Unspecified = 0,
+    NoAnswer = 1,
+    Deflection = 2,
+}
+impl ForwardingReason {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "FORWARDING_REASON_UNSPECIFIED",
+            Self::NoAnswer => "FORWARDING_REASON_NO_ANSWER",
+            Self::Deflection => "FORWARDING_REASON_DEFLECTION",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "FORWARDING_REASON_UNSPECIFIED" => Some(Self::Unspecified),
+            "FORWARDING_REASON_NO_ANSWER" => Some(Self::NoAnswer),
+            "FORWARDING_REASON_DEFLECTION" => Some(Self::Deflection),
+            _ => None,
+        }
+    }
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]

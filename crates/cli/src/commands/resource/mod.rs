@@ -10,6 +10,7 @@ use clap::{Args, Subcommand};
 use serde::Serialize;
 use serde_json::{Value, json};
 
+use self::request::GROUPS;
 use super::history::get::object_at;
 use crate::Fault;
 use crate::args::WriteArgs;
@@ -147,7 +148,7 @@ impl Resource {
                 if let Some(field) = request.get_mut(self.id_key) {
                     self.named.replace(&write.common.connection, field)?;
                 }
-                ("Update", self.with_stored_limits(request, &write)?, write)
+                ("Update", self.with_stored_groups(request, &write)?, write)
             }
             ResourceCommand::List { id, filter, view } => {
                 let ids = self.named.ids(&view.common.connection, &id)?;
@@ -168,13 +169,15 @@ impl Resource {
         show(&write.common.output, &object, out, record)
     }
 
-    /// The API replaces all limits of a trunk together, but an option for one of them must not lift the others.
-    fn with_stored_limits(&self, mut request: Value, write: &WriteArgs) -> Result<Value, Fault> {
+    /// The API replaces each of the [`GROUPS`] as a whole, but an option for one limit must not lift the others.
+    fn with_stored_groups(&self, mut request: Value, write: &WriteArgs) -> Result<Value, Fault> {
         let id = request[self.id_key].as_str().unwrap_or_default().to_owned();
-        if let Some(Value::Object(limits)) = request.pointer_mut("/update/limits") {
-            let stored = self.get(&write.client()?, &id)?;
-            for (name, value) in stored["limits"].as_object().into_iter().flatten() {
-                limits.entry(name).or_insert_with(|| value.clone());
+        for group in GROUPS {
+            if let Some(Value::Object(fields)) = request.pointer_mut(&format!("/update/{group}")) {
+                let stored = self.get(&write.client()?, &id)?;
+                for (name, value) in stored[group].as_object().into_iter().flatten() {
+                    fields.entry(name).or_insert_with(|| value.clone());
+                }
             }
         }
         Ok(request)

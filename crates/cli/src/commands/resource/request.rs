@@ -153,15 +153,15 @@ impl Resource {
     }
 }
 
+/// The fields of a trunk that have several options each.
+pub(super) const GROUPS: [&str; 2] = ["limits", "habits"];
+
 /// Lets options override the fields of a file. An option for one limit keeps the file's other limits.
 fn overlay(fields: &mut Fields, mut options: Fields) {
-    if let Some(Value::Object(limits)) = fields.get_mut("limits") {
-        limits.extend(
-            options
-                .remove("limits")
-                .map(into_fields)
-                .unwrap_or_default(),
-        );
+    for group in GROUPS {
+        if let Some(Value::Object(of_file)) = fields.get_mut(group) {
+            of_file.extend(options.remove(group).map(into_fields).unwrap_or_default());
+        }
     }
     fields.extend(options);
 }

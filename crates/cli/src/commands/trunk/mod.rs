@@ -1,5 +1,7 @@
 //! Inbound and outbound trunks.
 
+mod explain;
+mod habits;
 mod health;
 
 use std::io::Write;
@@ -12,6 +14,7 @@ use tandem_wire::livekit::{
     SipOutboundTrunkInfo,
 };
 
+use self::habits::HabitOptions;
 use crate::Fault;
 use crate::client::{Received, field, methods};
 use crate::commands::resource::{Resource, ResourceCommand};
@@ -96,6 +99,8 @@ pub enum TrunkCommand {
     /// Manage outbound trunks
     #[command(subcommand, visible_alias = "outbound")]
     Out(ResourceCommand<OutboundOptions, TrunkFilter>),
+    /// Show the parties of the INVITE that an outbound trunk would send
+    Explain(explain::InviteArgs),
     /// Show health and registration of outbound trunks, as each gateway sees them
     Health {
         /// Only trunks with these names or ids
@@ -209,12 +214,16 @@ pub struct OutboundOptions {
     /// Country whose route chooses the gateway, such as DE
     #[arg(long, value_name = "CODE")]
     destination_country: Option<String>,
+    #[command(flatten)]
+    #[serde(skip_serializing_if = "HabitOptions::is_unset")]
+    habits: HabitOptions,
 }
 
 pub(crate) fn run(command: TrunkCommand, out: &mut dyn Write) -> Result<(), Fault> {
     match command {
         TrunkCommand::In(command) => INBOUND.run(command, list_inbound, out),
         TrunkCommand::Out(command) => OUTBOUND.run(command, list_outbound, out),
+        TrunkCommand::Explain(args) => explain::run(&args, out),
         TrunkCommand::Health { ids, view } => {
             let ids = Named::OUTBOUND_TRUNK.ids(&view.common.connection, &ids)?;
             health::run(ids, &view, out)

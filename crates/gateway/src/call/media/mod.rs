@@ -3,6 +3,7 @@
 //! A leg is a call's RTP stream in the media engine.
 
 pub(super) mod dtmf;
+pub(super) mod info_keys;
 pub(super) mod trace;
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
@@ -11,9 +12,9 @@ use std::time::{Duration, Instant};
 use tandem_audio::{Prompt, Ringback, Signal};
 use tandem_call::{Liveness, PinPrompt};
 use tandem_call_log::{CallRecord, KeyExchange};
-use tandem_model::{CallId, Dialtone, MediaConfig, ReasonCode};
+use tandem_model::{CallId, Dialtone, DtmfMethod, MediaConfig, ReasonCode};
 use tandem_rtp_io::{LegConfig, LegId, Media, Reservation, Toward};
-use tandem_rtp_proto::sdp::{AudioStream, Direction};
+use tandem_rtp_proto::sdp::{AudioStream, Direction, PayloadTypes};
 use tandem_rtp_proto::{DialString, Signalling, Trust, sdp};
 use tandem_sip_io::{LookupError, LookupResult};
 use tandem_sip_proto::locate::Destination;
@@ -38,6 +39,8 @@ pub(crate) struct CallMedia {
     local: SocketAddr,
     /// How far the media address in the peer's SDP is trusted.
     trust: Trust,
+    /// Whether keys are sent in the audio, although the peer may accept telephone events.
+    sends_tones: bool,
     /// The host name in the peer's SDP, if it has no IP address.
     host: Option<MediaHost>,
     leg: Option<LegId>,
@@ -67,6 +70,7 @@ impl CallMedia {
             reservation,
             local,
             trust,
+            sends_tones: false,
             host: None,
             leg: None,
             liveness: Liveness::default(),
@@ -269,6 +273,11 @@ impl CallMedia {
         AudioStream {
             remote: SocketAddr::new(ip, stream.remote.port()),
             remote_rtcp: SocketAddr::new(ip, stream.remote_rtcp.port()),
+            sends: PayloadTypes {
+                // A leg without a payload type for telephone events sends tones.
+                dtmf: stream.sends.dtmf.filter(|_| !self.sends_tones),
+                ..stream.sends
+            },
             ..stream
         }
     }
@@ -463,6 +472,11 @@ impl CallMedia {
                 .media
                 .update(leg, self.reachable(stream, flow, services));
         }
+    }
+
+    /// Chooses how keys are sent. Must precede the opening of the leg.
+    pub(super) fn set_dtmf_method(&mut self, method: DtmfMethod) {
+        self.sends_tones = method == DtmfMethod::Tones;
     }
 
     /// Plays a key that another participant has sent.

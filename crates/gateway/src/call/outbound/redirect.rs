@@ -11,7 +11,7 @@ use super::Outbound;
 use crate::call::node::LocalNode;
 use crate::command::GatewayCommand;
 use crate::config::RedirectPolicy;
-use crate::sip::next_hop::MAX_TARGETS;
+use crate::sip::next_hop::{MAX_TARGETS, proxy};
 use crate::slot::Slot;
 use crate::toll;
 
@@ -22,6 +22,8 @@ pub(crate) struct Redirects {
     visited: Vec<Box<[u8]>>,
     /// The 3xx response whose contacts are being tried, and its remaining contacts.
     open: Option<(Message, Contacts)>,
+    /// Whether a contact with an Identity field was chosen.
+    is_signed: bool,
 }
 
 impl Redirects {
@@ -29,6 +31,7 @@ impl Redirects {
         Self {
             visited: vec![first.into()],
             open: None,
+            is_signed: false,
         }
     }
 
@@ -38,24 +41,34 @@ impl Redirects {
         policy: &RedirectPolicy,
         trunk: &OutboundTrunkSpec,
     ) -> Option<(Box<[u8]>, Destination)> {
-        let (_, contacts) = self.open.as_mut()?;
+        let (message, contacts) = self.open.as_mut()?;
         while !contacts.0.is_empty() {
             let uri: Box<[u8]> = contacts.0.remove(0).into();
             let Ok(mut hop) = Destination::of_uri(&uri) else {
                 continue;
             };
-            if self.visited.contains(&uri) || !policy.allows(&hop.host, trunk) {
+            // A signing service may return the Request-URI itself, which is no loop if the INVITE gets its signature.
+            let signs = !self.is_signed && !Contacts::identities(message, &uri).is_empty();
+            if (self.visited.contains(&uri) && !signs) || !policy.allows(&hop.host, trunk) {
                 continue;
             }
+            self.is_signed |= signs;
             // A redirection must not downgrade a call from TLS.
             if trunk.transport == SipTransport::Tls {
                 hop.transport = Some(Transport::Tls);
                 hop.is_secure = true;
             }
             self.visited.push(uri.clone());
-            return Some((uri, hop));
+            return Some((uri, proxy(trunk).unwrap_or(hop)));
         }
         None
+    }
+
+    /// The Identity fields for the INVITE to a contact of the open redirection.
+    fn identities(&self, contact: &[u8]) -> Vec<Vec<u8>> {
+        let open = self.open.as_ref();
+        open.map(|(message, _)| Contacts::identities(message, contact))
+            .unwrap_or_default()
     }
 }
 
@@ -89,9 +102,11 @@ impl Outbound {
     ) -> bool {
         let mut targets: Vec<Flow> = found.unwrap_or_default();
         targets.truncate(MAX_TARGETS);
+        let identities = self.redirects.identities(uri);
         let Some(uac) = self.invite().and_then(ForkingUac::redirected) else {
             return false;
         };
+        uac.set_identities(identities);
         if !targets.is_empty() && uac.redirect(uri, targets, endpoint, now).is_ok() {
             self.redirects.open = None;
         } else {

@@ -7,18 +7,18 @@ use std::time::Duration;
 use tandem_coordination::outbound::{Dial, OutboundRequest, OwnAddresses, RingStep, RingSteps};
 use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::BuiltInRule;
+use tandem_dispatch::parties::escaped;
 use tandem_model::{
-    Account, BRIDGE_ATTRIBUTE, Fallback, OutboundTrunkSpec, PhoneNumber, RingPolicy, RingStrategy,
-    RoomName, TrunkId, international, international_prefix,
+    Account, BRIDGE_ATTRIBUTE, CallOrigin, Fallback, ForwardingReason, OutboundTrunkSpec,
+    PhoneNumber, RingPolicy, RingStrategy, RoomName, TrunkId, international, international_prefix,
 };
 use tandem_provisioning::Catalog;
 use tandem_twiml as twiml;
 
-use crate::call::Side;
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
 use crate::call::outbound::placing::request_into_room;
-use crate::sip::invitation::escaped;
+use crate::call::{Side, origin};
 
 /// The longest display name that is passed on, in characters. The INVITE should fit into one datagram.
 const MAX_NAME: usize = 64;
@@ -82,7 +82,7 @@ impl Callees<'_> {
     fn of_policy(mut self, policy: &RingPolicy) -> RingSteps {
         let fallback = match &policy.fallback {
             Some(Fallback::Account(name)) => self.named(name),
-            Some(Fallback::Number(number, trunk)) => self.number(number, trunk),
+            Some(Fallback::Number(number, trunk)) => self.fallback_number(number, trunk, policy),
             Some(Fallback::Agent(_) | Fallback::Room(_)) | None => None,
         };
         self.timeout = Some(policy.timeout.unwrap_or(RingPolicy::DEFAULT_TIMEOUT));
@@ -102,6 +102,22 @@ impl Callees<'_> {
         };
         steps.extend(fallback.map(alone));
         steps
+    }
+
+    fn fallback_number(
+        &self,
+        number: &PhoneNumber,
+        trunk: &TrunkId,
+        policy: &RingPolicy,
+    ) -> Option<OutboundRequest> {
+        let reason = if policy.accounts.is_empty() {
+            ForwardingReason::Unconditional
+        } else {
+            ForwardingReason::NoAnswer
+        };
+        let mut request = self.number(number, trunk)?;
+        request.dial.origin = origin::forwarded(self.call, reason);
+        Some(request)
     }
 
     /// The callee of a `<Dial>`. `None` if the account is unknown, or if there is no trunk.
@@ -138,6 +154,10 @@ impl Callees<'_> {
         let mut wanted = caller_id.into_iter().chain([&own]);
         if let Some(shown) = wanted.find(|number| request.dial.trunk.numbers.contains(number)) {
             request.dial.from_number = shown.clone();
+        }
+        // An application that has chosen the number to show does not want the caller shown.
+        if caller_id != Some(&request.dial.from_number) {
+            request.dial.origin = origin::forwarded(self.call, ForwardingReason::Unconditional);
         }
         Some(request)
     }
@@ -208,6 +228,7 @@ impl Callees<'_> {
         request.owner.account = self.call.facts.account_id().cloned();
         request.dial.trunk_id = Some(trunk.id.clone());
         request.dial.trunk = trunk.spec.clone();
+        request.dial.origin = origin::dialled_by(self.call);
         Some(self.with_own_identity(request))
     }
 
@@ -222,6 +243,7 @@ impl Callees<'_> {
             own: OwnAddresses::default(),
             from_number: PhoneNumber::new(from_number),
             display_name: display_name.filter(|name| !name.is_empty()),
+            origin: CallOrigin::default(),
             dtmf: "".into(),
             phones: None,
         };
@@ -250,7 +272,15 @@ impl Callees<'_> {
     /// the phone, or an account that it has called. Any other dialled number is the phone's own choice, so the phone's
     /// account is shown then.
     pub(super) fn show_other_party(&self, dial: &mut Dial) {
-        if dial.phones.is_none() || self.call.facts.account.is_none() {
+        if self.call.facts.account.is_none() {
+            return;
+        }
+        if dial.phones.is_none() {
+            if let Side::Outbound(outbound) = self.call.side {
+                let to_phone = &outbound.request().dial;
+                dial.origin.forwarded = Some(origin::deflected(to_phone, &dial.from_number));
+                dial.display_name.clone_from(&to_phone.display_name);
+            }
             return;
         }
         if let Side::Outbound(outbound) = self.call.side {
@@ -286,7 +316,7 @@ impl Callees<'_> {
 /// The number and the display name of a call's peer.
 fn caller_id(call: CallProfile<'_>) -> (&str, Option<Box<str>>) {
     if call.hides_number() || call.facts.caller.is_empty() {
-        return ("anonymous", Some("Anonymous".into()));
+        return (origin::ANONYMOUS, Some("Anonymous".into()));
     }
     match (&call.facts.account, call.side) {
         (Some(account), _) => (account.spec.caller_id(), Some(account.spec.name.clone())),

@@ -8,7 +8,7 @@ use tandem_call::{Input, Referral, ReferralStep};
 use tandem_call_log::TransferStep;
 use tandem_coordination::outbound::{Dial, OutboundRequest, OwnAddresses};
 use tandem_model::{
-    BRIDGE_ATTRIBUTE, BranchRole, CallId, OutboundTrunk, PhoneNumber, ReasonCode,
+    BRIDGE_ATTRIBUTE, BranchRole, CallId, CallOrigin, OutboundTrunk, PhoneNumber, ReasonCode,
     international_prefix,
 };
 use tandem_sip_io::{LookupError, Resolver};
@@ -30,7 +30,7 @@ use crate::command::orders::{CallOrder, ReferTarget, Referred, Requester};
 use crate::config::RedirectPolicy;
 use crate::services::Services;
 use crate::sip::headers;
-use crate::sip::next_hop::{MAX_TARGETS, next_hop};
+use crate::sip::next_hop::{MAX_TARGETS, destination, next_hop};
 use crate::sip::request::{IncomingRequest, Refused};
 use crate::toll;
 
@@ -392,8 +392,19 @@ fn dial(
 ) -> Option<Dial> {
     let uri = Uri::parse(&refer_request.to.uri).ok()?;
     let host = String::from_utf8_lossy(uri.host());
-    let goes_there = here.is_some() || (uri.is_sip() && policy.allows(&host, &trunk.spec));
     let user = uri.user_decoded();
+    // A number at the trunk's own host is written as the carrier wants it, and not as the peer has.
+    let needs_format = trunk.spec.habits().changes_called_number()
+        && !user.is_empty()
+        && refer_request.to.replaces.is_none()
+        && destination(&trunk.spec).host.eq_ignore_ascii_case(&host);
+    let is_allowed = uri.is_sip() && policy.allows(&host, &trunk.spec);
+    let goes_there = here.is_some() || (is_allowed && !needs_format);
+    let mut spec = trunk.spec.clone();
+    if let Some(options) = spec.options.as_mut().filter(|_| here.is_some()) {
+        // This node calls itself, and must not do that through the carrier's proxy.
+        options.habits = None;
+    }
     if user.is_empty() && !goes_there {
         return None;
     }
@@ -413,8 +424,9 @@ fn dial(
         },
         from_number,
         display_name: None,
+        origin: CallOrigin::default(),
         dtmf: "".into(),
         phones: None,
-        trunk: trunk.spec.clone(),
+        trunk: spec,
     })
 }

@@ -3,7 +3,7 @@
 use rand::seq::IndexedRandom as _;
 use slotmap::SparseSecondaryMap;
 use tandem_coordination::outbound::{Dial, OutboundRequest, OwnAddresses};
-use tandem_model::{PhoneNumber, ReasonCode, TrunkId, international_prefix};
+use tandem_model::{ForwardingReason, PhoneNumber, ReasonCode, TrunkId, international_prefix};
 
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
@@ -11,7 +11,7 @@ use crate::call::outbound::placing;
 use crate::call::outbound::placing::request_into_room;
 use crate::call::ringing::{self, bridge};
 use crate::call::table::CallTable;
-use crate::call::{CallContext, LiveCall};
+use crate::call::{CallContext, LiveCall, origin};
 use crate::command::GatewayCommand;
 use crate::command::orders::{CallOrder, Requester};
 use crate::sip::next_hop::{MAX_TARGETS, next_hop};
@@ -147,6 +147,7 @@ fn request(
         own: OwnAddresses::default(),
         from_number: trunk.spec.numbers.choose(&mut rand::rng())?.clone(),
         display_name: None,
+        origin: origin::forwarded(call, ForwardingReason::NoAnswer),
         dtmf: "".into(),
         phones: None,
     };

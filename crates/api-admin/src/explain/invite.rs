@@ -1,0 +1,98 @@
+//! The parties of an INVITE that is not sent.
+
+use tandem_api_base::auth::Grant;
+use tandem_api_base::context::Context;
+use tandem_api_base::{Answer, ApiError, Code, Outcome};
+use tandem_dispatch::parties::{OutboundCall, Parties};
+use tandem_model::{
+    CallOrigin, DtmfMethod, Forwarded, ForwardingReason, OutboundTrunkSpec, PhoneNumber, TrunkId,
+    international_prefix,
+};
+use tandem_wire::admin as wire;
+
+use super::ExplainService;
+
+/// Stands for the host of the gateway, which is only chosen when a call is placed.
+const GATEWAY_HOST: &str = "gateway.invalid";
+
+impl ExplainService {
+    pub(crate) async fn explain_invite(
+        &self,
+        context: &Context,
+        request: wire::ExplainInviteRequest,
+    ) -> Outcome<wire::ExplainInviteResponse> {
+        context.caller.check(Grant::SipRead)?;
+        let catalog = self.plane.catalog();
+        let id = TrunkId::try_new(request.trunk_id.as_str()).ok();
+        let Some(trunk) = id.and_then(|id| catalog.outbound_trunk(&id)) else {
+            let id = &request.trunk_id;
+            let text = format!("trunk_id is {id:?}: write the id of an outbound trunk");
+            return Err(ApiError::new(Code::NotFound, text).with("field", "trunk_id"));
+        };
+        let parties = parties(&request, &trunk.spec)?;
+        Ok(Answer::at(
+            catalog.revision(),
+            response(parties, &trunk.spec),
+        ))
+    }
+}
+
+fn parties(
+    request: &wire::ExplainInviteRequest,
+    trunk: &OutboundTrunkSpec,
+) -> Result<Parties, ApiError> {
+    let called = number("to", &request.to, trunk)?;
+    let calling = match trunk.numbers.first() {
+        Some(first) if request.from.is_empty() => first.clone(),
+        Some(_) | None => number("from", &request.from, trunk)?,
+    };
+    let forwarded = match request.forwarded_from.as_str() {
+        "" => None,
+        caller => Some(Forwarded {
+            caller: Some(number("forwarded_from", caller, trunk)?),
+            called: calling.clone(),
+            reason: ForwardingReason::NoAnswer,
+        }),
+    };
+    let origin = CallOrigin {
+        is_withheld: request.is_withheld,
+        forwarded,
+    };
+    let call = OutboundCall {
+        called: &called,
+        calling: &calling,
+        display_name: None,
+        to_user: None,
+        origin: &origin,
+        is_emergency: false,
+        gateway_host: GATEWAY_HOST,
+    };
+    Ok(Parties::of(call, trunk))
+}
+
+fn number(
+    field: &'static str,
+    text: &str,
+    trunk: &OutboundTrunkSpec,
+) -> Result<PhoneNumber, ApiError> {
+    let number = PhoneNumber::new(text);
+    let refused = |fault| ApiError::invalid(format!("{field}: {fault}")).with("field", field);
+    number.check().map_err(refused)?;
+    Ok(number.without_prefix(international_prefix(trunk.options.as_deref())))
+}
+
+fn response(parties: Parties, trunk: &OutboundTrunkSpec) -> wire::ExplainInviteResponse {
+    let addresses = [("From", parties.from), ("To", parties.to)];
+    let fields = addresses.into_iter().chain(parties.fields);
+    let fields = fields.map(|(name, value)| wire::InviteField {
+        name: name.to_owned(),
+        value,
+    });
+    let method = trunk.habits().dtmf_method.unwrap_or_default();
+    wire::ExplainInviteResponse {
+        request_uri: parties.request_uri,
+        next_hop: trunk.outbound_proxy().unwrap_or(&trunk.address).to_owned(),
+        fields: fields.collect(),
+        dtmf_method: DtmfMethod::name_of(Some(method)).to_owned(),
+    }
+}

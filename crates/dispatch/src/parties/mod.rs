@@ -1,0 +1,137 @@
+//! The parties of an outbound INVITE, written as the trunk's carrier wants them.
+//!
+//! Numbers are routed, limited and recorded as they were dialled. Only this module formats them, for the live call and
+//! for *explain* alike.
+
+mod caller;
+#[cfg(test)]
+mod tests;
+mod uris;
+
+use tandem_model::{
+    CallOrigin, Forwarded, ForwardingReason, ForwardingStyle, OutboundTrunkSpec, PhoneNumber,
+};
+
+use self::caller::Caller;
+use self::uris::Uris;
+pub use self::uris::{escaped, transport_parameter, with_plus_for_twilio};
+
+/// The facts of an outbound call that do not depend on its trunk.
+#[derive(Clone, Copy)]
+pub struct OutboundCall<'a> {
+    /// The called number or user.
+    pub called: &'a PhoneNumber,
+    /// The calling number, which belongs to the trunk or to the requester.
+    pub calling: &'a PhoneNumber,
+    /// The display name in From. `None` shows the number, and an empty text shows no name.
+    pub display_name: Option<&'a str>,
+    /// The user in To, if it is not the called number. It is written without a format.
+    pub to_user: Option<&'a str>,
+    /// Whether the number is withheld, and the call that this one passes on.
+    pub origin: &'a CallOrigin,
+    /// An emergency call always shows its own number, so that it can be located and called back.
+    pub is_emergency: bool,
+    /// The host in From of a trunk without `from_host`.
+    pub gateway_host: &'a str,
+}
+
+/// The addresses and the identity fields of an INVITE.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Parties {
+    /// The Request-URI.
+    pub request_uri: String,
+    /// To, without a tag.
+    pub to: String,
+    /// From, without a tag.
+    pub from: String,
+    /// Route, Privacy, P-Asserted-Identity and the like. They go in front of the trunk's custom fields.
+    pub fields: Vec<(&'static str, String)>,
+}
+
+impl Parties {
+    /// The parties of a call over a trunk.
+    #[must_use]
+    pub fn of(call: OutboundCall<'_>, trunk: &OutboundTrunkSpec) -> Self {
+        let habits = trunk.habits();
+        let uris = Uris::new(trunk, &habits, call.gateway_host);
+        let caller = Caller::new(call, trunk, &habits);
+        let request_uri = uris.called(call.called);
+        let to = match call.to_user {
+            Some(user) => uris.at_trunk(user),
+            None => request_uri.clone(),
+        };
+        let mut fields = caller.identity_field(&uris).into_iter().collect::<Vec<_>>();
+        if let Some(forwarded) = caller.forwarded() {
+            // Carriers accept a foreign caller only with a number of their customer.
+            let is_own = trunk.numbers.contains(&forwarded.called);
+            let own = if is_own {
+                &forwarded.called
+            } else {
+                call.calling
+            };
+            let style = habits.forwarding.unwrap_or_default();
+            fields.extend(forwarding_field(
+                style,
+                forwarded,
+                &uris.calling(own),
+                &request_uri,
+            ));
+        }
+        fields.retain(|(name, _)| !has_custom_field(trunk, name));
+        if caller.is_withheld() {
+            fields.push(("Privacy", "id".to_owned()));
+        }
+        fields.extend(proxy_route(trunk).map(|route| ("Route", route)));
+        Self {
+            to: format!("<{to}>"),
+            from: caller.address(&uris),
+            request_uri,
+            fields,
+        }
+    }
+
+    /// Whether a custom field must be left out. A custom `Privacy: none` would reveal a withheld number.
+    #[must_use]
+    pub fn overrides(&self, custom_name: &str) -> bool {
+        custom_name.eq_ignore_ascii_case("Privacy")
+            && self.fields.iter().any(|(name, _)| *name == "Privacy")
+    }
+}
+
+/// The Route that leads a trunk's requests through its outbound proxy (RFC 3261 §8.1.2).
+#[must_use]
+pub fn proxy_route(trunk: &OutboundTrunkSpec) -> Option<String> {
+    let proxy = trunk.outbound_proxy()?;
+    let transport = transport_parameter(trunk.transport);
+    Some(format!("<sip:{proxy}{transport};lr>"))
+}
+
+fn has_custom_field(trunk: &OutboundTrunkSpec, name: &str) -> bool {
+    let mut custom = trunk.headers.literal.iter();
+    custom.any(|(custom, _)| custom.eq_ignore_ascii_case(name))
+}
+
+/// The field that names `own`, the URI of the forwarding number. `target` is the Request-URI.
+fn forwarding_field(
+    style: ForwardingStyle,
+    forwarded: &Forwarded,
+    own: &str,
+    target: &str,
+) -> Option<(&'static str, String)> {
+    // The reasons of RFC 5806 §4, and their causes in RFC 4458 §2.2.
+    let (reason, cause) = match forwarded.reason {
+        ForwardingReason::Unconditional => ("unconditional", 302),
+        ForwardingReason::NoAnswer => ("no-answer", 408),
+        ForwardingReason::Deflection => ("deflection", 480),
+    };
+    match style {
+        ForwardingStyle::Diversion => {
+            Some(("Diversion", format!("<{own}>;reason={reason};counter=1")))
+        }
+        ForwardingStyle::HistoryInfo => Some((
+            "History-Info",
+            format!("<{own}>;index=1, <{target};cause={cause}>;index=1.1;mp=1"),
+        )),
+        ForwardingStyle::DisplayName | ForwardingStyle::From | ForwardingStyle::Off => None,
+    }
+}

@@ -1,0 +1,122 @@
+//! Writes numbers and users as URIs of one trunk.
+
+use std::fmt::Write as _;
+
+use tandem_model::{
+    Habits, NumberFormat, OutboundTrunkSpec, PhoneNumber, SipTransport, international_prefix,
+};
+
+/// Octets that need no escaping in the user part of a URI, besides letters and digits (RFC 3261 §25.1).
+const UNESCAPED: &[u8] = b"-_.!~*'()&=+$,";
+
+pub(super) struct Uris<'a> {
+    trunk: &'a OutboundTrunkSpec,
+    habits: &'a Habits,
+    own_host: &'a str,
+}
+
+impl<'a> Uris<'a> {
+    pub(super) fn new(trunk: &'a OutboundTrunkSpec, habits: &'a Habits, gateway: &'a str) -> Self {
+        let own_host = match &*trunk.from_host {
+            "" => gateway,
+            host => host,
+        };
+        Self {
+            trunk,
+            habits,
+            own_host,
+        }
+    }
+
+    /// The Request-URI.
+    pub(super) fn called(&self, number: &PhoneNumber) -> String {
+        if !is_dialled(number.as_str()) {
+            return self.at_trunk(number.as_str());
+        }
+        let number = self.formatted(number, self.habits.number_format);
+        let user = format!("{}{number}", self.habits.tech_prefix);
+        self.at_trunk(&user) + self.user_parameter(&user)
+    }
+
+    /// The URI of a calling or forwarding number.
+    pub(super) fn calling(&self, number: &PhoneNumber) -> String {
+        let user = self.calling_number(number);
+        self.at_own_host(&user) + self.user_parameter(&user)
+    }
+
+    pub(super) fn calling_number(&self, number: &PhoneNumber) -> String {
+        match self.habits.caller_format.or(self.habits.number_format) {
+            None => with_plus_for_twilio(number, self.trunk),
+            format @ Some(_) => self.formatted(number, format),
+        }
+    }
+
+    pub(super) fn at_trunk(&self, user: &str) -> String {
+        self.uri(user, &self.trunk.address)
+    }
+
+    pub(super) fn at_own_host(&self, user: &str) -> String {
+        self.uri(user, self.own_host)
+    }
+
+    fn uri(&self, user: &str, host: &str) -> String {
+        let transport = transport_parameter(self.trunk.transport);
+        format!("sip:{}@{host}{transport}", escaped(user))
+    }
+
+    fn formatted(&self, number: &PhoneNumber, format: Option<NumberFormat>) -> String {
+        let Some(format) = format else {
+            return number.as_str().to_owned();
+        };
+        let prefix = international_prefix(self.trunk.options.as_deref());
+        number.formatted(format, self.trunk.home_country(), prefix)
+    }
+
+    fn user_parameter(&self, user: &str) -> &'static str {
+        if self.habits.user_phone && is_dialled(user) {
+            ";user=phone"
+        } else {
+            ""
+        }
+    }
+}
+
+/// Whether a user is made of the keys of a phone, and so is not a name.
+pub(super) fn is_dialled(user: &str) -> bool {
+    let is_key = |octet: u8| octet.is_ascii_digit() || b"+*#".contains(&octet);
+    !user.is_empty() && user.bytes().all(is_key)
+}
+
+/// The calling number of a trunk without a format. Twilio only accepts E.164, so its numbers get a plus sign.
+#[must_use]
+pub fn with_plus_for_twilio(number: &PhoneNumber, trunk: &OutboundTrunkSpec) -> String {
+    let number = number.as_str();
+    let host = trunk.address.split(':').next();
+    let is_twilio = host.is_some_and(|host| host.ends_with("twilio.com"));
+    if is_twilio && !number.starts_with('+') {
+        return format!("+{number}");
+    }
+    number.to_owned()
+}
+
+/// The `transport` parameter of a trunk's URIs; empty if DNS selects the transport.
+#[must_use]
+pub fn transport_parameter(transport: SipTransport) -> String {
+    let name = transport.parameter();
+    name.map_or_else(String::new, |name| format!(";transport={name}"))
+}
+
+/// Escapes the user part of a URI.
+#[must_use]
+pub fn escaped(user: &str) -> String {
+    let mut text = String::with_capacity(user.len());
+    for octet in user.bytes() {
+        if octet.is_ascii_alphanumeric() || UNESCAPED.contains(&octet) {
+            text.push(char::from(octet));
+        } else {
+            // Writing into a string cannot fail.
+            let _ = write!(text, "%{octet:02X}");
+        }
+    }
+    text
+}
