@@ -7,6 +7,7 @@ import signal
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
+from urllib.parse import quote
 
 from desk_phone import PASSWORD, TIMEOUT_SECONDS, DeskPhone
 from peers.node import Api
@@ -65,10 +66,11 @@ def phones(count):
     return [registered(account()) for _ in range(count)]
 
 
-def provider():
+def provider(**settings):
     """Returns a provider's server, and the outbound trunk to it."""
     server = DeskPhone("provider", gateways[0], PROVIDER_HOST)
-    return server, write("CreateSIPOutboundTrunk", {"trunk": {"address": server.address, "numbers": ["+49301000"]}})["sip_trunk_id"]
+    trunk = {"address": server.address, "numbers": ["+49301000"], **settings}
+    return server, write("CreateSIPOutboundTrunk", {"trunk": trunk})["sip_trunk_id"]
 
 
 def outside_call(number):
@@ -243,6 +245,113 @@ def test_dial_out():
     assert call.refer("+33123456789").transfer_status() == 403
     answered.hang_up()
     call.gets("BYE")
+
+
+def refused_invite(server, call):
+    """Refuses the next call at a provider, and returns its INVITE."""
+    invite = server.rings().answer(486).invite
+    call.final()
+    return invite
+
+
+def dial(trunk, **request):
+    return api("CreateSIPParticipant", {"sip_trunk_id": trunk, "sip_call_to": "+49401234567", "room_name": trunk, **request})
+
+
+def test_habits_match_their_explanation():
+    proxy = DeskPhone("proxy", gateways[0], PROVIDER_HOST)
+    habits = {"number_format": "national", "tech_prefix": "77", "user_phone": True, "outbound_proxy": proxy.address, "identity_header": "preferred"}
+    _, trunk = provider(address="carrier.invalid", from_host="own.invalid", habits=habits)
+    explained = api("ExplainInvite", {"trunk_id": trunk, "to": "+49401234567"}, ADMIN)
+    assert explained["request_uri"] == "sip:770401234567@carrier.invalid;user=phone", explained
+    fields = {field["name"]: field["value"] for field in explained["fields"]}
+    assert list(fields) == ["From", "To", "P-Preferred-Identity", "Route"], fields
+    of_phone = refused_invite(proxy, account(outbound_trunk_id=trunk).call("+49401234567"))
+    assert (of_phone.uri, of_phone["Route"]) == (explained["request_uri"], f"<sip:{proxy.address};lr>")
+    dial(trunk)
+    invite = proxy.rings().answer(486).invite
+    assert invite.uri == explained["request_uri"]
+    assert {name: invite[name].split(";tag=")[0] for name in fields} == fields
+
+
+def test_bad_habits():
+    _, trunk = provider()
+    for habits, example in [({"tech_prefix": "1@"}, "sip:1@+1415"), ({"from_user": "a b"}, "sip:a b@"), ({"from_user": "{account}"}, "sip:@"),
+                            ({"outbound_proxy": "sip:p.test"}, "<sip:sip:p.test;lr>"), ({"number_format": "e.164"}, "e164, plain")]:
+        error = background.submit(api, "UpdateSIPOutboundTrunk", {"sip_trunk_id": trunk, "update": {"habits": habits}}).exception()
+        assert " 400 " in str(error) and example in str(error), error
+
+
+def test_withheld_number():
+    server, trunk = provider()
+    invite = refused_invite(server, account(outbound_trunk_id=trunk, name="Ann").call("+49301234567", Privacy="id"))
+    assert invite["From"].startswith('"Anonymous" <sip:anonymous@anonymous.invalid>'), invite["From"]
+    assert invite["Privacy"] == "id" and "<sip:+49301000@" in invite["P-Asserted-Identity"]
+
+
+def test_line_names_its_account():
+    server, trunk = provider(auth_username="line", auth_password=PASSWORD, habits={"from_user": "{account}"})
+    dial(trunk)
+    invite = server.rings().answer(486).invite
+    assert "<sip:line@" in invite["From"] and "<sip:+49301000@" in invite["P-Asserted-Identity"]
+
+
+def test_forwarded_call_names_its_caller():
+    server, trunk = provider()
+    invite = refused_invite(server, outside_call(group([account()], fallback="number:+49303000", trunk=trunk)))
+    assert invite["From"].startswith('"Eve +49302000" <sip:+49301000@'), invite["From"]
+    server, trunk = provider(habits={"preset": "asterisk"})
+    forward = {"tandem.route.forward": "number:+49303000", "tandem.route.trunk": trunk}
+    invite = refused_invite(server, outside_call(rule(forward)))
+    assert "<sip:+49302000@" in invite["From"] and invite["Diversion"].startswith("<sip:+49301000@")
+    assert "reason=unconditional" in invite["Diversion"]
+    hidden = refused_invite(server, outside_call(rule(forward, hide_phone_number=True)))
+    assert "49302000" not in str(hidden.fields) and hidden["Privacy"] == "id"
+    call = outside_call(rule({"tandem.wait.timeout": "1s", "tandem.wait.fallback": "number:+49303000", "tandem.wait.trunk": trunk}))
+    answered = server.rings().answer()
+    assert "<sip:+49302000@" in answered.invite["From"] and "reason=no-answer" in answered.invite["Diversion"]
+    call.ends_with(200).hang_up()
+    answered.gets("BYE")
+
+
+def test_transfer_names_its_caller():
+    server, trunk = provider(habits={"forwarding": "diversion"})
+    ann = registered(account(outbound_trunk_id=trunk))
+    call, first = outside_call(group([ann])), ann.rings().answer()
+    call.ends_with(200)
+    first.gets("ACK")
+    first.refer("+49301234567")
+    second = server.rings().answer()
+    assert "<sip:+49302000@" in second.invite["From"] and "reason=deflection" in second.invite["Diversion"]
+    first.gets("BYE")
+    call.hang_up()
+    second.gets("BYE")
+
+
+def test_keys_by_info():
+    server, trunk = provider(habits={"dtmf_method": "info"})
+    placed = background.submit(dial, trunk, dtmf="1w#", wait_until_answered=True)
+    answered = server.rings().answer()
+    for key in "1#":
+        info = answered.gets("INFO")
+        server.respond(info, 200)
+        assert info.body.startswith(f"Signal={key}\r\n"), info.body
+    placed.result()
+    until(lambda: [one for one in participants(trunk).values() if one["attributes"]["sip.callStatus"] == "active"])
+    answered.hang_up()
+
+
+def test_identity_of_a_signing_service():
+    server, trunk = provider()
+    identity = "a.b.c;info=<https://sti.test/c>;ppt=shaken"
+    in_uri = {"Contact": f"<sip:+49401234567@{server.address};x=1?Identity={quote(identity, safe='')}>"}
+    for redirection in in_uri, {"Contact": f"<sip:+49401234567@{server.address}>", "Identity": identity}:
+        dial(trunk)
+        invite = server.expect(lambda message: message.method == "INVITE")
+        fields = {name: invite[name] for name in ("Via", "From", "Call-ID", "CSeq")}
+        server.send("SIP/2.0 302 Moved", {**fields, "To": server.tagged(invite["To"]), **redirection}, "", invite.source)
+        signed = server.rings().answer(486).invite
+        assert signed["Identity"] == identity and "?" not in signed.uri
 
 
 def test_account_as_fact():

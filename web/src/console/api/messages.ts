@@ -396,6 +396,7 @@ export interface AdminResponses {
   Diff: {changes: ObjectChange[]; next_page_token: string; from_revision: Uint64; to_revision: Uint64};
   Drain: ClusterStatus;
   Explain: Explanation;
+  ExplainInvite: {request_uri: string; next_hop: string; fields: {name: string; value: string}[]; dtmf_method: string};
   ExplainPlacement: Placement;
   GetCall: Call;
   GetCallStats: CallStats;

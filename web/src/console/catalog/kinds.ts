@@ -220,8 +220,25 @@ const ROUTING: Setting[] = [
   },
 ];
 
-/** Most rules use none of these groups, so the form folds those that have no value. */
-export const FOLDED_GROUPS = [STREAM.group, VOICE.group, ROUTE.group];
+const HABIT = {parent: "habits", group: "Habits of the carrier"};
+const FORMATS = {"": "Default", "unchanged": "As dialled", "e164": "+4930123456", "plain": "4930123456", "international": "004930123456", "national": "030123456"};
+const HABITS: Setting[] = [
+{...HABIT, name: "preset", label: "Preset", hint: "Fills the habits that have their default.", options: {"": "None", "twilio": "Twilio", "telnyx": "Telnyx", "plivo": "Plivo", "vonage": "Vonage", "asterisk": "Asterisk", "freeswitch": "FreeSWITCH", "kamailio": "Kamailio"}},
+{...HABIT, name: "number_format", label: "Called number", options: FORMATS},
+{...HABIT, name: "caller_format", label: "Calling number", options: FORMATS, hint: "As the called one by default."},
+{...HABIT, name: "tech_prefix", label: "Technical prefix", hint: "Digits in front of the called number."},
+{...HABIT, name: "user_phone", label: "Add user=phone", type: "flag"},
+{...HABIT, name: "outbound_proxy", label: "Outbound proxy", hint: "A host, with an optional port."},
+{...HABIT, name: "from_user", label: "User in From", hint: "A fixed user, {number} or {account}."},
+{...HABIT, name: "identity_header", label: "Asserted identity", options: {"": "Default", "auto": "If From lacks the number", "asserted": "P-Asserted-Identity", "preferred": "P-Preferred-Identity", "off": "Never"}},
+{...HABIT, name: "privacy", label: "From of a withheld call", options: {"": "Default", "anonymous": "Anonymous", "header": "Keeps the number"}},
+{...HABIT, name: "always_withhold", label: "Always withhold the number", type: "flag"},
+{...HABIT, name: "forwarding", label: "Caller of a forwarded call", options: {"": "Default", "display-name": "In the display name", "diversion": "In From, with Diversion", "history-info": "In From, with History-Info", "from": "In From, with an asserted identity", "off": "Not shown"}},
+{...HABIT, name: "dtmf_method", label: "Send keys as", options: {"": "Default", "rfc4733": "Telephone events", "info": "INFO", "tones": "Tones"}},
+];
+
+/** Most objects use none of these groups, so the form folds those that have no value. */
+export const FOLDED_GROUPS = [STREAM.group, VOICE.group, ROUTE.group, HABIT.group];
 
 export const ACCOUNT: Kind = {
   name: "account",
@@ -300,6 +317,7 @@ export const OUTBOUND_TRUNK: Kind = {
     {name: "destination_country", label: "Destination country", hint: "A code such as DE, which selects a route."},
     ...SECURITY,
     ...LIMITS,
+    ...HABITS,
   ],
 };
 
