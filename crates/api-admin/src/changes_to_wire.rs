@@ -8,6 +8,7 @@ use tandem_wire::admin as wire;
 use tandem_wire::admin::change_event::Kind;
 
 use crate::regions::country_route;
+use crate::route_sets::to_wire::route_set;
 
 pub(crate) fn change(vault: &Vault, revision: Revision, envelope: &Envelope) -> wire::Change {
     let shows = ShownSecrets::Nothing;
@@ -39,6 +40,9 @@ fn kind(writer: &Writer<'_>, event: &Event) -> Kind {
             Kind::OutboundTrunkUpdated(writer.outbound_trunk(trunk))
         }
         Event::OutboundTrunkDeleted(id) => Kind::OutboundTrunkDeleted(id.to_string()),
+        Event::RouteSetCreated(set) => Kind::RouteSetCreated(route_set(set)),
+        Event::RouteSetUpdated(set) => Kind::RouteSetUpdated(route_set(set)),
+        Event::RouteSetDeleted(id) => Kind::RouteSetDeleted(id.to_string()),
         Event::DispatchRuleCreated(rule) => Kind::DispatchRuleCreated(writer.dispatch_rule(rule)),
         Event::DispatchRuleUpdated(rule) => Kind::DispatchRuleUpdated(writer.dispatch_rule(rule)),
         Event::DispatchRuleDeleted(id) => Kind::DispatchRuleDeleted(id.to_string()),

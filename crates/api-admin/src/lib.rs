@@ -19,6 +19,7 @@ mod objects;
 mod readers;
 mod records;
 mod regions;
+mod route_sets;
 mod trunk_health;
 mod usage;
 mod watch;

@@ -16,6 +16,7 @@ use crate::history::HistoryService;
 use crate::media_streams::MediaStreamService;
 use crate::records::{ErasureService, Records, StatsService};
 use crate::regions::RegionService;
+use crate::route_sets::RouteSetService;
 use crate::trunk_health::TrunkHealthService;
 use crate::usage::UsageService;
 use crate::webhooks::WebhookService;
@@ -31,6 +32,7 @@ pub struct AdminMethods {
     history: HistoryService,
     media_streams: MediaStreamService,
     regions: RegionService,
+    route_sets: RouteSetService,
     stats: StatsService,
     trunk_health: TrunkHealthService,
     usage: UsageService,
@@ -60,6 +62,7 @@ impl AdminMethods {
             history: HistoryService::new(handles),
             media_streams: MediaStreamService::new(handles),
             regions: RegionService::new(handles),
+            route_sets: RouteSetService::new(handles),
             stats: StatsService::new(handles, store),
             trunk_health: TrunkHealthService::new(handles),
             usage: UsageService::new(handles),
@@ -92,6 +95,12 @@ method_table! {
         AnyNode "RemoveStream" => media_streams.remove_stream,
         Leader "Apply" => drafts.apply,
         AnyNode "Export" => export.export,
+        Leader "CreateRouteSet" => route_sets.create_route_set,
+        Leader "UpdateRouteSet" => route_sets.update_route_set,
+        AnyNode "GetRouteSet" => route_sets.get_route_set,
+        AnyNode "ListRouteSets" => route_sets.list_route_sets,
+        Leader "DeleteRouteSet" => route_sets.delete_route_set,
+        AnyNode "ExplainRouteSet" => route_sets.explain_route_set,
         Leader "SetCountryRoute" => regions.set_country_route,
         AnyNode "ListCountryRoutes" => regions.list_country_routes,
         AnyNode "ListTrunkHealth" => trunk_health.list_trunk_health,

@@ -13,16 +13,19 @@ pub enum ObjectKind {
     Webhook = 4,
     /// A SIP account.
     Account = 5,
+    /// A route set.
+    RouteSet = 6,
 }
 
 impl ObjectKind {
-    pub(crate) const ALL: [Self; 6] = [
+    pub(crate) const ALL: [Self; 7] = [
         Self::InboundTrunk,
         Self::OutboundTrunk,
         Self::DispatchRule,
         Self::CountryRoute,
         Self::Webhook,
         Self::Account,
+        Self::RouteSet,
     ];
 
     pub(crate) fn bit(self) -> u8 {

@@ -261,6 +261,7 @@ fn objects(catalog: &Catalog) -> impl Iterator<Item = Event> {
     inbound
         .map(Event::InboundTrunkCreated)
         .chain(outbound.map(Event::OutboundTrunkCreated))
+        .chain(catalog.route_sets().cloned().map(Event::RouteSetCreated))
         .chain(rules.map(Event::DispatchRuleCreated))
         .chain(routes.map(Event::CountryRouteSet))
         .chain(key.map(Event::WebhookKeySet))

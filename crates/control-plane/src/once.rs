@@ -84,6 +84,11 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
             .events
             .contains(&Event::PolicyTestsSet(tests[..].into())),
         Command::ReleaseNumber(_) => true,
+        Command::CreateRouteSet(spec) => event.route_set().is_some_and(|set| set.spec == **spec),
+        Command::ReplaceRouteSet(id, spec) => event
+            .route_set()
+            .is_some_and(|set| set.id == *id && set.spec == **spec),
+        Command::DeleteRouteSet(id) => matches!(event, Event::RouteSetDeleted(gone) if gone == id),
         Command::CreateWebhook(spec, _) => is_webhook(recorded, None, spec),
         Command::ReplaceWebhook(id, spec) => is_webhook(recorded, Some(id), spec),
         Command::DeleteWebhook(id) => matches!(event, Event::WebhookDeleted(gone) if gone == id),
@@ -152,7 +157,7 @@ fn take_secret(vault: &Vault, object: &mut Object) -> Option<String> {
                 .open(&Arc::make_mut(account).spec.password.take()?)
                 .ok();
         }
-        Object::CountryRoute(_) | Object::Webhook(_) => return None,
+        Object::RouteSet(_) | Object::CountryRoute(_) | Object::Webhook(_) => return None,
     };
     vault.open(&auth.password.take()?).ok()
 }

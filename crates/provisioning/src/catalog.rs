@@ -12,7 +12,7 @@ use crate::claims::{Claim, ClaimIndex, Scope};
 use crate::numbers::{NumberIndex, contains_number};
 use crate::{Accounts, Change, Envelope, Event, Object, ObjectId};
 
-/// All trunks, rules, country routes, webhooks and accounts at one revision. Cloning it is cheap: the maps share structure.
+/// All trunks, route sets, rules, country routes, webhooks and accounts at one revision. Cloning it is cheap: the maps share structure.
 #[derive(Clone, Default, Debug)]
 pub struct Catalog {
     revision: Revision,
@@ -62,6 +62,17 @@ impl Catalog {
         &self,
     ) -> impl DoubleEndedIterator<Item = &Arc<RouteSet>> + ExactSizeIterator {
         self.route_sets.values()
+    }
+
+    /// Whether calls can leave through this id: it belongs to an outbound trunk or to a route set.
+    #[must_use]
+    pub fn is_outbound_target(&self, id: &TrunkId) -> bool {
+        self.outbound_trunks.contains_key(id) || self.route_sets.contains_key(id)
+    }
+
+    /// Trunks of both directions and route sets share one space of ids.
+    pub(crate) fn is_free_trunk_id(&self, id: &TrunkId) -> bool {
+        !self.inbound_trunks.contains_key(id) && !self.is_outbound_target(id)
     }
 
     /// The dispatch rule of this id.
@@ -161,6 +172,7 @@ impl Catalog {
         Some(match id {
             ObjectId::InboundTrunk(id) => Object::InboundTrunk(self.inbound_trunk(id)?.clone()),
             ObjectId::OutboundTrunk(id) => Object::OutboundTrunk(self.outbound_trunk(id)?.clone()),
+            ObjectId::RouteSet(id) => Object::RouteSet(self.route_set(id)?.clone()),
             ObjectId::DispatchRule(id) => Object::DispatchRule(self.dispatch_rule(id)?.clone()),
             ObjectId::CountryRoute(id) => Object::CountryRoute(self.country_route(*id)?.clone()),
             ObjectId::Webhook(id) => Object::Webhook(self.webhook(id)?.clone()),
@@ -173,6 +185,7 @@ impl Catalog {
         let inbound = self.inbound_trunks().cloned().map(Object::InboundTrunk);
         inbound
             .chain(self.outbound_trunks().cloned().map(Object::OutboundTrunk))
+            .chain(self.route_sets().cloned().map(Object::RouteSet))
             .chain(self.dispatch_rules().cloned().map(Object::DispatchRule))
             .chain(self.country_routes().cloned().map(Object::CountryRoute))
             .chain(self.webhooks().cloned().map(Object::Webhook))
@@ -185,11 +198,12 @@ impl Catalog {
         self.inbound_trunks.len() + self.dispatch_rules.len()
     }
 
-    /// How many trunks, rules, country routes, webhooks and accounts there are.
+    /// How many trunks, route sets, rules, country routes, webhooks and accounts there are.
     #[must_use]
     pub fn object_count(&self) -> usize {
         self.inbound_trunks.len()
             + self.outbound_trunks.len()
+            + self.route_sets.len()
             + self.dispatch_rules.len()
             + self.country_routes.len()
             + self.webhooks.len()
@@ -306,6 +320,12 @@ impl Catalog {
                 self.fold_dispatch_rule(&rule.id, Some(rule));
             }
             Event::DispatchRuleDeleted(id) => self.fold_dispatch_rule(id, None),
+            Event::RouteSetCreated(set) | Event::RouteSetUpdated(set) => {
+                self.route_sets.insert(set.id.clone(), Arc::clone(set));
+            }
+            Event::RouteSetDeleted(id) => {
+                self.route_sets.remove(id);
+            }
             Event::CountryRouteSet(route) => {
                 self.country_routes
                     .insert(route.destination, Arc::clone(route));

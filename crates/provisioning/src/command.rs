@@ -9,8 +9,8 @@ use tandem_model::{
     AccountId, AccountSpec, AllowedAddress, CallerPattern, CountryCode, CountryRouteSpec,
     Destination, DispatchRuleId, DispatchRuleSpec, Habits, Headers, InboundTrunkSpec,
     IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunkSpec, PhoneNumber, PolicyTest,
-    Region, Registration, RuleDirection, RuleKind, Sealed, SealedPin, SipTransport, TrunkId,
-    TrunkOptions, UsageLimits, WebhookId, WebhookKey, WebhookSpec,
+    Region, Registration, RouteSetSpec, RuleDirection, RuleKind, Sealed, SealedPin, SipTransport,
+    TrunkId, TrunkOptions, UsageLimits, WebhookId, WebhookKey, WebhookSpec,
 };
 
 use crate::list_change::change_regions;
@@ -34,8 +34,14 @@ pub enum Command {
     ReplaceOutboundTrunk(TrunkId, Box<OutboundTrunkSpec>),
     /// Changes the fields that the update sets.
     UpdateOutboundTrunk(TrunkId, Box<OutboundTrunkUpdate>),
-    /// Removes a trunk of either kind. Deleting a missing trunk succeeds.
+    /// Removes a trunk of either kind. Deleting a missing trunk succeeds; one that a route set uses is refused.
     DeleteTrunk(TrunkId),
+    /// Adds a route set.
+    CreateRouteSet(Box<RouteSetSpec>),
+    /// Replaces a route set.
+    ReplaceRouteSet(TrunkId, Box<RouteSetSpec>),
+    /// Removes a route set that no other object names.
+    DeleteRouteSet(TrunkId),
     /// Adds a dispatch rule.
     CreateDispatchRule(Box<DispatchRuleSpec>),
     /// Replaces a dispatch rule. Its options are kept, as the client may not know them.

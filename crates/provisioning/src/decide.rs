@@ -4,12 +4,14 @@ mod inbound;
 mod outbound;
 
 mod route;
+mod route_set;
 mod routing;
 mod rule;
 mod webhook;
 
 use tandem_model::{EventId, Revision, Timestamp, TrunkId};
 
+use crate::route_graph::check_deletions;
 use crate::{Actor, Catalog, Command, Envelope, Event, Refusal, plan};
 
 /// Inputs of a decision besides the catalog and the command.
@@ -103,7 +105,10 @@ fn events_of(catalog: &Catalog, command: &Command, facts: &Facts) -> Result<Vec<
         Command::UpdateOutboundTrunk(id, update) => {
             outbound::update(catalog, id, update, recorded_at)
         }
-        Command::DeleteTrunk(id) => Ok(trunk_deleted(catalog, id)),
+        Command::DeleteTrunk(id) => delete_trunk(catalog, id),
+        Command::CreateRouteSet(spec) => route_set::create(catalog, spec, random, recorded_at),
+        Command::ReplaceRouteSet(id, spec) => route_set::replace(catalog, id, spec, recorded_at),
+        Command::DeleteRouteSet(id) => route_set::delete(catalog, id),
         Command::CreateDispatchRule(spec) => rule::create(catalog, spec, random, recorded_at),
         Command::ReplaceDispatchRule(id, spec) => rule::replace(catalog, id, spec, recorded_at),
         Command::UpdateDispatchRule(id, update) => rule::update(catalog, id, update, recorded_at),
@@ -140,6 +145,17 @@ fn events_of(catalog: &Catalog, command: &Command, facts: &Facts) -> Result<Vec<
     }
 }
 
+fn delete_trunk(catalog: &Catalog, id: &TrunkId) -> Result<Vec<Event>, Refusal> {
+    // Otherwise this would count as a missing trunk, and report a deletion that has not happened.
+    if catalog.route_set(id).is_some() {
+        let text = format!("{id} is a route set, not a trunk: delete it with DeleteRouteSet");
+        return Err(Refusal::invalid("sip_trunk_id", text));
+    }
+    let events = trunk_deleted(catalog, id);
+    check_deletions(&catalog.assuming(&events), &events)?;
+    Ok(events)
+}
+
 /// Deleting a missing trunk succeeds.
 fn trunk_deleted(catalog: &Catalog, id: &TrunkId) -> Vec<Event> {
     let inbound = catalog.inbound_trunk(id);
@@ -151,10 +167,9 @@ fn trunk_deleted(catalog: &Catalog, id: &TrunkId) -> Vec<Event> {
         .collect()
 }
 
-/// Finds the first unused id from `random` on. An id is unique among trunks of both kinds.
+/// Finds the first unused id from `random` on.
 fn free_trunk_id(catalog: &Catalog, random: u128) -> TrunkId {
-    let is_free =
-        |id: &TrunkId| catalog.inbound_trunk(id).is_none() && catalog.outbound_trunk(id).is_none();
+    let is_free = |id: &TrunkId| catalog.is_free_trunk_id(id);
     first_free(random, TrunkId::from_random, is_free)
 }
 

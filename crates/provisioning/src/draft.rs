@@ -65,6 +65,7 @@ fn normalize_trunk(object: &mut Object) -> Option<(TrunkId, Box<str>)> {
             Some((trunk.id.clone(), prefix.into()))
         }
         Object::DispatchRule(_)
+        | Object::RouteSet(_)
         | Object::CountryRoute(_)
         | Object::Webhook(_)
         | Object::Account(_) => None,

@@ -2,8 +2,8 @@ use std::sync::Arc;
 
 use tandem_model::{
     Account, AccountId, CountryRoute, Destination, DispatchRule, DispatchRuleId, EventId,
-    InboundTrunk, OutboundTrunk, PolicyTest, Revision, Timestamp, TrunkId, Webhook, WebhookId,
-    WebhookKey,
+    InboundTrunk, OutboundTrunk, PolicyTest, Revision, RouteSet, Timestamp, TrunkId, Webhook,
+    WebhookId, WebhookKey,
 };
 
 use crate::{Actor, Object, ObjectId};
@@ -23,6 +23,12 @@ pub enum Event {
     OutboundTrunkUpdated(Arc<OutboundTrunk>),
     /// An outbound trunk was deleted.
     OutboundTrunkDeleted(TrunkId),
+    /// A route set was created.
+    RouteSetCreated(Arc<RouteSet>),
+    /// A route set was changed.
+    RouteSetUpdated(Arc<RouteSet>),
+    /// A route set was deleted.
+    RouteSetDeleted(TrunkId),
     /// A dispatch rule was created.
     DispatchRuleCreated(Arc<DispatchRule>),
     /// A dispatch rule was changed.
@@ -55,6 +61,7 @@ pub enum Event {
 enum ObjectRef<'a> {
     InboundTrunk(&'a Arc<InboundTrunk>),
     OutboundTrunk(&'a Arc<OutboundTrunk>),
+    RouteSet(&'a Arc<RouteSet>),
     DispatchRule(&'a Arc<DispatchRule>),
     CountryRoute(&'a Arc<CountryRoute>),
     Webhook(&'a Arc<Webhook>),
@@ -68,6 +75,7 @@ impl Event {
         match object {
             Object::InboundTrunk(trunk) => Self::InboundTrunkCreated(trunk),
             Object::OutboundTrunk(trunk) => Self::OutboundTrunkCreated(trunk),
+            Object::RouteSet(set) => Self::RouteSetCreated(set),
             Object::DispatchRule(rule) => Self::DispatchRuleCreated(rule),
             Object::CountryRoute(route) => Self::CountryRouteSet(route),
             Object::Webhook(webhook) => Self::WebhookCreated(webhook),
@@ -79,6 +87,7 @@ impl Event {
         match object {
             Object::InboundTrunk(trunk) => Self::InboundTrunkUpdated(trunk),
             Object::OutboundTrunk(trunk) => Self::OutboundTrunkUpdated(trunk),
+            Object::RouteSet(set) => Self::RouteSetUpdated(set),
             Object::DispatchRule(rule) => Self::DispatchRuleUpdated(rule),
             Object::CountryRoute(route) => Self::CountryRouteSet(route),
             Object::Webhook(webhook) => Self::WebhookUpdated(webhook),
@@ -90,6 +99,7 @@ impl Event {
         match id {
             ObjectId::InboundTrunk(id) => Self::InboundTrunkDeleted(id),
             ObjectId::OutboundTrunk(id) => Self::OutboundTrunkDeleted(id),
+            ObjectId::RouteSet(id) => Self::RouteSetDeleted(id),
             ObjectId::DispatchRule(id) => Self::DispatchRuleDeleted(id),
             ObjectId::CountryRoute(destination) => Self::CountryRouteDeleted(destination),
             ObjectId::Webhook(id) => Self::WebhookDeleted(id),
@@ -113,6 +123,15 @@ impl Event {
             return None;
         };
         Some(trunk)
+    }
+
+    /// The route set that the event creates or changes.
+    #[must_use]
+    pub fn route_set(&self) -> Option<&Arc<RouteSet>> {
+        let ObjectRef::RouteSet(set) = self.object_ref()? else {
+            return None;
+        };
+        Some(set)
     }
 
     /// The dispatch rule that the event creates or changes.
@@ -157,6 +176,7 @@ impl Event {
         Some(match self.object_ref()? {
             ObjectRef::InboundTrunk(trunk) => Object::InboundTrunk(Arc::clone(trunk)),
             ObjectRef::OutboundTrunk(trunk) => Object::OutboundTrunk(Arc::clone(trunk)),
+            ObjectRef::RouteSet(set) => Object::RouteSet(Arc::clone(set)),
             ObjectRef::DispatchRule(rule) => Object::DispatchRule(Arc::clone(rule)),
             ObjectRef::CountryRoute(route) => Object::CountryRoute(Arc::clone(route)),
             ObjectRef::Webhook(webhook) => Object::Webhook(Arc::clone(webhook)),
@@ -170,6 +190,7 @@ impl Event {
         Some(match (self, self.object()) {
             (Self::InboundTrunkDeleted(id), _) => ObjectId::InboundTrunk(id.clone()),
             (Self::OutboundTrunkDeleted(id), _) => ObjectId::OutboundTrunk(id.clone()),
+            (Self::RouteSetDeleted(id), _) => ObjectId::RouteSet(id.clone()),
             (Self::DispatchRuleDeleted(id), _) => ObjectId::DispatchRule(id.clone()),
             (Self::CountryRouteDeleted(destination), _) => ObjectId::CountryRoute(*destination),
             (Self::WebhookDeleted(id), _) => ObjectId::Webhook(id.clone()),
@@ -186,6 +207,7 @@ impl Event {
             Self::OutboundTrunkCreated(trunk) | Self::OutboundTrunkUpdated(trunk) => {
                 ObjectRef::OutboundTrunk(trunk)
             }
+            Self::RouteSetCreated(set) | Self::RouteSetUpdated(set) => ObjectRef::RouteSet(set),
             Self::DispatchRuleCreated(rule) | Self::DispatchRuleUpdated(rule) => {
                 ObjectRef::DispatchRule(rule)
             }
@@ -198,6 +220,7 @@ impl Event {
             }
             Self::InboundTrunkDeleted(_)
             | Self::OutboundTrunkDeleted(_)
+            | Self::RouteSetDeleted(_)
             | Self::DispatchRuleDeleted(_)
             | Self::CountryRouteDeleted(_)
             | Self::WebhookDeleted(_)

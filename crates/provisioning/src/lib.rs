@@ -21,6 +21,7 @@ mod object;
 mod plan;
 mod refusal;
 mod rollback;
+mod route_graph;
 pub mod texts;
 mod validate;
 
@@ -37,7 +38,7 @@ pub use decide::{Facts, decide};
 pub use draft::Draft;
 pub use event::{Envelope, Event};
 pub use list_change::ListChange;
-pub use object::{Object, ObjectId};
+pub use object::{Object, ObjectId, TRUNK_ATTRIBUTES};
 pub use plan::{Plan, Problem, plan};
 pub use refusal::Refusal;
 pub use rollback::Rollback;

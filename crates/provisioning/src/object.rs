@@ -3,8 +3,16 @@ use std::sync::Arc;
 
 use tandem_model::{
     Account, AccountId, CountryRoute, Destination, DispatchRule, DispatchRuleId, InboundTrunk,
-    OutboundTrunk, Stamps, Timestamp, TrunkId, Webhook, WebhookId,
+    OutboundTrunk, RouteSet, Stamps, Timestamp, TrunkId, TrunkOptions, Webhook, WebhookId,
 };
+
+/// The attributes of a rule that name an outbound trunk or a route set.
+pub const TRUNK_ATTRIBUTES: [&str; 4] = [
+    "tandem.ring.trunk",
+    "tandem.route.trunk",
+    "tandem.voice.trunk",
+    "tandem.wait.trunk",
+];
 
 /// An object of the catalog, of any kind. Clones share the settings.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -13,6 +21,8 @@ pub enum Object {
     InboundTrunk(Arc<InboundTrunk>),
     /// A trunk that places calls.
     OutboundTrunk(Arc<OutboundTrunk>),
+    /// A choice between outbound trunks.
+    RouteSet(Arc<RouteSet>),
     /// A rule of either direction.
     DispatchRule(Arc<DispatchRule>),
     /// The regions for calls to a country.
@@ -30,6 +40,8 @@ pub enum ObjectId {
     InboundTrunk(TrunkId),
     /// Names an outbound trunk.
     OutboundTrunk(TrunkId),
+    /// Names a route set.
+    RouteSet(TrunkId),
     /// Names a dispatch rule.
     DispatchRule(DispatchRuleId),
     /// Names a country route.
@@ -47,6 +59,7 @@ impl Object {
         match self {
             Self::InboundTrunk(trunk) => ObjectId::InboundTrunk(trunk.id.clone()),
             Self::OutboundTrunk(trunk) => ObjectId::OutboundTrunk(trunk.id.clone()),
+            Self::RouteSet(set) => ObjectId::RouteSet(set.id.clone()),
             Self::DispatchRule(rule) => ObjectId::DispatchRule(rule.id.clone()),
             Self::CountryRoute(route) => ObjectId::CountryRoute(route.destination),
             Self::Webhook(webhook) => ObjectId::Webhook(webhook.id.clone()),
@@ -60,6 +73,7 @@ impl Object {
         match self {
             Self::InboundTrunk(trunk) => &trunk.spec.name,
             Self::OutboundTrunk(trunk) => &trunk.spec.name,
+            Self::RouteSet(set) => &set.spec.name,
             Self::DispatchRule(rule) => &rule.spec.name,
             Self::Account(account) => &account.spec.user,
             Self::CountryRoute(_) | Self::Webhook(_) => "",
@@ -81,6 +95,7 @@ impl Object {
         match (self, other) {
             (Self::InboundTrunk(one), Self::InboundTrunk(other)) => one.spec == other.spec,
             (Self::OutboundTrunk(one), Self::OutboundTrunk(other)) => one.spec == other.spec,
+            (Self::RouteSet(one), Self::RouteSet(other)) => one.spec == other.spec,
             (Self::DispatchRule(one), Self::DispatchRule(other)) => one.spec == other.spec,
             (Self::CountryRoute(one), Self::CountryRoute(other)) => one.spec == other.spec,
             (Self::Webhook(one), Self::Webhook(other)) => one.spec == other.spec,
@@ -89,10 +104,29 @@ impl Object {
         }
     }
 
+    /// The ids of the outbound trunks and route sets over which the object's calls leave.
+    pub(crate) fn outbound_references(&self) -> Vec<&str> {
+        let id = match self {
+            Self::RouteSet(set) => return set.spec.target_ids().map(TrunkId::as_str).collect(),
+            Self::DispatchRule(rule) => {
+                let ids = TRUNK_ATTRIBUTES
+                    .iter()
+                    .filter_map(|key| rule.spec.attributes.get(*key));
+                return ids.map(|id| &**id).collect();
+            }
+            Self::InboundTrunk(trunk) => refer_trunk(trunk.spec.options.as_deref()),
+            Self::OutboundTrunk(trunk) => refer_trunk(trunk.spec.options.as_deref()),
+            Self::Account(account) => account.spec.options().outbound_trunk.as_ref(),
+            Self::CountryRoute(_) | Self::Webhook(_) => None,
+        };
+        id.into_iter().map(TrunkId::as_str).collect()
+    }
+
     pub(crate) fn stamps(&self) -> Stamps {
         match self {
             Self::InboundTrunk(trunk) => trunk.stamps,
             Self::OutboundTrunk(trunk) => trunk.stamps,
+            Self::RouteSet(set) => set.stamps,
             Self::DispatchRule(rule) => rule.stamps,
             Self::CountryRoute(route) => route.stamps,
             Self::Webhook(webhook) => webhook.stamps,
@@ -104,6 +138,7 @@ impl Object {
         match &mut self {
             Self::InboundTrunk(trunk) => Arc::make_mut(trunk).stamps = stamps,
             Self::OutboundTrunk(trunk) => Arc::make_mut(trunk).stamps = stamps,
+            Self::RouteSet(set) => Arc::make_mut(set).stamps = stamps,
             Self::DispatchRule(rule) => Arc::make_mut(rule).stamps = stamps,
             Self::CountryRoute(route) => Arc::make_mut(route).stamps = stamps,
             Self::Webhook(webhook) => Arc::make_mut(webhook).stamps = stamps,
@@ -120,6 +155,7 @@ impl ObjectId {
         match self {
             Self::InboundTrunk(_) => "inbound_trunk",
             Self::OutboundTrunk(_) => "outbound_trunk",
+            Self::RouteSet(_) => "route_set",
             Self::DispatchRule(_) => "dispatch_rule",
             Self::CountryRoute(_) => "country_route",
             Self::Webhook(_) => "webhook",
@@ -131,7 +167,7 @@ impl ObjectId {
     #[must_use]
     pub fn as_str(&self) -> &str {
         match self {
-            Self::InboundTrunk(id) | Self::OutboundTrunk(id) => id.as_str(),
+            Self::InboundTrunk(id) | Self::OutboundTrunk(id) | Self::RouteSet(id) => id.as_str(),
             Self::DispatchRule(id) => id.as_str(),
             Self::CountryRoute(destination) => destination.as_str(),
             Self::Webhook(id) => id.as_str(),
@@ -144,6 +180,10 @@ impl fmt::Display for ObjectId {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "{} {}", self.kind(), self.as_str())
     }
+}
+
+fn refer_trunk(options: Option<&TrunkOptions>) -> Option<&TrunkId> {
+    options?.refer_trunk.as_ref()
 }
 
 /// The timestamps of a created or changed object; `before` are those of the stored object.

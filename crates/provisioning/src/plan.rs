@@ -1,5 +1,6 @@
 //! Decides many objects at once.
 
+use std::cell::LazyCell;
 use std::collections::HashSet;
 use std::slice;
 use std::sync::Arc;
@@ -7,10 +8,11 @@ use std::sync::Arc;
 use tandem_model::{Timestamp, TrunkId};
 
 use crate::object::stamps;
+use crate::route_graph::{RouteGraph, check_deletions};
 use crate::validate::{
-    check_account, check_auth, check_inbound, check_new_webhook, check_outbound,
-    check_policy_syntax, check_route, check_rule, check_rule_claims, check_rule_headers,
-    check_trunk_claims,
+    check_account, check_auth, check_inbound, check_new_route_set, check_new_webhook,
+    check_outbound, check_policy_syntax, check_route, check_rule, check_rule_claims,
+    check_rule_headers, check_trunk_claims,
 };
 use crate::{Catalog, Draft, Event, Object, Refusal, texts};
 
@@ -35,7 +37,8 @@ pub struct Problem {
 /// Finds the events that give the catalog the objects of a draft.
 ///
 /// Only the final state must be free of conflicts, so two trunks may swap their numbers. References to trunks are not
-/// checked: stored rules outlive their trunks, and a rollback must be able to restore them.
+/// checked: stored rules outlive their trunks, and a rollback must be able to restore them. Only the targets of
+/// the draft's route sets must exist.
 ///
 /// # Errors
 /// One [`Problem`] for each object that is invalid or conflicts with another; never an empty list.
@@ -75,11 +78,29 @@ pub fn plan(catalog: &Catalog, draft: &Draft, now: Timestamp) -> Result<Plan, Ve
             None => Event::created(object),
         });
     }
+    // A refused trunk is missing in the plan, which the sets that name it must not be blamed for.
+    if problems.is_empty() {
+        problems = route_set_problems(&plan.catalog, draft);
+    }
     if problems.is_empty() {
         Ok(plan)
     } else {
         Err(problems)
     }
+}
+
+/// Checks the references of the draft's route sets in the final state, so that a set may precede its targets.
+fn route_set_problems(after: &Catalog, draft: &Draft) -> Vec<Problem> {
+    let graph = LazyCell::new(|| RouteGraph::of(after));
+    let mut problems = Vec::new();
+    for (index, object) in draft.put.iter().enumerate() {
+        if let Object::RouteSet(set) = object
+            && let Err(refusal) = graph.check(set)
+        {
+            problems.push(Problem { index, refusal });
+        }
+    }
+    problems
 }
 
 impl Plan {
@@ -99,6 +120,7 @@ pub(crate) fn events(
         return Err(Refusal::invalid("key", texts::WEBHOOK_KEY_MISSING));
     }
     let plan = plan(catalog, draft, now).map_err(|mut problems| problems.swap_remove(0).refusal)?;
+    check_deletions(&plan.catalog, &plan.events)?;
     let key = draft.webhook_key.clone();
     let key = key.filter(|_| catalog.webhook_key().is_none());
     let key = key.map(|key| Event::WebhookKeySet(Arc::from(key)));
@@ -119,6 +141,10 @@ fn check(catalog: &Catalog, object: &Object) -> Result<(), Refusal> {
             check_outbound(&trunk.spec)?;
             check_auth(&trunk.spec.auth)
         }
+        Object::RouteSet(set) => {
+            check_trunk_id(catalog, &set.id)?;
+            check_new_route_set(catalog, &set.spec)
+        }
         Object::DispatchRule(rule) => {
             check_rule(&rule.spec)?;
             // Only the syntax, because a stored rule may outlive the trunk of its fallback.
@@ -135,10 +161,11 @@ fn check(catalog: &Catalog, object: &Object) -> Result<(), Refusal> {
 }
 
 fn check_trunk_id(catalog: &Catalog, id: &TrunkId) -> Result<(), Refusal> {
-    if catalog.inbound_trunk(id).is_none() && catalog.outbound_trunk(id).is_none() {
+    if catalog.is_free_trunk_id(id) {
         return Ok(());
     }
-    let text = format!("a trunk of the other direction has the id {id}: choose another id");
+    let text =
+        format!("a route set or a trunk of the other direction has the id {id}: choose another id");
     Err(Refusal::invalid("id", text))
 }
 

@@ -5,6 +5,7 @@ use std::collections::{HashMap, HashSet};
 use tandem_model::{PhoneNumber, RuleDirection, Timestamp, TrunkId};
 
 use crate::object::stamps;
+use crate::route_graph::check_deletions;
 use crate::validate::{check_numbers_are_free, fallback_trunks, is_routing_rule};
 use crate::{Catalog, Change, Draft, Event, Object, ObjectId, Plan, Refusal, plan};
 
@@ -20,7 +21,7 @@ pub enum Rollback {
     Objects {
         /// From the state that the requester wants to undo to the earlier one.
         changes: Vec<Change>,
-        /// Discards later changes of these objects, and deletes trunks that are in use.
+        /// Discards later changes of these objects, and deletes trunks that are in use, except by a route set.
         force: bool,
     },
 }
@@ -40,6 +41,8 @@ impl Rollback {
             let problem = problems.swap_remove(0);
             not_restored(&draft.put[problem.index], problem.refusal)
         })?;
+        // Also with `force`: calls rely on every target of a route set being there.
+        check_deletions(&plan.catalog, &plan.events)?;
         if let Self::Objects { force, .. } = self {
             check_routed_numbers(catalog, &plan.catalog, &draft)?;
             if !force {
@@ -134,7 +137,9 @@ fn check_routed_numbers(before: &Catalog, after: &Catalog, draft: &Draft) -> Res
 /// Refuses to delete a trunk that a remaining object uses.
 fn check_trunks(after: &Catalog, draft: &Draft) -> Result<(), Refusal> {
     let trunk = |id: &ObjectId| match id {
-        ObjectId::InboundTrunk(id) | ObjectId::OutboundTrunk(id) => Some(id.clone()),
+        ObjectId::InboundTrunk(id) | ObjectId::OutboundTrunk(id) | ObjectId::RouteSet(id) => {
+            Some(id.clone())
+        }
         ObjectId::DispatchRule(_)
         | ObjectId::CountryRoute(_)
         | ObjectId::Webhook(_)
@@ -166,7 +171,7 @@ fn used_trunks(object: &Object) -> &[TrunkId] {
         Object::Account(account) => return account.spec.options().outbound_trunk.as_slice(),
         Object::InboundTrunk(trunk) => trunk.spec.options.as_deref(),
         Object::OutboundTrunk(trunk) => trunk.spec.options.as_deref(),
-        Object::CountryRoute(_) | Object::Webhook(_) => None,
+        Object::RouteSet(_) | Object::CountryRoute(_) | Object::Webhook(_) => None,
     };
     options.map_or(&[], |options| options.refer_trunk.as_slice())
 }

@@ -64,3 +64,5 @@ pub const TRUNK_IS_OPEN: &str = "for security, one of the fields must be set: \
     AuthUsername+AuthPassword, AllowedAddresses or Numbers";
 /// The request names an account that does not exist.
 pub const ACCOUNT_NOT_FOUND: &str = "requested sip account does not exist";
+/// No route set has the id.
+pub const ROUTE_SET_NOT_FOUND: &str = "route set not found";

@@ -55,6 +55,13 @@ impl Section {
         kind: "outbound_trunk",
         ..Self::INBOUND_TRUNKS
     };
+    /// Choices between outbound trunks.
+    pub const ROUTE_SETS: Self = Self {
+        list: "route_sets",
+        kind: "route_set",
+        id: Some("id"),
+        terms: None,
+    };
     /// Rules of both directions.
     pub const DISPATCH_RULES: Self = Self {
         list: "dispatch_rules",
@@ -84,9 +91,10 @@ impl Section {
         terms: None,
     };
     /// All sections, in the order of an export.
-    pub const ALL: [Self; 6] = [
+    pub const ALL: [Self; 7] = [
         Self::INBOUND_TRUNKS,
         Self::OUTBOUND_TRUNKS,
+        Self::ROUTE_SETS,
         Self::DISPATCH_RULES,
         Self::COUNTRY_ROUTES,
         Self::WEBHOOKS,
@@ -99,6 +107,7 @@ impl Section {
         match kind {
             Kind::InboundTrunk(_) => Self::INBOUND_TRUNKS,
             Kind::OutboundTrunk(_) => Self::OUTBOUND_TRUNKS,
+            Kind::RouteSet(_) => Self::ROUTE_SETS,
             Kind::DispatchRule(_) => Self::DISPATCH_RULES,
             Kind::CountryRoute(_) => Self::COUNTRY_ROUTES,
             Kind::Webhook(_) => Self::WEBHOOKS,

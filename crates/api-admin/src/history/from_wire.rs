@@ -56,12 +56,13 @@ fn kinds(kind: &str) -> Result<&'static [ObjectKind], ApiError> {
         "trunk" => &[ObjectKind::InboundTrunk, ObjectKind::OutboundTrunk],
         "inbound_trunk" => &[ObjectKind::InboundTrunk],
         "outbound_trunk" => &[ObjectKind::OutboundTrunk],
+        "route_set" => &[ObjectKind::RouteSet],
         "dispatch_rule" => &[ObjectKind::DispatchRule],
         "country_route" => &[ObjectKind::CountryRoute],
         "webhook" => &[ObjectKind::Webhook],
         "account" => &[ObjectKind::Account],
         _ => {
-            let remedy = "write trunk, inbound_trunk, outbound_trunk, dispatch_rule, account, country_route or webhook";
+            let remedy = "write trunk, inbound_trunk, outbound_trunk, route_set, dispatch_rule, account, country_route or webhook";
             return Err(invalid("kind", kind, remedy));
         }
     })

@@ -7,7 +7,9 @@ use tandem_api_base::commands::targets;
 use tandem_api_base::{ApiError, Handles};
 use tandem_control_plane::{ControlPlane, Vault};
 use tandem_model::{ACCOUNTS_TRUNK, AccountId, DispatchRuleId, TrunkId};
-use tandem_provisioning::{Catalog, Draft, Object, ObjectId, Plan, Problem, Refusal, plan};
+use tandem_provisioning::{
+    Catalog, Draft, Object, ObjectId, Plan, Problem, Refusal, TRUNK_ATTRIBUTES, plan,
+};
 use tandem_sip_proto::RefusedNetworks;
 use tandem_telemetry::now;
 use tandem_wire::admin as wire;
@@ -15,17 +17,9 @@ use tandem_wire::admin::object::Kind;
 use tandem_wire::document::{Section, child};
 
 use super::change::change;
-use super::names::Names;
+use super::names::{Names, OUTBOUND_TARGETS};
 use super::problems::{position, problem, refused, wrong};
 use super::{from_wire, problems, to_wire};
-
-/// The attributes of a rule that name an outbound trunk.
-const TRUNK_ATTRIBUTES: [&str; 4] = [
-    "tandem.ring.trunk",
-    "tandem.route.trunk",
-    "tandem.voice.trunk",
-    "tandem.wait.trunk",
-];
 
 /// Reads drafts, and plans their changes.
 #[derive(Clone)]
@@ -142,6 +136,7 @@ impl<'a> DraftReader<'a> {
             match &object.kind {
                 Some(Kind::InboundTrunk(trunk)) => names.insert(id, &trunk.name),
                 Some(Kind::OutboundTrunk(trunk)) => names.insert(id, &trunk.name),
+                Some(Kind::RouteSet(set)) => names.insert(id, &set.name),
                 Some(_) | None => {}
             }
         }
@@ -175,7 +170,7 @@ impl<'a> DraftReader<'a> {
                 Some(kind) => stored.identify(kind, self.catalog.accounts()),
                 None => Err(wrong(
                     "",
-                    "the object is empty: set a trunk, a rule, an account, a route or a webhook",
+                    "the object is empty: set a trunk, a route set, a rule, an account, a route or a webhook",
                 )),
             };
             match id.map(|id| self.positions.entry(id)) {
@@ -226,7 +221,7 @@ impl<'a> DraftReader<'a> {
         let exists = if section == Section::INBOUND_TRUNKS {
             self.catalog.inbound_trunk(&id).is_some()
         } else {
-            self.catalog.outbound_trunk(&id).is_some()
+            self.catalog.is_outbound_target(&id)
         };
         let mut stored = to_wire::object(self.vault, stored);
         !exists
@@ -285,11 +280,12 @@ fn references(object: &mut wire::Object) -> Vec<(Section, String, &mut String)> 
             found.extend(ids.map(|(index, id)| (section, child("trunk_ids", index), id)));
             for (key, id) in &mut rule.attributes {
                 if TRUNK_ATTRIBUTES.contains(&key.as_str()) && !id.is_empty() {
-                    found.push((Section::OUTBOUND_TRUNKS, child("attributes", key), id));
+                    found.push((OUTBOUND_TARGETS, child("attributes", key), id));
                 }
             }
             return found;
         }
+        Some(Kind::RouteSet(set)) => return targets_of(set),
         Some(Kind::Account(account)) => (
             "outbound_trunk_id".to_owned(),
             Some(&mut account.outbound_trunk_id),
@@ -297,6 +293,17 @@ fn references(object: &mut wire::Object) -> Vec<(Section, String, &mut String)> 
         Some(Kind::CountryRoute(_) | Kind::Webhook(_)) | None => return found,
     };
     let outbound = outbound.filter(|id| !id.is_empty());
-    found.extend(outbound.map(|id| (Section::OUTBOUND_TRUNKS, field, id)));
+    found.extend(outbound.map(|id| (OUTBOUND_TARGETS, field, id)));
+    found
+}
+
+fn targets_of(set: &mut wire::RouteSet) -> Vec<(Section, String, &mut String)> {
+    let mut found = Vec::new();
+    for (route_index, route) in set.routes.iter_mut().enumerate() {
+        for (index, target) in route.targets.iter_mut().enumerate() {
+            let field = format!("routes.{route_index}.targets.{index}.trunk_id");
+            found.push((OUTBOUND_TARGETS, field, &mut target.trunk_id));
+        }
+    }
     found
 }

@@ -9,8 +9,9 @@ use tandem_api_base::messages::webhook::webhook_spec;
 use tandem_control_plane::Vault;
 use tandem_model::{
     Account, AllowedAddress, CallerPattern, CountryRoute, CountryRouteSpec, DispatchRule,
-    DispatchRuleSpec, HeaderRules, InboundTrunk, OutboundTrunk, PhoneNumber, RuleDirection,
-    RuleKind, RuleOptions, Stamps, TrunkOptions, Webhook, WebhookEvent, WebhookSpec, WebhookUrl,
+    DispatchRuleSpec, HeaderRules, InboundTrunk, OutboundTrunk, PhoneNumber, RouteSet,
+    RuleDirection, RuleKind, RuleOptions, Stamps, TrunkOptions, Webhook, WebhookEvent, WebhookSpec,
+    WebhookUrl,
 };
 use tandem_provisioning::{Object, ObjectId};
 use tandem_wire::admin as wire;
@@ -21,6 +22,7 @@ use super::names::nearest;
 use super::problems::wrong;
 use super::{secrets, to_wire};
 use crate::regions::{policy, regions};
+use crate::route_sets;
 
 /// Reads an object, and seals its secrets. Placeholders keep the secrets of `stored`.
 pub(super) fn object(
@@ -75,6 +77,10 @@ pub(super) fn object(
                     stamps,
                     spec,
                 }))
+            }
+            (ObjectId::RouteSet(id), Some(Kind::RouteSet(message)), None, None) => {
+                let spec = route_sets::from_wire::spec(message)?;
+                Object::RouteSet(Arc::new(RouteSet { id, stamps, spec }))
             }
             (ObjectId::Webhook(id), Some(Kind::Webhook(message)), None, None) => {
                 let spec = webhook(vault, &message, stored)?;

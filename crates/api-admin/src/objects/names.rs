@@ -5,7 +5,7 @@ use std::collections::{BTreeSet, HashMap};
 
 use ring::digest::{SHA256, digest};
 use tandem_api_base::ApiError;
-use tandem_model::{AccountId, DispatchRuleId, IdSuffix, TrunkId, WebhookId, WebhookUrl};
+use tandem_model::{AccountId, DispatchRuleId, IdSuffix, RouteSet, TrunkId, WebhookId, WebhookUrl};
 use tandem_provisioning::{Accounts, Object, ObjectId};
 use tandem_wire::admin::object::Kind;
 use tandem_wire::document::Section;
@@ -19,6 +19,14 @@ const MAX_SUGGESTIONS: usize = 20;
 const SIMILAR: f64 = 0.8;
 /// The longest name that is compared for a suggestion, in bytes.
 const MAX_COMPARED_LEN: usize = 256;
+
+/// Outbound trunks and route sets together, for the fields that may name either. No file has this section.
+pub(super) const OUTBOUND_TARGETS: Section = Section {
+    list: "outbound_trunks",
+    kind: "outbound_trunk_or_route_set",
+    id: None,
+    terms: None,
+};
 
 /// The ids and names of some objects. Accounts are left out: they are many, and have their own index.
 #[derive(Default)]
@@ -49,7 +57,14 @@ impl Names {
     }
 
     pub(super) fn insert(&mut self, id: &ObjectId, name: &str) {
-        let known = self.kinds.entry(id.kind()).or_default();
+        self.insert_as(id.kind(), id, name);
+        if matches!(id, ObjectId::OutboundTrunk(_) | ObjectId::RouteSet(_)) {
+            self.insert_as(OUTBOUND_TARGETS.kind, id, name);
+        }
+    }
+
+    fn insert_as(&mut self, kind: &'static str, id: &ObjectId, name: &str) {
+        let known = self.kinds.entry(kind).or_default();
         if known.ids.insert(id.as_str().to_owned()) && !name.is_empty() {
             let ids = known.by_name.entry(name.to_owned()).or_default();
             ids.push(id.as_str().to_owned());
@@ -70,6 +85,10 @@ impl Names {
             Kind::OutboundTrunk(trunk) => {
                 let id = id(&trunk.sip_trunk_id, &trunk.name, TrunkId::PREFIX)?;
                 TrunkId::try_new(id).map(ObjectId::OutboundTrunk)
+            }
+            Kind::RouteSet(set) => {
+                let id = id(&set.id, &set.name, RouteSet::ID_PREFIX)?;
+                TrunkId::try_new(id).map(ObjectId::RouteSet)
             }
             Kind::DispatchRule(rule) => {
                 let id = id(

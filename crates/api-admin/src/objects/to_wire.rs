@@ -12,6 +12,7 @@ use tandem_wire::admin::object::Kind;
 use super::secrets;
 use crate::changes_to_wire::webhook;
 use crate::regions::country_route;
+use crate::route_sets::to_wire::route_set;
 
 /// An object with a placeholder for each secret.
 pub(crate) fn object(vault: &Vault, object: &Object) -> wire::Object {
@@ -38,6 +39,7 @@ pub(super) fn with_secrets(vault: &Vault, object: &Object) -> wire::Object {
             message.rule_terms = rule_options(rule);
             Kind::DispatchRule(writer.dispatch_rule(rule))
         }
+        Object::RouteSet(set) => Kind::RouteSet(route_set(set)),
         Object::CountryRoute(route) => Kind::CountryRoute(country_route(route)),
         Object::Webhook(one) => Kind::Webhook(webhook(one)),
         Object::Account(account) => Kind::Account(writer.account(account)),

@@ -16,7 +16,7 @@ use tandem_model::{
 };
 use tandem_provisioning::{Actor, Envelope, Event, Origin};
 
-use super::DecodeError;
+use super::{DecodeError, route_set};
 use crate::generated::events::{self as wire, dispatch_rule, event};
 
 type Parsed<T> = Result<T, DecodeError>;
@@ -57,6 +57,9 @@ pub(super) fn event(event: wire::Event) -> Parsed<Event> {
         Kind::OutboundTrunkCreated(trunk) => Event::OutboundTrunkCreated(outbound_trunk(trunk)?),
         Kind::OutboundTrunkUpdated(trunk) => Event::OutboundTrunkUpdated(outbound_trunk(trunk)?),
         Kind::OutboundTrunkDeleted(id) => Event::OutboundTrunkDeleted(trunk_id(id)?),
+        Kind::RouteSetCreated(set) => Event::RouteSetCreated(route_set::decode(set)?),
+        Kind::RouteSetUpdated(set) => Event::RouteSetUpdated(route_set::decode(set)?),
+        Kind::RouteSetDeleted(id) => Event::RouteSetDeleted(trunk_id(id)?),
         Kind::DispatchRuleCreated(rule) => Event::DispatchRuleCreated(dispatch_rule(rule)?),
         Kind::DispatchRuleUpdated(rule) => Event::DispatchRuleUpdated(dispatch_rule(rule)?),
         Kind::DispatchRuleDeleted(id) => Event::DispatchRuleDeleted(rule_id(id)?),
@@ -367,7 +370,7 @@ fn non_empty(text: &str) -> Option<&str> {
     (!text.is_empty()).then_some(text)
 }
 
-fn stamps(stamps: wire::Stamps) -> Stamps {
+pub(super) fn stamps(stamps: wire::Stamps) -> Stamps {
     Stamps {
         created_at: timestamp(stamps.created_at_unix_nanos),
         updated_at: timestamp(stamps.updated_at_unix_nanos),
@@ -451,7 +454,7 @@ fn pattern(text: &str) -> Parsed<CallerPattern> {
     CallerPattern::try_new(text).map_err(|_| invalid("allowed_callers"))
 }
 
-fn trunk_id(text: String) -> Parsed<TrunkId> {
+pub(super) fn trunk_id(text: String) -> Parsed<TrunkId> {
     TrunkId::try_new(text).map_err(|_| invalid("trunk id"))
 }
 
@@ -474,14 +477,14 @@ fn map(pairs: Vec<wire::Pair>) -> Parsed<Headers> {
         .collect())
 }
 
-fn span(span: wire::Span) -> Parsed<Duration> {
+pub(super) fn span(span: wire::Span) -> Parsed<Duration> {
     if span.nanos >= 1_000_000_000 {
         return Err(invalid("span.nanos"));
     }
     Ok(Duration::new(span.seconds, span.nanos))
 }
 
-fn all<T, U>(items: Vec<T>, parse: impl FnMut(T) -> Parsed<U>) -> Parsed<Vec<U>> {
+pub(super) fn all<T, U>(items: Vec<T>, parse: impl FnMut(T) -> Parsed<U>) -> Parsed<Vec<U>> {
     // `collect` would reuse the allocation of the messages, which are up to 30 times larger, for as long as the result lives.
     let mut parsed = Vec::with_capacity(items.len());
     for item in items.into_iter().map(parse) {
@@ -490,10 +493,10 @@ fn all<T, U>(items: Vec<T>, parse: impl FnMut(T) -> Parsed<U>) -> Parsed<Vec<U>>
     Ok(parsed)
 }
 
-fn required<T>(field: Option<T>, name: &'static str) -> Parsed<T> {
+pub(super) fn required<T>(field: Option<T>, name: &'static str) -> Parsed<T> {
     field.ok_or(invalid(name))
 }
 
-fn invalid(field: &'static str) -> DecodeError {
+pub(super) fn invalid(field: &'static str) -> DecodeError {
     DecodeError::Invalid { field }
 }

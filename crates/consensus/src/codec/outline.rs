@@ -74,6 +74,7 @@ fn event(mut event: &[u8], end: usize) -> Result<EventOutline<'_>, DecodeError> 
         10..=11 => (Some(ObjectKind::CountryRoute), number == 11),
         12..=14 => (Some(ObjectKind::Webhook), number == 14),
         17..=19 => (Some(ObjectKind::Account), number == 19),
+        90..=92 => (Some(ObjectKind::RouteSet), number == 92),
         _ => (None, false),
     };
     let object = match kind {

@@ -11,6 +11,7 @@ use tandem_model::{
 };
 use tandem_provisioning::{Actor, Envelope, Event};
 
+use super::route_set;
 use crate::generated::events::{self as wire, dispatch_rule, event};
 
 pub(super) fn envelope(envelope: &Envelope) -> wire::Envelope {
@@ -42,6 +43,9 @@ pub(super) fn event(event: &Event) -> wire::Event {
         Event::OutboundTrunkCreated(trunk) => Kind::OutboundTrunkCreated(outbound_trunk(trunk)),
         Event::OutboundTrunkUpdated(trunk) => Kind::OutboundTrunkUpdated(outbound_trunk(trunk)),
         Event::OutboundTrunkDeleted(id) => Kind::OutboundTrunkDeleted(id.as_str().to_owned()),
+        Event::RouteSetCreated(set) => Kind::RouteSetCreated(route_set::encode(set)),
+        Event::RouteSetUpdated(set) => Kind::RouteSetUpdated(route_set::encode(set)),
+        Event::RouteSetDeleted(id) => Kind::RouteSetDeleted(id.to_string()),
         Event::DispatchRuleCreated(rule) => Kind::DispatchRuleCreated(dispatch_rule(rule)),
         Event::DispatchRuleUpdated(rule) => Kind::DispatchRuleUpdated(dispatch_rule(rule)),
         Event::DispatchRuleDeleted(id) => Kind::DispatchRuleDeleted(id.as_str().to_owned()),
@@ -335,7 +339,7 @@ fn account(account: &Account) -> wire::Account {
     }
 }
 
-fn stamps(stamps: Stamps) -> wire::Stamps {
+pub(super) fn stamps(stamps: Stamps) -> wire::Stamps {
     wire::Stamps {
         created_at_unix_nanos: stamps.created_at.unix_nanos,
         updated_at_unix_nanos: stamps.updated_at.unix_nanos,
@@ -433,7 +437,7 @@ fn pairs(map: &Headers) -> Vec<wire::Pair> {
     pairs.collect()
 }
 
-fn span(duration: Duration) -> wire::Span {
+pub(super) fn span(duration: Duration) -> wire::Span {
     wire::Span {
         seconds: duration.as_secs(),
         nanos: duration.subsec_nanos(),

@@ -670,6 +670,41 @@ pub struct Account {
     #[prost(string, repeated, tag = "105")]
     pub emergency_numbers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
+/// Chooses the outbound trunks of a call.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RouteSet {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "2")]
+    pub stamps: ::core::option::Option<Stamps>,
+    #[prost(string, tag = "3")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub metadata: ::prost::alloc::string::String,
+    #[prost(message, repeated, tag = "5")]
+    pub routes: ::prost::alloc::vec::Vec<PrefixRoute>,
+    /// Absent for the default.
+    #[prost(message, optional, tag = "6")]
+    pub attempt_timeout: ::core::option::Option<Span>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PrefixRoute {
+    /// Empty for the default route.
+    #[prost(string, tag = "1")]
+    pub prefix: ::prost::alloc::string::String,
+    #[prost(message, repeated, tag = "2")]
+    pub targets: ::prost::alloc::vec::Vec<RouteTarget>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RouteTarget {
+    /// An outbound trunk or another route set.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(uint32, tag = "2")]
+    pub priority: u32,
+    #[prost(uint32, tag = "3")]
+    pub weight: u32,
+}
 /// The events of one command. They are recorded together or not at all, as one revision.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Envelope {
@@ -695,7 +730,7 @@ pub struct Envelope {
 pub struct Event {
     #[prost(
         oneof = "event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 90, 91, 92"
     )]
     pub kind: ::core::option::Option<event::Kind>,
 }
@@ -742,5 +777,11 @@ pub mod event {
         AccountUpdated(super::Account),
         #[prost(string, tag = "19")]
         AccountDeleted(::prost::alloc::string::String),
+        #[prost(message, tag = "90")]
+        RouteSetCreated(super::RouteSet),
+        #[prost(message, tag = "91")]
+        RouteSetUpdated(super::RouteSet),
+        #[prost(string, tag = "92")]
+        RouteSetDeleted(::prost::alloc::string::String),
     }
 }

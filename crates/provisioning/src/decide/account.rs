@@ -79,7 +79,7 @@ fn change(
 
 fn check_trunk(catalog: &Catalog, spec: &AccountSpec) -> Result<(), Refusal> {
     match &spec.options().outbound_trunk {
-        Some(id) if catalog.outbound_trunk(id).is_none() => {
+        Some(id) if !catalog.is_outbound_target(id) => {
             let text = format!("no outbound trunk has the id {id}: create the trunk first");
             Err(Refusal::invalid("outbound_trunk_id", text))
         }

@@ -11,6 +11,7 @@ mod numbers;
 mod outbound;
 mod policies;
 mod route;
+mod route_set;
 mod routing;
 mod webhook;
 
@@ -31,6 +32,7 @@ pub(crate) use policies::{
     check as check_policies, check_syntax as check_policy_syntax, fallback_trunks,
 };
 pub(crate) use route::check as check_route;
+pub(crate) use route_set::{check as check_route_set, check_new as check_new_route_set};
 pub(crate) use routing::{check_is_free as check_numbers_are_free, is_routing_rule};
 pub(crate) use webhook::{
     check as check_webhook, check_new as check_new_webhook, check_token as check_webhook_token,

@@ -11,7 +11,7 @@ const FIELD: &str = "dispatch_rule.attributes";
 pub(crate) fn check(catalog: &Catalog, attributes: &RuleAttributes) -> Result<(), Refusal> {
     check_syntax(attributes)?;
     for (policy, trunk) in fallback_trunks(attributes) {
-        if catalog.outbound_trunk(trunk).is_none() {
+        if !catalog.is_outbound_target(trunk) {
             let text = format!(
                 "attribute tandem.{policy}.trunk is \"{trunk}\": write the id of an outbound trunk"
             );

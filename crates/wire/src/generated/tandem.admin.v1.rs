@@ -308,6 +308,137 @@ pub struct SetMessageWaitingRequest {
     #[prost(message, optional, tag = "2")]
     pub messages: ::core::option::Option<MessageCounts>,
 }
+/// Chooses the outbound trunks of a call: by the longest prefix of the called number, then by priority and weight.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RouteSet {
+    /// Accepted in place of an outbound trunk's id, such as in `sip_trunk_id` of CreateSIPParticipant.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// At most 256 bytes.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// Free text for programs, at most 64 KiB.
+    #[prost(string, tag = "3")]
+    pub metadata: ::prost::alloc::string::String,
+    /// 1 to 1,000 routes with different prefixes. Their order has no meaning.
+    #[prost(message, repeated, tag = "4")]
+    pub routes: ::prost::alloc::vec::Vec<PrefixRoute>,
+    /// How long a trunk may stay silent before the next one is tried: 500 ms to 32 s. Absent for the default.
+    #[prost(message, optional, tag = "5")]
+    pub attempt_timeout: ::core::option::Option<crate::well_known::Duration>,
+    #[prost(message, optional, tag = "6")]
+    pub created_at: ::core::option::Option<crate::well_known::Timestamp>,
+    #[prost(message, optional, tag = "7")]
+    pub updated_at: ::core::option::Option<crate::well_known::Timestamp>,
+}
+/// The targets for the called numbers that begin with a prefix.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PrefixRoute {
+    /// "+" and 1 to 15 digits, such as "+49". Empty for the default route, which takes all other calls.
+    #[prost(string, tag = "1")]
+    pub prefix: ::prost::alloc::string::String,
+    /// 1 to 16 different targets.
+    #[prost(message, repeated, tag = "2")]
+    pub targets: ::prost::alloc::vec::Vec<RouteTarget>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RouteTarget {
+    /// The id of an outbound trunk or of another route set. Sets nest at most 4 deep, and never in a loop.
+    #[prost(string, tag = "1")]
+    pub trunk_id: ::prost::alloc::string::String,
+    /// 0 to 65,535. The lowest is tried first.
+    #[prost(uint32, tag = "2")]
+    pub priority: u32,
+    /// The share of calls among the targets of the same priority: 1 to 65,535, and 1 if absent.
+    #[prost(uint32, optional, tag = "3")]
+    pub weight: ::core::option::Option<u32>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CreateRouteSetRequest {
+    /// Without an id.
+    #[prost(message, optional, tag = "1")]
+    pub route_set: ::core::option::Option<RouteSet>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct UpdateRouteSetRequest {
+    #[prost(string, tag = "1")]
+    pub route_set_id: ::prost::alloc::string::String,
+    /// Replaces all settings.
+    #[prost(message, optional, tag = "2")]
+    pub replace: ::core::option::Option<RouteSet>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetRouteSetRequest {
+    #[prost(string, tag = "1")]
+    pub route_set_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DeleteRouteSetRequest {
+    #[prost(string, tag = "1")]
+    pub route_set_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListRouteSetsRequest {
+    /// The size of a page: at most 10,000, and 0 for no limit.
+    #[prost(uint32, tag = "1")]
+    pub limit: u32,
+    /// `next_page_token` of the previous page.
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListRouteSetsResponse {
+    /// Ordered by id.
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<RouteSet>,
+    /// Empty on the last page.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ExplainRouteSetRequest {
+    #[prost(string, tag = "1")]
+    pub route_set_id: ::prost::alloc::string::String,
+    /// The called number.
+    #[prost(string, tag = "2")]
+    pub to: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ExplainRouteSetResponse {
+    /// The targets of the chosen route by priority, each nested set followed by its own. Empty if no route matches.
+    #[prost(message, repeated, tag = "1")]
+    pub choices: ::prost::alloc::vec::Vec<RouteChoice>,
+    #[prost(uint64, tag = "2")]
+    pub revision: u64,
+}
+/// A target that a call may try.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RouteChoice {
+    /// The set that names the target.
+    #[prost(string, tag = "1")]
+    pub route_set_id: ::prost::alloc::string::String,
+    /// The longest prefix of that set that matches. Empty for its default route.
+    #[prost(string, tag = "2")]
+    pub prefix: ::prost::alloc::string::String,
+    /// An outbound trunk, or a nested set.
+    #[prost(string, tag = "3")]
+    pub trunk_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(uint32, tag = "5")]
+    pub priority: u32,
+    #[prost(uint32, tag = "6")]
+    pub weight: u32,
+    /// The target's share of the calls that reach its priority, 0 to 1, while no target is skipped.
+    #[prost(double, tag = "7")]
+    pub share: f64,
+    /// 0 for the targets of the requested set, 1 for those of a set that it names, and so on.
+    #[prost(uint32, tag = "8")]
+    pub depth: u32,
+    /// Why every call to this number skips the target. Empty if the configuration allows the call.
+    #[prost(string, tag = "9")]
+    pub obstacle: ::prost::alloc::string::String,
+}
 /// An object with all its settings. Responses have "${stored}" in place of each password, PIN and key. In a request,
 /// this text keeps the stored secret.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -318,7 +449,7 @@ pub struct Object {
     /// Only with a dispatch rule.
     #[prost(message, optional, tag = "7")]
     pub rule_terms: ::core::option::Option<RuleTerms>,
-    #[prost(oneof = "object::Kind", tags = "1, 2, 3, 4, 5, 8")]
+    #[prost(oneof = "object::Kind", tags = "1, 2, 3, 4, 5, 8, 90")]
     pub kind: ::core::option::Option<object::Kind>,
 }
 /// Nested message and enum types in `Object`.
@@ -337,6 +468,8 @@ pub mod object {
         Webhook(super::Webhook),
         #[prost(message, tag = "8")]
         Account(super::SipAccountInfo),
+        #[prost(message, tag = "90")]
+        RouteSet(super::RouteSet),
     }
 }
 /// The settings of a trunk that LiveKit's messages do not have.
@@ -442,7 +575,7 @@ pub struct ObjectChange {
     /// "create", "update" or "delete".
     #[prost(string, tag = "1")]
     pub action: ::prost::alloc::string::String,
-    /// "inbound_trunk", "outbound_trunk", "dispatch_rule", "account", "country_route" or "webhook".
+    /// "inbound_trunk", "outbound_trunk", "route_set", "dispatch_rule", "account", "country_route" or "webhook".
     #[prost(string, tag = "2")]
     pub kind: ::prost::alloc::string::String,
     #[prost(string, tag = "3")]
@@ -956,7 +1089,7 @@ pub struct ListHistoryRequest {
     #[prost(string, tag = "1")]
     pub id: ::prost::alloc::string::String,
     /// Only changes of this kind: "inbound_trunk", "outbound_trunk", "trunk" for both, "dispatch_rule", "account",
-    /// "country_route" or "webhook". Empty for all.
+    /// "route_set", "country_route" or "webhook". Empty for all.
     #[prost(string, tag = "2")]
     pub kind: ::prost::alloc::string::String,
     /// Only revisions after this point.
@@ -2060,7 +2193,7 @@ pub struct Change {
 pub struct ChangeEvent {
     #[prost(
         oneof = "change_event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 90, 91, 92"
     )]
     pub kind: ::core::option::Option<change_event::Kind>,
 }
@@ -2107,6 +2240,12 @@ pub mod change_event {
         AccountUpdated(super::SipAccountInfo),
         #[prost(string, tag = "19")]
         AccountDeleted(::prost::alloc::string::String),
+        #[prost(message, tag = "90")]
+        RouteSetCreated(super::RouteSet),
+        #[prost(message, tag = "91")]
+        RouteSetUpdated(super::RouteSet),
+        #[prost(string, tag = "92")]
+        RouteSetDeleted(::prost::alloc::string::String),
     }
 }
 /// The key pair that signs webhook events.
@@ -3000,7 +3139,7 @@ pub mod admin_client {
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "Apply"));
             self.inner.unary(req, path, codec).await
         }
-        /// Returns all trunks, rules, accounts, country routes and webhooks in the form that Apply reads.
+        /// Returns all trunks, route sets, rules, accounts, country routes and webhooks in the form that Apply reads.
         pub async fn export(
             &mut self,
             request: impl tonic::IntoRequest<super::ExportRequest>,
@@ -3208,6 +3347,144 @@ pub mod admin_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "SetMessageWaiting"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Creates a route set. Refuses a loop, a missing trunk and two equal prefixes.
+        pub async fn create_route_set(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CreateRouteSetRequest>,
+        ) -> std::result::Result<tonic::Response<super::RouteSet>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/CreateRouteSet",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "CreateRouteSet"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Replaces the settings of a route set.
+        pub async fn update_route_set(
+            &mut self,
+            request: impl tonic::IntoRequest<super::UpdateRouteSetRequest>,
+        ) -> std::result::Result<tonic::Response<super::RouteSet>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/UpdateRouteSet",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "UpdateRouteSet"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns a route set.
+        pub async fn get_route_set(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetRouteSetRequest>,
+        ) -> std::result::Result<tonic::Response<super::RouteSet>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/GetRouteSet",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "GetRouteSet"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists a page of route sets.
+        pub async fn list_route_sets(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListRouteSetsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListRouteSetsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/ListRouteSets",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ListRouteSets"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Deletes a route set, and returns it. Refused while another set, an account, a rule or a trunk names it.
+        pub async fn delete_route_set(
+            &mut self,
+            request: impl tonic::IntoRequest<super::DeleteRouteSetRequest>,
+        ) -> std::result::Result<tonic::Response<super::RouteSet>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/DeleteRouteSet",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "DeleteRouteSet"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Dry run: lists the trunks that a route set offers for a number, with their priorities and shares.
+        pub async fn explain_route_set(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ExplainRouteSetRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ExplainRouteSetResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/ExplainRouteSet",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ExplainRouteSet"));
             self.inner.unary(req, path, codec).await
         }
         /// Sets the regions that calls to a country leave from, in place of earlier ones.
