@@ -1,10 +1,10 @@
 //! Finds the id of an object that the user has called by its name. The API takes only ids.
 
 use serde_json::{Value, json};
-use tandem_model::{AccountId, DispatchRuleId, TrunkId};
+use tandem_model::{AccountId, DispatchRuleId, RouteSet, TrunkId};
 
 use crate::Fault;
-use crate::client::{Client, Connection};
+use crate::client::{Client, ClientError, Connection};
 use crate::style::Style;
 
 /// A kind of object that has both an id and a name.
@@ -42,6 +42,15 @@ impl Named {
         noun: "outbound trunk",
         list_methods: &[LIST_OUTBOUND],
         ..Self::TRUNK
+    };
+
+    pub(crate) const ROUTE_SET: Self = Self {
+        noun: "route set",
+        id_prefix: RouteSet::ID_PREFIX,
+        list_methods: &["tandem.admin.v1.Admin/ListRouteSets"],
+        filter_key: None,
+        id_key: "id",
+        name_key: "name",
     };
 
     pub(crate) const RULE: Self = Self {
@@ -156,5 +165,39 @@ impl Named {
                 "write the id",
             )),
         }
+    }
+}
+
+/// Returns the id of the outbound trunk, or else of the route set, that has `text` as its id or name. An unknown text is
+/// returned as it is.
+pub(crate) fn outbound_target(connection: &Connection, text: &str) -> Result<String, Fault> {
+    if Named::ROUTE_SET.is_id(text) {
+        return Ok(text.to_owned());
+    }
+    if let Some(id) = Named::OUTBOUND_TRUNK.find(connection, text)? {
+        return Ok(id);
+    }
+    route_set_id(connection, text)
+}
+
+/// Like [`outbound_target`], for the field of a request. Changes nothing if the field is no text.
+pub(crate) fn replace_outbound_target(
+    connection: &Connection,
+    field: &mut Value,
+) -> Result<(), Fault> {
+    if let Value::String(text) = field {
+        *text = outbound_target(connection, text)?;
+    }
+    Ok(())
+}
+
+/// Like [`Named::id`], for a text that may also name another kind of object.
+pub(crate) fn route_set_id(connection: &Connection, text: &str) -> Result<String, Fault> {
+    match Named::ROUTE_SET.id(connection, text) {
+        // Nodes of earlier releases have no route sets, and do not know the method.
+        Err(Fault::Client(ClientError::Refused { code, .. })) if code == "bad_route" => {
+            Ok(text.to_owned())
+        }
+        other => other,
     }
 }

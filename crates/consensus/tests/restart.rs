@@ -10,8 +10,9 @@ use support::{RecordingObserver, envelope, open, record};
 use tandem_consensus::{Consensus, ConsensusOwner, OpenError};
 use tandem_model::{
     Account, AccountId, AccountSpec, CountryRoute, CountryRouteSpec, Destination, Expectation,
-    PhoneNumber, PinInput, PinTag, PolicyTest, Region, Revision, RoutePolicy, Sealed, Stamps,
-    Timestamp, Webhook, WebhookEvent, WebhookId, WebhookKey, WebhookSpec, WebhookUrl,
+    PhoneNumber, PinInput, PinTag, PolicyTest, PrefixRoute, Region, Revision, RoutePolicy,
+    RouteSet, RouteSetSpec, RouteTarget, Sealed, Stamps, Timestamp, Webhook, WebhookEvent,
+    WebhookId, WebhookKey, WebhookSpec, WebhookUrl,
 };
 use tandem_provisioning::{Catalog, Event};
 use tempfile::tempdir;
@@ -204,6 +205,7 @@ async fn snapshot_has_country_routes_and_webhooks() {
         stamps: Stamps::default(),
         spec: AccountSpec::default(),
     });
+    let set = route_set();
     let key = Arc::new(WebhookKey {
         public: "public".into(),
         private: Sealed(vec![1].into()),
@@ -221,6 +223,7 @@ async fn snapshot_has_country_routes_and_webhooks() {
         Event::WebhookKeySet(Arc::clone(&key)),
         Event::WebhookCreated(Arc::clone(&webhook)),
         Event::AccountCreated(Arc::clone(&account)),
+        Event::RouteSetCreated(Arc::clone(&set)),
     ];
     let decide = |_: &Catalog| -> Result<_, &'static str> { Ok(envelope(events)) };
     consensus.submit(decide).await.expect("recorded");
@@ -236,6 +239,7 @@ async fn snapshot_has_country_routes_and_webhooks() {
     assert_eq!((seen.installed(), seen.applied()), (1, Vec::new()));
     let catalog = consensus.catalog();
     assert_eq!(catalog.country_route(route.destination), Some(&route));
+    assert_eq!(catalog.route_set(&set.id), Some(&set));
     assert_eq!(catalog.webhook_key(), Some(&key));
     assert_eq!(catalog.policy_tests()[..], tests[..]);
     assert_eq!(catalog.webhook(&webhook.id), Some(&webhook));
@@ -275,4 +279,27 @@ async fn with_snapshot(dir: &Path) {
 async fn close(consensus: Consensus, owner: ConsensusOwner) {
     drop(consensus);
     owner.shutdown().await;
+}
+
+/// A set in which every field differs from its default.
+fn route_set() -> Arc<RouteSet> {
+    let target = RouteTarget {
+        id: RouteSet::id_from_random(2),
+        priority: 3,
+        weight: 4,
+    };
+    let route = PrefixRoute {
+        prefix: "+49".into(),
+        targets: vec![target],
+    };
+    Arc::new(RouteSet {
+        id: RouteSet::id_from_random(1),
+        stamps: Stamps::default(),
+        spec: RouteSetSpec {
+            name: "carriers".into(),
+            metadata: "{}".into(),
+            routes: vec![route],
+            attempt_timeout: Some(std::time::Duration::from_millis(1_500)),
+        },
+    })
 }

@@ -107,7 +107,10 @@ impl<'a> DraftReader<'a> {
             Ok(_) => {}
             Err(problems) => {
                 for Problem { index, refusal } in problems {
-                    self.refuse(&draft.put[index].id(), refusal);
+                    let object = &draft.put[index];
+                    if self.problems.is_empty() || !names_unread_target(object, &draft) {
+                        self.refuse(&object.id(), refusal);
+                    }
                 }
             }
         }
@@ -252,6 +255,15 @@ impl<'a> DraftReader<'a> {
             ..problem(self.positions[id], &refused(id, refusal))
         });
     }
+}
+
+/// Whether a route set has a target that could not be read, and that the plan therefore takes for missing.
+fn names_unread_target(object: &Object, draft: &Draft) -> bool {
+    let Object::RouteSet(set) = object else {
+        return false;
+    };
+    let is_unread = |id: &TrunkId| draft.delete.iter().any(|gone| gone.as_str() == id.as_str());
+    set.spec.target_ids().any(is_unread)
 }
 
 /// The fields that refer to trunks: the kind of trunk, the field's path and its value.

@@ -3,6 +3,7 @@
 use std::collections::HashSet;
 
 use tandem_api_base::ApiError;
+use tandem_dispatch::route_sets::{called_number, matched_form, route_of};
 use tandem_model::{
     DialledNumber, OutboundTrunk, PhoneNumber, PrefixRoute, RouteSet, RouteTarget, TrunkId,
 };
@@ -26,7 +27,7 @@ pub(super) fn choices(
         .map_err(|error| wrong("to", &error.to_string()))?;
     let mut walk = Walk {
         catalog,
-        number,
+        number: called_number(catalog, set, &number),
         seen: HashSet::new(),
         choices: Vec::new(),
     };
@@ -70,10 +71,7 @@ impl<'a> Walk<'a> {
     }
 
     fn route_in(&self, set: &'a RouteSet) -> Option<&'a PrefixRoute> {
-        let number = self.number.normalized();
-        let routes = set.spec.routes.iter();
-        let routes = routes.filter(|route| number.starts_with(&*route.prefix));
-        routes.max_by_key(|route| route.prefix.len())
+        route_of(set, &matched_form(&self.number))
     }
 
     fn name_of(&self, id: &TrunkId) -> &'a str {

@@ -1,12 +1,10 @@
 //! Converts messages to route sets. Errors name the wrong field.
 
-use std::time::Duration;
-
 use tandem_api_base::ApiError;
+use tandem_api_base::messages::duration::duration;
 use tandem_model::{PrefixRoute, RouteSetSpec, RouteTarget, TrunkId};
 use tandem_wire::admin as wire;
 use tandem_wire::document::child;
-use tandem_wire::well_known;
 
 /// The weight of a target that states none.
 const DEFAULT_WEIGHT: u32 = 1;
@@ -30,7 +28,7 @@ pub(crate) fn spec(message: wire::RouteSet) -> Result<RouteSetSpec, ApiError> {
     let routes = routes.map(|(index, one)| route(&child("routes", index), one));
     Ok(RouteSetSpec {
         routes: routes.collect::<Result<_, _>>()?,
-        attempt_timeout: message.attempt_timeout.as_ref().map(timeout).transpose()?,
+        attempt_timeout: duration("attempt_timeout", message.attempt_timeout)?,
         name: message.name.into(),
         metadata: message.metadata.into(),
     })
@@ -53,13 +51,6 @@ fn target(path: &str, message: &wire::RouteTarget) -> Result<RouteTarget, ApiErr
         priority: small(&child(path, "priority"), message.priority)?,
         weight: small(&child(path, "weight"), weight)?,
     })
-}
-
-fn timeout(span: &well_known::Duration) -> Result<Duration, ApiError> {
-    let negative = |_| wrong("attempt_timeout", "it is negative: write a time such as 4s");
-    let seconds = u64::try_from(span.seconds).map_err(negative)?;
-    let nanos = u64::try_from(span.nanos).map_err(negative)?;
-    Ok(Duration::from_secs(seconds).saturating_add(Duration::from_nanos(nanos)))
 }
 
 pub(super) fn id(field: &str, text: &str) -> Result<TrunkId, ApiError> {

@@ -45,7 +45,11 @@ async fn add_trunk(servers: &Servers, number: usize, metadata: &str) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn pages_add_up_to_the_whole_list() {
     let servers = Servers::start().await;
+    let trunk = json!({"trunk": {"address": "192.0.2.1", "numbers": ["+4930111"]}});
+    let trunk = servers.sip("CreateSIPOutboundTrunk", &trunk).await;
+    let set = json!({"routes": [{"targets": [{"trunk_id": trunk["sip_trunk_id"]}]}]});
     for (country, user) in [("US", "cy"), ("default", "ann"), ("DE", "bob")] {
+        admin(&servers, "CreateRouteSet", &json!({ "route_set": set })).await;
         let route = json!({"country": country, "regions": ["eu"]});
         admin(&servers, "SetCountryRoute", &route).await;
         let limits = json!({"calls_per_day": 3});
@@ -54,6 +58,7 @@ async fn pages_add_up_to_the_whole_list() {
     }
     for method in [
         "ListCountryRoutes",
+        "ListRouteSets",
         "ListSIPAccount",
         "ListSIPPresence",
         "ListUsage",

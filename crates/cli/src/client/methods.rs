@@ -26,6 +26,11 @@ use tandem_wire::admin::{
     UpdateSipAccountRequest, WhatIfRequest, WhatIfResponse,
 };
 use tandem_wire::admin::{
+    CreateRouteSetRequest, DeleteRouteSetRequest, ExplainRouteSetRequest, ExplainRouteSetResponse,
+    GetRouteSetRequest, ListRouteSetsRequest, ListRouteSetsResponse, RouteSet,
+    UpdateRouteSetRequest,
+};
+use tandem_wire::admin::{
     EraseCallsRequest, EraseCallsResponse, GetCallStatsRequest, GetCallStatsResponse,
 };
 use tandem_wire::livekit::{
@@ -123,6 +128,18 @@ pub(crate) const LIST_SIP_PRESENCE: Method<ListSipPresenceRequest, ListSipPresen
     Method::new(ADMIN, "ListSIPPresence");
 pub(crate) const SET_MESSAGE_WAITING: Method<SetMessageWaitingRequest, SipPresence> =
     Method::new(ADMIN, "SetMessageWaiting");
+pub(crate) const CREATE_ROUTE_SET: Method<CreateRouteSetRequest, RouteSet> =
+    Method::new(ADMIN, "CreateRouteSet");
+pub(crate) const UPDATE_ROUTE_SET: Method<UpdateRouteSetRequest, RouteSet> =
+    Method::new(ADMIN, "UpdateRouteSet");
+pub(crate) const GET_ROUTE_SET: Method<GetRouteSetRequest, RouteSet> =
+    Method::new(ADMIN, "GetRouteSet");
+pub(crate) const LIST_ROUTE_SETS: Method<ListRouteSetsRequest, ListRouteSetsResponse> =
+    Method::new(ADMIN, "ListRouteSets");
+pub(crate) const DELETE_ROUTE_SET: Method<DeleteRouteSetRequest, RouteSet> =
+    Method::new(ADMIN, "DeleteRouteSet");
+pub(crate) const EXPLAIN_ROUTE_SET: Method<ExplainRouteSetRequest, ExplainRouteSetResponse> =
+    Method::new(ADMIN, "ExplainRouteSet");
 pub(crate) const SET_COUNTRY_ROUTE: Method<SetCountryRouteRequest, CountryRoute> =
     Method::new(ADMIN, "SetCountryRoute");
 pub(crate) const LIST_COUNTRY_ROUTES: Method<ListCountryRoutesRequest, ListCountryRoutesResponse> =

@@ -16,6 +16,7 @@ mod recording;
 mod region;
 mod resource;
 mod room;
+mod route_set;
 mod rule;
 mod stats;
 mod stream;
@@ -45,6 +46,9 @@ pub enum TelephonyCommand {
     /// Create, list, show, change and delete trunks
     #[command(subcommand)]
     Trunk(trunk::TrunkCommand),
+    /// Spread outbound calls over several trunks, and try the next when one fails
+    #[command(subcommand)]
+    RouteSet(route_set::RouteSetCommand),
     /// Create, list, show, change and delete dispatch rules
     #[command(subcommand)]
     Rule(rule::RuleCommand),
@@ -122,6 +126,7 @@ impl TelephonyCommand {
             Self::Usage(view) => usage::run(&view, out),
             Self::Agent(command) => agent::run(&command, out),
             Self::Trunk(command) => trunk::run(command, out),
+            Self::RouteSet(command) => route_set::run(&command, out),
             Self::Rule(command) => rule::run(command, out),
             Self::Account(command) => account::run(&command, out),
             Self::Explain(args) => explain::run(&args, out),

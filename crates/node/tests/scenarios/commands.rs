@@ -4,6 +4,7 @@ mod accounts;
 mod everyday;
 mod import;
 mod names;
+mod route_sets;
 mod safeguards;
 
 use std::fs;

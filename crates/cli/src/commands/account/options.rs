@@ -9,7 +9,7 @@ use tandem_model::IdSuffix;
 use crate::Fault;
 use crate::client::Connection;
 use crate::input::{Fields, from_options, list, map, pair};
-use crate::names::Named;
+use crate::names::replace_outbound_target;
 
 /// Fields of an account. An empty value removes a setting.
 #[derive(Debug, Args, Serialize)]
@@ -91,7 +91,7 @@ impl AccountOptions {
     ) -> Result<Fields, Fault> {
         let mut fields = from_options(self, "tandem.admin.v1.SIPAccountInfo")?;
         if let Some(field) = fields.get_mut("outbound_trunk_id") {
-            Named::OUTBOUND_TRUNK.replace(connection, field)?;
+            replace_outbound_target(connection, field)?;
         }
         fields.extend(user.map(|user| ("user".to_owned(), user.into())));
         if self.password.as_deref() == Some("-") {

@@ -9,7 +9,7 @@ use crate::Fault;
 use crate::args::Common;
 use crate::client::{Client, methods};
 use crate::input::{from_file, from_options, map, pair, read, switch};
-use crate::names::Named;
+use crate::names::replace_outbound_target;
 use crate::output::show;
 use crate::output::table::record;
 use crate::progress::Progress;
@@ -84,7 +84,7 @@ pub(super) fn run(args: &CreateArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let mut request = file.transpose()?.unwrap_or_default();
     request.extend(from_options(&args.options, REQUEST)?);
     if let Some(field) = request.get_mut("sip_trunk_id") {
-        Named::OUTBOUND_TRUNK.replace(&args.common.connection, field)?;
+        replace_outbound_target(&args.common.connection, field)?;
     }
     let client = Client::new(&args.common.connection)?;
     let call = Progress::during("calling", || {

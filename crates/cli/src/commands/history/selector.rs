@@ -5,13 +5,14 @@ use tandem_wire::admin::ListHistoryRequest;
 
 use crate::Fault;
 use crate::client::{Client, ClientError, Connection, methods};
-use crate::names::Named;
+use crate::names::{Named, route_set_id};
 
 /// The words for kinds of objects, with their names in the API.
-const KINDS: [(&str, &str); 7] = [
+const KINDS: [(&str, &str); 8] = [
     ("trunk", "trunk"),
     ("inbound-trunk", "inbound_trunk"),
     ("outbound-trunk", "outbound_trunk"),
+    ("route-set", "route_set"),
     ("rule", "dispatch_rule"),
     ("account", "account"),
     ("route", "country_route"),
@@ -21,9 +22,9 @@ const KINDS: [(&str, &str); 7] = [
 /// Selects all objects, those of one kind, or one object.
 #[derive(Debug, Args)]
 pub(super) struct Selector {
-    /// Only this kind: trunk, inbound-trunk, outbound-trunk, rule, account, route or webhook. May be omitted
+    /// Only this kind: trunk, inbound-trunk, outbound-trunk, route-set, rule, account, route or webhook. May be omitted
     kind: Option<String>,
-    /// Only the object with this id, the trunk or rule with this name, the account of this user, or the route of this country
+    /// Only the object with this id, the trunk, route set or rule with this name, the account of this user, or the route of this country
     #[arg(value_name = "NAME|ID")]
     id: Option<String>,
 }
@@ -73,6 +74,7 @@ fn identify(connection: &Connection, kind: &str, text: &str) -> Result<String, F
         "trunk" => Named::TRUNK,
         "inbound_trunk" => Named::INBOUND_TRUNK,
         "outbound_trunk" => Named::OUTBOUND_TRUNK,
+        "route_set" => Named::ROUTE_SET,
         "dispatch_rule" => Named::RULE,
         "account" => Named::ACCOUNT,
         "" => return identify_any(connection, text),
@@ -84,16 +86,17 @@ fn identify(connection: &Connection, kind: &str, text: &str) -> Result<String, F
     named.id(connection, text)
 }
 
-/// Like [`identify`], among trunks, rules and accounts.
+/// Like [`identify`], among trunks, route sets, rules and accounts.
 fn identify_any(connection: &Connection, text: &str) -> Result<String, Fault> {
     let kinds = [Named::TRUNK, Named::RULE, Named::ACCOUNT];
     if text.is_empty()
         || kinds.iter().any(|named| named.is_id(text))
+        || Named::ROUTE_SET.is_id(text)
         || has_been_id(connection, "", text)?
     {
         return Ok(text.to_owned());
     }
-    let mut ids = Vec::new();
+    let mut ids = vec![route_set_id(connection, text)?];
     for named in kinds {
         ids.push(named.id(connection, text)?);
     }
@@ -102,7 +105,7 @@ fn identify_any(connection: &Connection, text: &str) -> Result<String, Fault> {
         let cause = format!("objects of several kinds have the name {text:?}");
         return Err(Fault::new(
             cause,
-            "write trunk, rule or account before the name",
+            "write trunk, route-set, rule or account before the name",
         ));
     }
     Ok(ids.pop().unwrap_or_else(|| text.to_owned()))

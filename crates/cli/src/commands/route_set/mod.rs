@@ -1,0 +1,176 @@
+//! Route sets, which spread outbound calls over several trunks.
+
+mod options;
+mod tables;
+
+use std::io::Write;
+
+use clap::{Args, Subcommand};
+use tandem_wire::admin::{
+    CreateRouteSetRequest, DeleteRouteSetRequest, ExplainRouteSetRequest, GetRouteSetRequest,
+    ListRouteSetsRequest, RouteSet, UpdateRouteSetRequest,
+};
+
+use self::options::{RouteSetOptions, TargetOption};
+use self::tables::{SETS, SETS_WIDE, describe, describe_choices};
+use crate::Fault;
+use crate::args::WriteArgs;
+use crate::client::methods;
+use crate::names::Named;
+use crate::output::{show, show_item};
+use crate::view::View;
+
+/// Commands for route sets.
+#[derive(Debug, Subcommand)]
+pub enum RouteSetCommand {
+    /// Create one; calls name it in place of an outbound trunk
+    Create {
+        /// A label for people, which other commands accept in place of the id
+        name: String,
+        #[command(flatten)]
+        options: RouteSetOptions,
+        #[command(flatten)]
+        write: WriteArgs,
+    },
+    /// List all
+    #[command(alias = "ls")]
+    List(View),
+    /// Show one, with its routes
+    #[command(alias = "show")]
+    Get {
+        /// Its name or id
+        set: String,
+        #[command(flatten)]
+        view: View,
+    },
+    /// Add, change or remove targets, and keep the others
+    Update(UpdateArgs),
+    /// Delete one or several; refused while another object names them
+    Delete {
+        /// Their names or ids
+        #[arg(value_name = "SET", required = true)]
+        sets: Vec<String>,
+        #[command(flatten)]
+        write: WriteArgs,
+    },
+    /// Show the trunks that a call to a number would try, without placing it
+    Explain {
+        /// Its name or id
+        set: String,
+        /// The called number
+        #[arg(long, value_name = "NUMBER")]
+        to: String,
+        #[command(flatten)]
+        view: View,
+    },
+}
+
+/// Arguments of `route-set update`.
+#[derive(Debug, Args)]
+pub struct UpdateArgs {
+    /// Its name or id
+    set: String,
+    /// Another name
+    #[arg(long)]
+    name: Option<String>,
+    /// Remove a target from all routes, or from the route with that prefix. Repeatable
+    #[arg(long, value_name = "TRUNK[,prefix=+49]", value_parser = TargetOption::parse)]
+    remove: Vec<TargetOption>,
+    #[command(flatten)]
+    options: RouteSetOptions,
+    #[command(flatten)]
+    write: WriteArgs,
+}
+
+pub(crate) fn run(command: &RouteSetCommand, out: &mut dyn Write) -> Result<(), Fault> {
+    match command {
+        RouteSetCommand::Create {
+            name,
+            options,
+            write,
+        } => create(name, options, write, out),
+        RouteSetCommand::List(view) => view.show(
+            &methods::LIST_ROUTE_SETS,
+            &ListRouteSetsRequest::default(),
+            out,
+            |output, list| output.table(SETS, SETS_WIDE, &list.items),
+        ),
+        RouteSetCommand::Get { set, view } => get(set, view, out),
+        RouteSetCommand::Update(args) => update(args, out),
+        RouteSetCommand::Delete { sets, write } => delete(sets, write, out),
+        RouteSetCommand::Explain { set, to, view } => explain(set, to, view, out),
+    }
+}
+
+fn create(
+    name: &str,
+    options: &RouteSetOptions,
+    write: &WriteArgs,
+    out: &mut dyn Write,
+) -> Result<(), Fault> {
+    let mut set = RouteSet {
+        name: name.to_owned(),
+        ..RouteSet::default()
+    };
+    options.apply_to(&mut set, &write.common.connection)?;
+    let request = CreateRouteSetRequest {
+        route_set: Some(set),
+    };
+    let set = write.client()?.call(&methods::CREATE_ROUTE_SET, &request)?;
+    show(&write.common.output, set.json(), out, |_| describe(&set))
+}
+
+fn get(name: &str, view: &View, out: &mut dyn Write) -> Result<(), Fault> {
+    let route_set_id = Named::ROUTE_SET.id(&view.common.connection, name)?;
+    let request = GetRouteSetRequest { route_set_id };
+    view.show(&methods::GET_ROUTE_SET, &request, out, |_, set| {
+        describe(set)
+    })
+}
+
+fn update(args: &UpdateArgs, out: &mut dyn Write) -> Result<(), Fault> {
+    let connection = &args.write.common.connection;
+    let client = args.write.client()?;
+    let route_set_id = Named::ROUTE_SET.id(connection, &args.set)?;
+    let request = GetRouteSetRequest { route_set_id };
+    let mut set = client
+        .call(&methods::GET_ROUTE_SET, &request)?
+        .into_message();
+    for target in &args.remove {
+        target.resolved(connection)?.remove_from(&mut set)?;
+    }
+    args.options.apply_to(&mut set, connection)?;
+    if let Some(name) = &args.name {
+        set.name.clone_from(name);
+    }
+    let request = UpdateRouteSetRequest {
+        route_set_id: request.route_set_id,
+        replace: Some(set),
+    };
+    let set = client.call(&methods::UPDATE_ROUTE_SET, &request)?;
+    show(&args.write.common.output, set.json(), out, |_| {
+        describe(&set)
+    })
+}
+
+fn delete(names: &[String], write: &WriteArgs, out: &mut dyn Write) -> Result<(), Fault> {
+    let client = write.client()?;
+    names.iter().try_for_each(|name| {
+        let route_set_id = Named::ROUTE_SET.id(&write.common.connection, name)?;
+        let request = DeleteRouteSetRequest { route_set_id };
+        let set = client.call(&methods::DELETE_ROUTE_SET, &request)?;
+        show_item(&write.common.output, set.json(), out, |_| {
+            format!("deleted {name}\n")
+        })
+    })
+}
+
+fn explain(name: &str, to: &str, view: &View, out: &mut dyn Write) -> Result<(), Fault> {
+    let request = ExplainRouteSetRequest {
+        route_set_id: Named::ROUTE_SET.id(&view.common.connection, name)?,
+        to: to.to_owned(),
+    };
+    view.show(&methods::EXPLAIN_ROUTE_SET, &request, out, |_, response| {
+        describe_choices(&response.choices)
+    })
+}
