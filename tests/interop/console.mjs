@@ -272,6 +272,25 @@ async function nestedSettings() {
   assert.deepEqual((await storedRule("Support")).attributes, {"tandem.ring.accounts": "desk200"});
 }
 
+async function routeSet() {
+  await follow("Routes");
+  await follow("New route set");
+  await field("Name").fill("Germany");
+  await field("Prefix").fill("+49");
+  await field("Trunk or set").selectOption({label: "Carrier"});
+  await field("Weight").fill("3");
+  await inspect("route-set-editor");
+  await review();
+  await confirm("Save", "Compare with now");
+  const [{routes}] = (await api("ListRouteSets")).items;
+  assert.deepEqual([routes[0].prefix, routes[0].targets[0].weight], ["+49", 3]);
+  await field("Called number").fill("+4930901820");
+  await pressUntil(button("Explain"), "100%");
+  await inspect("route-set");
+  await button("Delete").click();
+  await confirm("Delete", "No route sets yet.");
+}
+
 async function agentRule() {
   const trunk = {name: "Front desk", numbers: ["+493055503"], allowed_addresses: ["127.0.0.0/8"]};
   const {sip_trunk_id} = await api("CreateSIPInboundTrunk", {trunk});
@@ -485,6 +504,7 @@ const parts = [
   history,
   accounts,
   nestedSettings,
+  routeSet,
   agentRule,
   botRule,
   recordedCall,

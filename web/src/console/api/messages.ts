@@ -383,6 +383,16 @@ export interface Presence {
   messages: {new: number};
 }
 
+export interface RouteChoice {
+  route_set_id: string;
+  prefix: string;
+  trunk_id: string;
+  priority: number;
+  share: number;
+  depth: number;
+  obstacle: string;
+}
+
 export interface SipServer {
   transport: string;
   host: string;
@@ -398,6 +408,7 @@ export interface AdminResponses {
   Explain: Explanation;
   ExplainInvite: {request_uri: string; next_hop: string; fields: {name: string; value: string}[]; dtmf_method: string};
   ExplainPlacement: Placement;
+  ExplainRouteSet: {choices: RouteChoice[]};
   GetCall: Call;
   GetCallStats: CallStats;
   GetObjects: {objects: CatalogObject[]; next_page_token: string; revision: Uint64};

@@ -15,6 +15,7 @@ import {capitalized, count} from "../ui/format";
 import {Facts, Page, Table, type Column} from "../ui/layout";
 import {isWithin, objectLink, type Kind} from "./kinds";
 import {flatten, loadObject, titleOf, useTrunkNames} from "./objects";
+import {Targets, TryNumber} from "./RouteSet";
 import {showSetting} from "./values";
 
 const MAX_LIST_VALUES = 100;
@@ -84,7 +85,7 @@ function WriteActions({kind, id, title}: {kind: Kind; id: string; title: string}
   const remove = async ({comment}: Record<string, string>) => {
     const {headers} = await request(
       kind.deleteMethod,
-      {[kind.idField]: id},
+      {[kind.deleteField ?? kind.idField]: id},
       {headers: {"Tandem-Comment": encodeURIComponent(comment)}},
     );
     location.hash = link(kind.section);
@@ -138,6 +139,7 @@ export function ObjectPage({kind, id}: {kind: Kind; id: string}) {
       actions={actions}
     >
       {object?.account && <Phones id={id} />}
+      {object?.route_set && <Targets routes={object.route_set.routes} />}
       {object && isTrunk && <TrunkFigures id={id} />}
       <div class="columns narrow-first">
         <div class="vstack gap-3">
@@ -153,6 +155,7 @@ export function ObjectPage({kind, id}: {kind: Kind; id: string}) {
             </Loaded>
           </Card>
           {object?.outbound_trunk && <Health id={id} />}
+          {object?.route_set && <TryNumber id={id} />}
           {object?.account && <PhoneSettings user={object.account.user} />}
         </div>
         <Timeline title="History" scope={{kind: kind.name, id}} />

@@ -4,6 +4,7 @@ import {Button, Checkbox, Field} from "../../shared/components";
 import type {Settings} from "../api/messages";
 import {ROOM_MODES, roomOf, type Setting} from "./kinds";
 import {STORED, type TrunkNames} from "./objects";
+import {TargetFields} from "./RouteSet";
 
 /** More trunks than these are found by a search. */
 const MAX_TRUNK_CHOICES = 12;
@@ -142,6 +143,11 @@ export function SettingField({
       return <RoomFields {...binding} />;
     case "trunks":
       return <TrunkChoice trunks={trunks} {...binding} />;
+    case "routes":
+      return <TargetFields {...binding} />;
+    case "duration":
+      // The empty text is no duration, so an emptied field must be absent.
+      return <Field {...field} value={value ?? ""} onValue={(text) => onValue(text || undefined)} />;
     case "secret":
       return <SecretField label={label} {...binding} />;
     case "password":

@@ -3,6 +3,7 @@ import {useState} from "preact/hooks";
 import type {CatalogObject, Settings} from "../api/messages";
 import {readSetting, withSetting, type Kind, type Setting} from "./kinds";
 import {STORED} from "./objects";
+import {joinRoutes} from "./targets";
 
 export interface Draft {
   /** The object as JSON, which may be incomplete while the user types. */
@@ -15,7 +16,7 @@ export interface Draft {
 const SECRET_FIELD =
   /("(?:pin|url|\w*(?:password|secret|credentials|(?:access|account|signing)_?key|session_?token))"\s*:\s*")(?:[^"\\\n]|\\.)+/gi;
 
-const LIST_TYPES: Setting["type"][] = ["list", "trunks", "agents"];
+const LIST_TYPES: Setting["type"][] = ["list", "trunks", "agents", "routes"];
 
 /** Drafts with their secrets. Browsers may write session storage to disk, so the copies there have none. */
 const drafts = new Map<string, Draft>();
@@ -69,6 +70,9 @@ export function finish(kind: Kind, id: string, object: CatalogObject): CatalogOb
   for (const setting of kind.settings.filter(({type}) => type === "agents")) {
     const agents = readSetting(settings, setting)?.filter((agent?: Settings) => agent?.agent_name !== null);
     if (agents) settings = withSetting(settings, setting, agents);
+  }
+  for (const setting of kind.settings.filter(({type}) => type === "routes")) {
+    settings = withSetting(settings, setting, joinRoutes(readSetting(settings, setting)));
   }
   return {...object, [kind.name]: settings};
 }

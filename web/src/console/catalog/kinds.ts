@@ -11,7 +11,7 @@ export interface Setting {
   group?: string;
   label: string;
   /** Text by default. A password is a secret that is required, and that the form can generate. */
-  type?: "list" | "count" | "secret" | "password" | "flag" | "room" | "trunks" | "agents" | "recording";
+  type?: "list" | "count" | "secret" | "password" | "flag" | "room" | "trunks" | "agents" | "recording" | "routes" | "duration";
   options?: Record<string, string>;
   /** The meaning of an empty value. */
   unset?: string;
@@ -28,6 +28,8 @@ export interface Kind {
   section: string;
   idField: string;
   deleteMethod: string;
+  /** The field of that method's request, unless it is `idField`. */
+  deleteField?: string;
   /** The field of ListCallsRequest that selects the object's calls. */
   callFilter?: string;
   initial?: Settings;
@@ -321,10 +323,26 @@ export const OUTBOUND_TRUNK: Kind = {
   ],
 };
 
+export const ROUTE_SET: Kind = {
+  name: "route_set",
+  label: "route set",
+  section: "routes",
+  idField: "id",
+  deleteMethod: "tandem.admin.v1.Admin/DeleteRouteSet",
+  deleteField: "route_set_id",
+  initial: {routes: [{targets: [{}]}]},
+  settings: [
+    NAME,
+    {name: "attempt_timeout", label: "Attempt timeout", type: "duration", unset: "2s", hint: "The silence after which the next trunk is tried, from 0.5s to 32s."},
+    {group: "Targets", name: "routes", label: "Prefixes", type: "routes", listed: true},
+  ],
+};
+
 export const KINDS: Kind[] = [
   ACCOUNT,
   INBOUND_TRUNK,
   OUTBOUND_TRUNK,
+  ROUTE_SET,
   {
     name: "dispatch_rule",
     label: "dispatch rule",

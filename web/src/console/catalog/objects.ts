@@ -4,7 +4,7 @@ import {ApiError} from "../../shared/twirp";
 import {admin} from "../api/client";
 import type {CatalogObject, Settings} from "../api/messages";
 import {useQuery} from "../api/query";
-import {INBOUND_TRUNK, OUTBOUND_TRUNK, type Kind} from "./kinds";
+import {INBOUND_TRUNK, OUTBOUND_TRUNK, ROUTE_SET, type Kind} from "./kinds";
 
 /** The largest page that a node returns. */
 const PAGE_SIZE = 1000;
@@ -65,11 +65,15 @@ async function loadTrunks(kind: Kind) {
   return trunks.map((trunk) => ({id: idOf(kind, trunk), kind: kind.name, name: titleOf(kind, trunk)}));
 }
 
-/** The trunks of both directions by id. Empty while they load. */
-export function useTrunks() {
-  const {data} = useQuery("revision", () => Promise.all([INBOUND_TRUNK, OUTBOUND_TRUNK].map(loadTrunks)));
+function useById(kinds: Kind[]) {
+  const {data} = useQuery("revision", () => Promise.all(kinds.map(loadTrunks)));
   return useMemo(() => new Map(data?.flat().map((trunk) => [trunk.id, trunk])), [data]);
 }
+
+/** The trunks of both directions by id. Empty while they load. */
+export const useTrunks = () => useById([INBOUND_TRUNK, OUTBOUND_TRUNK]);
+/** The outbound trunks and route sets by id. Empty while they load. */
+export const useOutboundTargets = () => useById([OUTBOUND_TRUNK, ROUTE_SET]);
 
 export type Trunks = ReturnType<typeof useTrunks>;
 

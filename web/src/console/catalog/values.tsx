@@ -25,6 +25,11 @@ export function showSetting(kind: Kind, object: CatalogObject, setting: Setting,
         value.map((agent: Settings) => agent.agent_name || "Unnamed"),
         shown,
       );
+    case "routes":
+      return abridged(
+        value.map((route: Settings) => route.prefix || "Default"),
+        shown,
+      );
     case "secret":
     case "password":
       return "Stored";

@@ -14,7 +14,8 @@ const KIND_OPTIONS = {
   trunk: "Trunks",
   dispatch_rule: "Rules",
   account: "Accounts",
-  country_route: "Routes",
+  route_set: "Route sets",
+  country_route: "Country routes",
   webhook: "Webhooks",
 };
 

@@ -91,7 +91,12 @@ export const MENU: Record<string, Section[]> = {
       "Phones register with an account, call, and are called.",
       AccountsPage,
     ),
-    catalogSection("routes", "Routes", Globe, "A country route selects the regions that outbound calls leave from."),
+    catalogSection(
+      "routes",
+      "Routes",
+      Globe,
+      "A route set selects the trunks of outbound calls, and a country route their regions.",
+    ),
     {path: "dry-run", title: "Dry run", icon: FlaskConical, page: () => <DryRunPage />},
     {
       path: "history",
