@@ -111,6 +111,7 @@ fn details(details: &CallDetails) -> wire::Call {
         api_key: text(&details.api_key),
         agent_name: text(&details.agent),
         first_word_seconds: details.first_word.map(|time| time.as_secs_f64()),
+        beep_seconds: details.beep.map(|time| time.as_secs_f64()),
         attempts: details.attempts.iter().map(attempt).collect(),
         route_set_id: details
             .route_set

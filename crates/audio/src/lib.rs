@@ -3,6 +3,7 @@
 //! Samples are 16-bit mono. A room mixes at the rate of its phones, or at 48 kHz if they differ. RTP itself is in
 //! `tandem-rtp-proto`. Read [`Decoder`] and [`Mix`] first.
 
+mod beep;
 mod codec;
 mod comfort;
 mod conceal;
@@ -20,6 +21,7 @@ mod signal;
 mod sound;
 pub mod tone;
 
+pub use beep::BeepDetector;
 pub use codec::{Decoder, Encoder};
 pub use comfort::ComfortNoise;
 pub use convert::{RateConverter, Resampler};

@@ -21,6 +21,8 @@ pub struct CallDetails {
     pub agent: Option<Box<str>>,
     /// The time from the answer until the peer was sent an agent's first speech.
     pub first_word: Option<Duration>,
+    /// The time from the answer until the beep of an answering machine had ended.
+    pub beep: Option<Duration>,
     /// The regions that may keep the record.
     pub residency: Residency,
     /// The servers that an outbound call has tried, oldest first.

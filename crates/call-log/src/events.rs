@@ -21,6 +21,8 @@ pub enum CallEvent {
     Dtmf(char),
     /// The call was put on hold, or taken back. Its record has the new state.
     Hold,
+    /// The beep of an answering machine has ended. The record has its time.
+    Beep,
     /// The call has ended.
     Ended,
     /// This process continues the call of a failed one.

@@ -557,6 +557,9 @@ fn media() -> MediaConfig {
         media_timeout: Some(Duration::from_millis(1_500)),
         inband_dtmf: None,
         drop_audio_during_dtmf: false,
+        dtls_srtp: Some(true),
+        beep_detection: Some(false),
+        prefer_wideband: Some(true),
     }
 }
 

@@ -17,9 +17,38 @@ pub struct MediaConfig {
     /// Sends no audio from the first to the last packet of a telephone event. Without it, audio resumes beside the
     /// packets that repeat the end of the event.
     pub drop_audio_during_dtmf: bool,
+    /// Offers ICE and DTLS-SRTP (RFC 8842) in place of RTP or SDES. `None` inherits; see [`Self::accepts_dtls`].
+    pub dtls_srtp: Option<bool>,
+    /// Reports the beep of an answering machine. `None` inherits; by default on for outbound calls over a trunk.
+    pub beep_detection: Option<bool>,
+    /// Answers with G.722 even if the caller lists G.711 first. `None` inherits; by default on for the calls of accounts
+    /// that do not leave over a trunk.
+    pub prefer_wideband: Option<bool>,
 }
 
 impl MediaConfig {
+    /// The codecs that Tandem has, by `rtpmap` name and RTP clock in Hz.
+    pub const SUPPORTED_CODECS: [(&str, u32); 4] = [
+        ("opus", 48_000),
+        ("G722", 8_000),
+        ("PCMU", 8_000),
+        ("PCMA", 8_000),
+    ];
+
+    /// Whether these settings leave a call any codec.
+    #[must_use]
+    pub fn has_codec(&self) -> bool {
+        let mut supported = Self::SUPPORTED_CODECS.into_iter();
+        supported.any(|(name, clock)| self.allows_codec(name, clock, true))
+    }
+
+    /// Whether a peer may offer ICE and DTLS-SRTP: as `dtls_srtp` says, or else wherever encryption is not disabled.
+    #[must_use]
+    pub fn accepts_dtls(&self) -> bool {
+        let may_encrypt = self.encryption.unwrap_or_default() != MediaEncryption::Disable;
+        self.dtls_srtp.unwrap_or(may_encrypt)
+    }
+
     /// Whether calls may use the codec with this `rtpmap` name and RTP clock in Hz. A usual codec need not be listed, unless
     /// `only_listed_codecs` is set.
     #[must_use]
@@ -50,6 +79,9 @@ impl MediaConfig {
         self.media_timeout = over.media_timeout.or(self.media_timeout);
         self.inband_dtmf = over.inband_dtmf.or(self.inband_dtmf);
         self.drop_audio_during_dtmf |= over.drop_audio_during_dtmf;
+        self.dtls_srtp = over.dtls_srtp.or(self.dtls_srtp);
+        self.beep_detection = over.beep_detection.or(self.beep_detection);
+        self.prefer_wideband = over.prefer_wideband.or(self.prefer_wideband);
         if !over.codecs.is_empty() {
             self.codecs = over.codecs;
             self.only_listed_codecs = over.only_listed_codecs;

@@ -42,4 +42,4 @@ pub use object::{Object, ObjectId, TRUNK_ATTRIBUTES};
 pub use plan::{Plan, Problem, plan};
 pub use refusal::Refusal;
 pub use rollback::Rollback;
-pub use validate::{check_call, check_inline_trunk};
+pub use validate::{check_call, check_has_codec, check_inline_trunk};

@@ -172,7 +172,7 @@ mod tests {
     #[test]
     fn refused_packet_does_not_stop_the_batch() {
         let no_port = SocketAddr::from(([127, 0, 0, 1], 0));
-        let socket = Arc::new(RtpSocket::bind(no_port).expect("a socket"));
+        let socket = Arc::new(RtpSocket::bind(no_port, 0).expect("a socket"));
         let peer = UdpSocket::bind(no_port).expect("a socket");
         peer.set_read_timeout(Some(Duration::from_secs(60)))
             .expect("a socket");

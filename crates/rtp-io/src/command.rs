@@ -1,4 +1,5 @@
 use std::sync::{Arc, Weak};
+use std::time::Duration;
 
 use tandem_audio::Signal;
 use tandem_rtp_proto::sdp::{AudioStream, WebRtcParameters};
@@ -40,6 +41,7 @@ pub(crate) enum Command {
     Signal(LegId, Toward, Option<Signal>),
     SuppressNoise(LegId),
     AwaitSpeech(LegId),
+    AwaitBeep(LegId, Duration),
     /// Stop or resume the peer's audio.
     Mute(LegId, bool),
     /// Stop or resume the mix for the peer.
@@ -86,6 +88,7 @@ impl Command {
             | Self::Signal(leg, ..)
             | Self::SuppressNoise(leg)
             | Self::AwaitSpeech(leg)
+            | Self::AwaitBeep(leg, _)
             | Self::SetTrack(leg, _)
             | Self::Mute(leg, _)
             | Self::Deafen(leg, _)

@@ -13,6 +13,8 @@ pub struct MediaConfig {
     /// A port for the calls that [`Media::reserve_for`](crate::Media::reserve_for) can tell apart. RTCP uses the next
     /// one. Default: none.
     pub shared_port: Option<u16>,
+    /// The DSCP of the packets for peers, 0 to 63. Default: 46, Expedited Forwarding (RFC 4594 §4.1).
+    pub dscp: u8,
     /// The number of media threads. Default: 1; a node sets one for each core. All legs of a mix are on the same thread.
     pub shards: usize,
     /// How long a port is not used again after a call. Default: 2 s. If no other port is free, 200 ms are enough for a
@@ -33,6 +35,7 @@ impl Default for MediaConfig {
         Self {
             ports: PortRange(10_000..=20_000),
             shared_port: None,
+            dscp: 46,
             shards: 1,
             quarantine: Duration::from_secs(2),
             initial_timeout: Duration::from_secs(30),

@@ -287,6 +287,9 @@ impl Engine {
                 self.with(leg, |leg| leg.transcoder_mut().suppress_noise())
             }
             Command::AwaitSpeech(leg) => self.with(leg, Leg::await_speech),
+            Command::AwaitBeep(leg, duration) => {
+                self.with(leg, |leg| leg.await_beep(duration, now))
+            }
             Command::Mute(leg, is_muted) => self.with(leg, |leg| leg.set_muted(is_muted)),
             Command::Deafen(leg, is_deaf) => self.with(leg, |leg| leg.set_deaf(is_deaf)),
             Command::SetUnheard(leg, others) => self.with(leg, |leg| leg.set_unheard(others)),
@@ -573,6 +576,9 @@ impl Engine {
         if leg.take_speech_sent() {
             self.events
                 .media_event(leg.cookie(), MediaEvent::SpeechSent);
+        }
+        if leg.poll_beep(now) {
+            self.events.media_event(leg.cookie(), MediaEvent::Beep);
         }
         if let Some(digit) = leg.take_detected_key() {
             self.events

@@ -23,6 +23,8 @@ pub enum MediaEvent {
     /// A DTMF tone was detected in the peer's audio; see [`LegConfig::detects_dtmf`](crate::LegConfig::detects_dtmf).
     /// The same key may also arrive as [`Self::Digit`].
     DtmfDetected(char),
+    /// The beep of an answering machine has ended, after [`Media::await_beep`](crate::Media::await_beep).
+    Beep,
     /// A prompt has ended.
     PromptDone(Prompt),
     /// All keys of [`Media::dial`](crate::Media::dial) have been sent.
@@ -37,7 +39,8 @@ pub enum MediaEvent {
     Returned,
     /// The other node of a relayed leg no longer sends anything. Reported once.
     RelayLost,
-    /// ICE and DTLS took more than 30 s, or the peer's certificate does not match its fingerprint. Reported once.
+    /// ICE and DTLS took more than 30 s, the peer's certificate does not match its fingerprint, or the peer has answered
+    /// none of our checks for 30 s.
     WebRtcFailed,
     /// The statistics so far, about every 5 s.
     Report(LegReport),

@@ -118,6 +118,7 @@ impl KeptCommands {
             | Kind::Fork
             | Kind::Noise
             | Kind::Speech
+            | Kind::Beep
             | Kind::Track
             | Kind::Record
             | Kind::Mute
@@ -162,6 +163,7 @@ enum Kind {
     SignalToRoom,
     Noise,
     Speech,
+    Beep,
     Track,
     Record,
     Mute,
@@ -190,6 +192,7 @@ impl Kind {
             Command::Signal(_, Toward::Room, _) => Self::SignalToRoom,
             Command::SuppressNoise(_) => Self::Noise,
             Command::AwaitSpeech(_) => Self::Speech,
+            Command::AwaitBeep(..) => Self::Beep,
             Command::SetTrack(..) => Self::Track,
             Command::Record(..) => Self::Record,
             Command::Mute(..) => Self::Mute,
@@ -246,6 +249,7 @@ mod tests {
             | Command::Signal(..)
             | Command::SuppressNoise(_)
             | Command::AwaitSpeech(_)
+            | Command::AwaitBeep(..)
             | Command::SetTrack(..)
             | Command::Record(..)
             | Command::Mute(..)

@@ -21,12 +21,13 @@ use self::direct::{DirectSpeaker, Lead};
 use self::mixing::Unheard;
 use crate::batch::SendBatch;
 use crate::config::{LegConfig, MediaConfig};
+use crate::detectors::Detectors;
 use crate::dropped::DropReason;
 use crate::event::LegReport;
 use crate::fork::Forks;
 use crate::id::{LegId, MixId};
 use crate::ports::Reservation;
-use crate::reception::{InbandDtmf, Reception};
+use crate::reception::Reception;
 use crate::relay::{RelayEnd, RelayedLeg};
 use crate::relay_link::RelayLink;
 use crate::security::Security;
@@ -111,8 +112,7 @@ pub(crate) struct Leg {
     is_sounding: bool,
     /// See [`LegConfig::drops_audio_during_dtmf`].
     drops_audio_during_dtmf: bool,
-    /// Detects DTMF tones in the peer's audio.
-    inband_dtmf: Option<Box<InbandDtmf>>,
+    detectors: Detectors,
     /// The leg may send and receive audio.
     is_open: bool,
     /// Nobody hears the peer.
@@ -190,9 +190,11 @@ impl Leg {
             dialling: None,
             is_sounding: false,
             drops_audio_during_dtmf: config.drops_audio_during_dtmf,
-            inband_dtmf: config
-                .detects_dtmf
-                .then(|| Box::new(InbandDtmf::new(stream.codec))),
+            detectors: if config.detects_dtmf {
+                Detectors::with_dtmf(stream.codec)
+            } else {
+                Detectors::default()
+            },
             is_open: false,
             is_muted: false,
             is_deaf: false,
@@ -243,7 +245,7 @@ impl Leg {
             dialling: None,
             is_sounding: false,
             drops_audio_during_dtmf: false,
-            inband_dtmf: None,
+            detectors: Detectors::default(),
             is_open: true,
             is_muted: false,
             is_deaf: false,
@@ -352,11 +354,21 @@ impl Leg {
     /// Takes the DTMF key detected in the peer's audio, if there is a new one.
     pub(crate) fn take_detected_key(&mut self) -> Option<char> {
         let found = self
-            .inband_dtmf
-            .as_mut()
+            .detectors
+            .dtmf()
             .and_then(|inband_dtmf| inband_dtmf.found.take());
         self.stats.digits += u64::from(found.is_some());
         found
+    }
+
+    /// Listens for the beep of an answering machine, for this long.
+    pub(crate) fn await_beep(&mut self, duration: Duration, now: Instant) {
+        self.detectors.await_beep(self.stream.codec, duration, now);
+    }
+
+    /// Whether the awaited beep has ended in the current 20 ms.
+    pub(crate) fn poll_beep(&mut self, now: Instant) -> bool {
+        self.detectors.poll_beep(now)
     }
 
     pub(crate) fn start(&mut self, now: Instant) {
@@ -402,10 +414,7 @@ impl Leg {
             self.transcoder.change(stream.codec, stream.opus);
         }
         if stream.codec != self.stream.codec {
-            self.inband_dtmf = self
-                .inband_dtmf
-                .take()
-                .map(|_| Box::new(InbandDtmf::new(stream.codec)));
+            self.detectors.change(stream.codec);
             if let Some(reception) = &mut self.reception {
                 reception.change(stream.codec);
             }

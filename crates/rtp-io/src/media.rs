@@ -8,6 +8,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 use std::thread::JoinHandle;
+use std::time::Duration;
 
 use tandem_audio::{Prompt, Signal, Sound};
 use tandem_rtp_proto::sdp::{AudioStream, WebRtcParameters};
@@ -62,7 +63,7 @@ pub fn start(config: MediaConfig, events: Arc<dyn MediaEvents>) -> io::Result<(M
     let (senders, inboxes): (Vec<_>, Vec<_>) = (0..shards)
         .map(|_| bounded(COMMAND_BOUND))
         .collect::<io::Result<_>>()?;
-    let ports = Ports::new(&config.ports, config.quarantine);
+    let ports = Ports::new(&config.ports, config.quarantine).with_dscp(config.dscp);
     if let Some(port) = config.shared_port {
         ports.exclude(port);
     }
@@ -102,7 +103,7 @@ pub fn start(config: MediaConfig, events: Arc<dyn MediaEvents>) -> io::Result<(M
         ports,
         shared_ports: config
             .shared_port
-            .map(|port| SharedPorts::new(port, config.quarantine, senders[0].clone())),
+            .map(|port| SharedPorts::new(port, &config, senders[0].clone())),
         next_leg: AtomicU64::new(1),
         counters,
     };
@@ -194,6 +195,12 @@ impl Media {
     /// Prompts, music and keys do not count. The request expires after 6,000 frames or packets, which is about two minutes.
     pub fn await_speech(&self, leg: LegId) {
         self.send(leg, Command::AwaitSpeech(leg));
+    }
+
+    /// Asks for one [`MediaEvent::Beep`](crate::MediaEvent::Beep) if the peer sends a beep within `duration`. No audio is
+    /// held back for that.
+    pub fn await_beep(&self, leg: LegId, duration: Duration) {
+        self.send_lazily(leg, Command::AwaitBeep(leg, duration));
     }
 
     /// Starts early media before the answer. No timeout runs yet.

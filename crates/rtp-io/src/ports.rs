@@ -32,6 +32,7 @@ pub struct NoPort;
 #[derive(Clone)]
 pub(crate) struct Ports {
     shared: Arc<Mutex<Pool>>,
+    dscp: u8,
 }
 
 /// A bound port for a future leg. Dropping it releases the port.
@@ -65,7 +66,13 @@ impl Ports {
         let pool = Pool::new(even, quarantine, limit / 3);
         Self {
             shared: Arc::new(Mutex::new(pool)),
+            dscp: 0,
         }
+    }
+
+    /// Marks the packets of all ports with this DSCP.
+    pub(crate) fn with_dscp(self, dscp: u8) -> Self {
+        Self { dscp, ..self }
     }
 
     /// Removes a port and the next one from the range, before any is reserved.
@@ -91,7 +98,7 @@ impl Ports {
         if !self.locked().take_unused(port) {
             return Err(NoPort);
         }
-        match RtpSocket::bind(SocketAddr::new(bind, port)) {
+        match RtpSocket::bind(SocketAddr::new(bind, port), self.dscp) {
             Ok(socket) => Ok(self.lease(Arc::new(socket), announced.ip())),
             Err(error) => {
                 tracing::debug!(port, %error, "the former RTP port of a call cannot be bound");
@@ -117,7 +124,7 @@ impl Ports {
                 FreePort::Open(socket) => socket.address.port(),
                 FreePort::Closed(port) => port,
             };
-            match RtpSocket::bind(SocketAddr::new(bind, port)) {
+            match RtpSocket::bind(SocketAddr::new(bind, port), self.dscp) {
                 Ok(socket) => return Ok(self.lease(Arc::new(socket), announced)),
                 Err(error) if error.kind() == io::ErrorKind::AddrInUse => {
                     tracing::debug!(port, "another process uses an RTP port");

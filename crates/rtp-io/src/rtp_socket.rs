@@ -9,6 +9,8 @@ use nix::sys::socket::{
     AddressFamily, SockFlag, SockType, SockaddrStorage, bind, setsockopt, socket, sockopt,
 };
 
+use crate::dscp;
+
 /// The longest packet that is read. 60 ms of G.711 take 492 octets.
 pub(crate) const MAX_PACKET_LEN: usize = 1500;
 
@@ -16,6 +18,7 @@ pub(crate) const MAX_PACKET_LEN: usize = 1500;
 pub(crate) struct RtpSocket {
     pub(crate) udp: UdpSocket,
     pub(crate) address: SocketAddr,
+    dscp: u8,
     /// Whether any packet has arrived since the port was last reserved.
     pub(crate) has_received: AtomicBool,
     last_use: Mutex<LastUse>,
@@ -31,10 +34,11 @@ pub(crate) struct LastUse {
 }
 
 impl RtpSocket {
-    pub(crate) fn bind(address: SocketAddr) -> io::Result<Self> {
+    pub(crate) fn bind(address: SocketAddr, dscp: u8) -> io::Result<Self> {
         Ok(Self {
-            udp: bind_nonblocking(address)?,
+            udp: bind_nonblocking(address, dscp)?,
             address,
+            dscp,
             has_received: AtomicBool::new(false),
             last_use: Mutex::default(),
         })
@@ -49,10 +53,8 @@ impl RtpSocket {
 
     /// Binds the port above.
     pub(crate) fn bind_rtcp(&self) -> io::Result<UdpSocket> {
-        bind_nonblocking(SocketAddr::new(
-            self.address.ip(),
-            self.address.port().saturating_add(1),
-        ))
+        let port = self.address.port().saturating_add(1);
+        bind_nonblocking(SocketAddr::new(self.address.ip(), port), self.dscp)
     }
 
     pub(crate) fn last_use(&self) -> MutexGuard<'_, LastUse> {
@@ -67,7 +69,7 @@ impl RtpSocket {
     }
 }
 
-fn bind_nonblocking(address: SocketAddr) -> io::Result<UdpSocket> {
+fn bind_nonblocking(address: SocketAddr, dscp: u8) -> io::Result<UdpSocket> {
     let family = if address.is_ipv4() {
         AddressFamily::Inet
     } else {
@@ -79,6 +81,7 @@ fn bind_nonblocking(address: SocketAddr) -> io::Result<UdpSocket> {
         // A shared port must remain free for IPv4.
         setsockopt(&socket, sockopt::Ipv6V6Only, &true)?;
     }
+    dscp::mark(&socket, address, dscp);
     bind(socket.as_raw_fd(), &SockaddrStorage::from(address))?;
     Ok(socket.into())
 }

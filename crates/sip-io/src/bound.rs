@@ -10,7 +10,7 @@ use nix::sys::socket::{
 use rustls::ServerConfig;
 use tandem_sip_proto::Transport;
 
-use crate::{Config, Listener, Tls, datagram, icmp};
+use crate::{Config, Listener, Tls, datagram, dscp, icmp};
 
 /// The most connections that wait to be accepted.
 const BACKLOG: i32 = 1024;
@@ -30,7 +30,8 @@ pub(crate) fn bind(listener: &Listener, config: &Config) -> io::Result<(Bound, S
         Transport::Udp => SockType::Datagram,
         Transport::Tcp | Transport::Tls | Transport::Ws | Transport::Wss => SockType::Stream,
     };
-    let socket = open(listener.address, kind)?;
+    // Accepted connections inherit the mark of their listener.
+    let socket = open(listener.address, kind, config.dscp)?;
     if listener.address.is_ipv6() {
         setsockopt(&socket, sockopt::Ipv6V6Only, &true)?;
     }
@@ -78,14 +79,16 @@ pub(crate) fn bind(listener: &Listener, config: &Config) -> io::Result<(Bound, S
     }
 }
 
-/// Opens a non-blocking socket of the address's family.
-pub(crate) fn open(address: SocketAddr, kind: SockType) -> io::Result<OwnedFd> {
+/// Opens a non-blocking socket of the address's family, whose packets have this DSCP.
+pub(crate) fn open(address: SocketAddr, kind: SockType, dscp: u8) -> io::Result<OwnedFd> {
     let family = match address {
         SocketAddr::V4(_) => AddressFamily::Inet,
         SocketAddr::V6(_) => AddressFamily::Inet6,
     };
     let flags = SockFlag::SOCK_NONBLOCK | SockFlag::SOCK_CLOEXEC;
-    Ok(socket(family, kind, flags, None)?)
+    let socket = socket(family, kind, flags, None)?;
+    dscp::mark(&socket, address, dscp);
+    Ok(socket)
 }
 
 pub(crate) fn bind_to(socket: &OwnedFd, address: SocketAddr) -> io::Result<()> {

@@ -35,6 +35,8 @@ pub struct Config {
     pub capture: Option<Capture>,
     /// The size of the kernel's receive buffer in octets; 16 MiB by default, so that a burst of calls survives a stall.
     pub receive_buffer: usize,
+    /// The DSCP of all packets, 0 to 63; 24 (CS3) by default.
+    pub dscp: u8,
     /// An INVITE that has waited longer for its thread gets 503; [`MAX_QUEUE_DELAY`] by default.
     pub max_queue_delay: Duration,
     /// The most messages a second from an unknown source; [`REQUESTS_PER_STRANGER`] by default.
@@ -69,6 +71,7 @@ impl Config {
             endpoint: EndpointConfig::default(),
             capture: None,
             receive_buffer: 16 << 20,
+            dscp: 24,
             max_queue_delay: MAX_QUEUE_DELAY,
             requests_per_stranger: REQUESTS_PER_STRANGER,
             max_connections: 4096,

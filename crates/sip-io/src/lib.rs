@@ -13,6 +13,7 @@ mod config;
 mod connection_shares;
 mod datagram;
 mod datagram_reader;
+mod dscp;
 mod icmp;
 mod inbox;
 mod local;

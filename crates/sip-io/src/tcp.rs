@@ -36,6 +36,8 @@ pub(crate) struct Connections {
     /// Connections that we opened. The name is part of the key because a certificate is only valid for its own names.
     by_peer: HashMap<(SocketAddr, Transport, PeerName), u64, RandomState>,
     next_id: u64,
+    /// The DSCP of the connections that we open.
+    dscp: u8,
     limits: Limits,
 }
 
@@ -86,6 +88,7 @@ impl Connections {
             by_peer: HashMap::default(),
             next_id: first_id,
             limits: config.endpoint.limits,
+            dscp: config.dscp,
         }
     }
 
@@ -118,7 +121,7 @@ impl Connections {
         now: Instant,
     ) -> io::Result<u64> {
         let peer = flow.peer;
-        let socket = open(peer, SockType::Stream)?;
+        let socket = open(peer, SockType::Stream, self.dscp)?;
         bind_to(&socket, SocketAddr::new(listener.ip(), 0))?;
         match connect(socket.as_raw_fd(), &SockaddrStorage::from(peer)) {
             Ok(()) | Err(Errno::EINPROGRESS) => {}

@@ -18,7 +18,7 @@ use tandem_model::{
     IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunkSpec, PhoneNumber, ReasonCode,
     Region, Revision, StreamSpec, TrunkId, VoicePolicy, WaitPolicy, international_prefix,
 };
-use tandem_provisioning::{check_call, check_inline_trunk, texts};
+use tandem_provisioning::{check_call, check_has_codec, check_inline_trunk, texts};
 use tandem_wire::livekit as wire;
 
 use super::CallService;
@@ -202,6 +202,7 @@ impl CallService {
                 trunk,
             },
             participant: OutboundParticipant {
+                caller_codec: None,
                 room,
                 identity: identity.into(),
                 name: request.participant_name.into(),
@@ -296,7 +297,10 @@ fn merge(
     let own = MediaConfig::with_legacy(own.as_ref(), encryption(request.media_encryption));
     // The deprecated field has been merged into `media`. `Disable` is its unset value.
     spec.media_encryption = MediaEncryption::Disable;
-    spec.media = Some(stored.overlaid(own));
+    let merged = stored.overlaid(own);
+    // The trunk may have an empty list, or may have been stored by a release that did not check it.
+    check_has_codec("media", &merged)?;
+    spec.media = Some(merged);
     Ok(())
 }
 

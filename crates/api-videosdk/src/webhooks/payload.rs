@@ -50,7 +50,11 @@ pub fn call_event(event: CallEvent, record: &CallRecord, plane: &ControlPlane) -
 fn name_and_status(event: CallEvent, status: Status) -> Option<(WebhookEvent, Status)> {
     use WebhookEvent as Event;
     Some(match event {
-        CallEvent::Dtmf(_) | CallEvent::Hold | CallEvent::Resumed | CallEvent::HandedOver => {
+        CallEvent::Dtmf(_)
+        | CallEvent::Beep
+        | CallEvent::Hold
+        | CallEvent::Resumed
+        | CallEvent::HandedOver => {
             return None;
         }
         CallEvent::Began if status == Status::Incoming => (Event::CallStarted, status),

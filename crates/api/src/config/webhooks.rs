@@ -34,6 +34,7 @@ impl LiveKitWebhooks {
         "call_ringing",
         "call_answered",
         "call_dtmf",
+        "call_beep",
         "call_held",
         "call_unheld",
         "call_transferred",

@@ -224,6 +224,7 @@ pub(super) fn call_event(event: CallEvent, call: &CallRecord) -> Option<Event> {
         CallEvent::Rings if !is_inbound => "call_ringing",
         CallEvent::Answered => "call_answered",
         CallEvent::Dtmf(_) => "call_dtmf",
+        CallEvent::Beep => "call_beep",
         CallEvent::Hold if call.hold.is_some() => "call_held",
         CallEvent::Hold => "call_unheld",
         CallEvent::Transfer(TransferStep::Completed) => "call_transferred",

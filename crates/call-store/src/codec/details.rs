@@ -36,6 +36,9 @@ pub fn encode(details: &CallDetails) -> wire::StoredDetails {
         first_word_nanos: details
             .first_word
             .and_then(|time| time.as_nanos().try_into().ok()),
+        beep_nanos: details
+            .beep
+            .and_then(|time| time.as_nanos().try_into().ok()),
         residency: details.residency.names(),
         attempts: attempts.map(attempt).collect(),
         route_set_id: text(details.route_set.as_ref().map(TrunkId::as_str)),
@@ -82,6 +85,7 @@ pub fn decode(stored: &wire::StoredDetails) -> Option<CallDetails> {
         api_key: optional(&stored.api_key),
         agent: optional(&stored.agent),
         first_word: stored.first_word_nanos.map(Duration::from_nanos),
+        beep: stored.beep_nanos.map(Duration::from_nanos),
         residency: Residency::from_names(&stored.residency).ok()?,
         attempts: attempts.collect(),
         route_set: TrunkId::try_new(&stored.route_set_id).ok(),

@@ -81,6 +81,7 @@ fn full_record() -> CallRecord {
             api_key: Some("billing".into()),
             agent: Some("clerk".into()),
             first_word: Some(Duration::from_millis(300)),
+            beep: Some(Duration::from_secs(9)),
             residency: Residency::within(["eu", "us"].map(|name| Region::try_new(name).unwrap())),
             route_set: tandem_model::TrunkId::try_new("SRS_all").ok(),
             attempts: vec![DialAttempt {

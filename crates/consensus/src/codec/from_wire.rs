@@ -416,6 +416,9 @@ fn media(media: wire::MediaConfig) -> Parsed<MediaConfig> {
         media_timeout: media.media_timeout.map(span).transpose()?,
         inband_dtmf: media.inband_dtmf,
         drop_audio_during_dtmf: media.drop_audio_during_dtmf,
+        dtls_srtp: media.dtls_srtp,
+        beep_detection: media.beep_detection,
+        prefer_wideband: media.prefer_wideband,
     })
 }
 

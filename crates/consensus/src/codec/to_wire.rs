@@ -379,6 +379,9 @@ fn media(media: &MediaConfig) -> wire::MediaConfig {
         media_timeout: media.media_timeout.map(span),
         inband_dtmf: media.inband_dtmf,
         drop_audio_during_dtmf: media.drop_audio_during_dtmf,
+        dtls_srtp: media.dtls_srtp,
+        beep_detection: media.beep_detection,
+        prefer_wideband: media.prefer_wideband,
     }
 }
 

@@ -393,6 +393,12 @@ pub struct MediaConfig {
     pub inband_dtmf: ::core::option::Option<bool>,
     #[prost(bool, tag = "6")]
     pub drop_audio_during_dtmf: bool,
+    #[prost(bool, optional, tag = "110")]
+    pub dtls_srtp: ::core::option::Option<bool>,
+    #[prost(bool, optional, tag = "111")]
+    pub beep_detection: ::core::option::Option<bool>,
+    #[prost(bool, optional, tag = "112")]
+    pub prefer_wideband: ::core::option::Option<bool>,
 }
 /// A codec, as named in the client's request.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

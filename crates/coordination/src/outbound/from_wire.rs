@@ -74,6 +74,7 @@ pub(super) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
             hide_phone_number: request.hide_phone_number,
             dialtone: request.play_dialtone.then_some(dialtone),
             krisp_enabled: request.krisp_enabled,
+            caller_codec: request.caller_codec.map(Box::from),
             may_replace: !request.replaces_nobody,
         },
         // The sending node has chosen the gateway already.

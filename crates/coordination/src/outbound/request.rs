@@ -116,6 +116,9 @@ pub struct OutboundParticipant {
     pub dialtone: Option<Dialtone>,
     /// Requests noise suppression.
     pub krisp_enabled: bool,
+    /// The `rtpmap` name of the codec of the caller that waits for this callee. It is offered first, so that the audio of
+    /// both needs no transcoding.
+    pub caller_codec: Option<Box<str>>,
     /// Whether a participant that has the identity is removed. Otherwise the call fails.
     pub may_replace: bool,
 }

@@ -51,6 +51,7 @@ pub(super) fn request(from: NodeId, request: &OutboundRequest) -> wire::PlaceReq
             .unwrap_or_default()
             .into(),
         krisp_enabled: participant.krisp_enabled,
+        caller_codec: participant.caller_codec.as_deref().map(str::to_owned),
         replaces_nobody: !participant.may_replace,
         ringing_timeout_ms: limits.ringing_timeout.map(millis),
         max_call_duration_ms: limits.max_call_duration.map(millis),

@@ -356,6 +356,7 @@ pub(crate) fn call(id: &str, country: &str) -> OutboundRequest {
             hide_phone_number: true,
             dialtone: Some(tandem_model::Dialtone::Uk),
             krisp_enabled: true,
+            caller_codec: Some("PCMA".into()),
             may_replace: false,
         },
         region: None,

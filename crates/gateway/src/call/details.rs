@@ -128,7 +128,7 @@ fn note_peer_report(record: &mut CallRecord, report: &LegReport) {
     }
 }
 
-fn since_answer(record: &CallRecord, now: Timestamp) -> Option<Duration> {
+pub(super) fn since_answer(record: &CallRecord, now: Timestamp) -> Option<Duration> {
     let nanos = now
         .unix_nanos
         .saturating_sub(record.times.answered?.unix_nanos);

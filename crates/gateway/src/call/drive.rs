@@ -11,6 +11,7 @@ use tandem_rtp_proto::sdp::AudioStream;
 use tandem_telemetry::instruments;
 use tandem_twiml::Action;
 
+use super::beep;
 use super::failover::save;
 use super::inbound::routing;
 use super::media::info_keys::InfoStep;
@@ -337,6 +338,7 @@ impl LiveCall {
         });
         self.report_status(StatusEvent::Answered, services);
         self.details.await_first_word(&self.media, services);
+        beep::listen(self.profile(), &self.media, services);
     }
 
     /// Releases the resources of an ended call. [`Self::finish`] follows when its media leg has reported its

@@ -10,7 +10,7 @@ use tandem_sip_proto::Reply;
 use super::failover::in_place;
 use super::media::dtmf::{self, DtmfSource};
 use super::media::trace;
-use super::{CallContext, LiveCall, details};
+use super::{CallContext, LiveCall, beep, details};
 use crate::sip::request::IncomingRequest;
 
 pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContext<'_>) {
@@ -65,6 +65,7 @@ pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
                 call.feed(Input::PromptPlayed(prompt), cx);
             }
         }
+        MediaEvent::Beep => beep::report(&call.id, &mut call.participant, cx.services),
         MediaEvent::Dialled => call.feed(Input::DtmfSent, cx),
         // The task of the participant watches the same audio, and looks for the room again. Only it can give the room up:
         // on a busy node, or during a slow move of the room, this event comes before it has taken the leg off the old path.

@@ -15,6 +15,7 @@
 //! Only code that connects several parts, or two calls, takes the whole.
 
 mod authority;
+mod beep;
 mod details;
 mod dialog;
 mod drive;

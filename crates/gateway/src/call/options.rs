@@ -2,7 +2,7 @@
 
 use tandem_coordination::phones::{DialogRole, DialogState};
 use tandem_coordination::usage::CallOwner;
-use tandem_dispatch::{Attempt, BuiltInRule, HiddenParty, PinInput, merged_media};
+use tandem_dispatch::{Attempt, BuiltInRule, HiddenParty, PinInput};
 use tandem_model::{
     Attributes, CallId, DtmfMethod, HeaderRules, MediaConfig, Residency, RingPolicy, StreamSpec,
     TrunkOptions, VoicePolicy, WaitPolicy,
@@ -16,7 +16,7 @@ use crate::login::Origin;
 use crate::services::Services;
 use crate::sip::header_filter::HeaderFilter;
 use crate::sip::headers;
-use crate::sip::offer::{account_media, outbound_media};
+use crate::sip::offer::{inbound_media, outbound_media};
 use crate::slot::Slot;
 use crate::toll::policy::TollPolicy;
 
@@ -92,8 +92,9 @@ impl<'a> CallProfile<'a> {
     /// The media options.
     pub(super) fn media_options(&self) -> MediaConfig {
         match self.side {
-            Side::Inbound(inbound) => account_media(
-                merged_media(inbound.trunk.as_deref(), &inbound.rule),
+            Side::Inbound(inbound) => inbound_media(
+                inbound.trunk.as_deref(),
+                &inbound.rule,
                 self.facts.account.as_deref(),
             ),
             Side::Outbound(outbound) => outbound_media(&outbound.request().dial.trunk),

@@ -56,6 +56,7 @@ mod tests {
             api_key: Some("key".into()),
             agent: Some("desk".into()),
             first_word: Some(Duration::from_millis(300)),
+            beep: Some(Duration::from_secs(9)),
             residency: Residency::within([region("eu"), region("uk")]),
             route_set: tandem_model::TrunkId::try_new("SRS_all").ok(),
             attempts: vec![DialAttempt {

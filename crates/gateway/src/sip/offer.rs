@@ -1,6 +1,10 @@
 //! Offer and answer (RFC 3264) with the media options of a call.
 
-use tandem_model::{Account, MediaConfig, MediaEncryption, OutboundTrunkSpec, ReasonCode};
+use tandem_dispatch::{BuiltInRule, merged_media};
+use tandem_model::{
+    Account, DispatchRule, InboundTrunk, MediaConfig, MediaEncryption, OutboundTrunkSpec,
+    ReasonCode,
+};
 use tandem_rtp_io::dtls_fingerprint;
 use tandem_rtp_proto::Codec;
 use tandem_rtp_proto::sdp::{AudioStream, Encryption, NotAgreed, Policy, Rejected, Session};
@@ -14,15 +18,92 @@ pub(crate) struct RefusedOffer {
     pub(crate) warning: Option<String>,
 }
 
+impl RefusedOffer {
+    fn new(status: u16, reason: ReasonCode, warning: u16, text: &str) -> Self {
+        let text = text.replace(['"', '\\'], "'");
+        Self {
+            status,
+            reason,
+            warning: Some(format!("{warning} tandem \"{text}\"")),
+        }
+    }
+
+    fn of(error: &NotAgreed) -> Self {
+        let warning = match error {
+            NotAgreed::Rejected(rejected) => rejected.warning(),
+            NotAgreed::Missing
+            | NotAgreed::Unreadable(_)
+            | NotAgreed::Glare
+            | NotAgreed::NoOffer => 399,
+        };
+        Self::new(
+            error.status(),
+            reason_of(error),
+            warning,
+            &error.to_string(),
+        )
+    }
+}
+
 /// Creates the SDP session of a call with these media options. Peers on a WebSocket are taken for browsers, which need
 /// WebRTC and all have Opus (RFC 7874 §3).
 pub(crate) fn session(media: &MediaConfig, transport: Transport) -> Session {
-    let seed = Seed(rand::random());
-    if transport.is_websocket() {
-        Session::new(policy(media, &Codec::ALL), seed).with_webrtc(dtls_fingerprint())
-    } else {
-        Session::new(policy(media, &Codec::USUAL), seed)
+    session_for_caller(media, transport, None)
+}
+
+/// Like [`session`], for the callee of a caller that uses the codec with this name.
+pub(crate) fn session_for_caller(
+    media: &MediaConfig,
+    transport: Transport,
+    codec: Option<&str>,
+) -> Session {
+    let is_webrtc = transport.is_websocket() || media.dtls_srtp == Some(true);
+    let mut policy = policy(
+        media,
+        if is_webrtc {
+            &Codec::ALL
+        } else {
+            &Codec::USUAL
+        },
+    );
+    // Opus stays first, because it repairs losses on the callee's own network.
+    if !policy.codecs.contains(&Codec::Opus) {
+        policy.first_codec = codec.and_then(Codec::by_name);
     }
+    let session = Session::new(policy, Seed(rand::random()));
+    if transport.is_websocket() {
+        session.with_webrtc(dtls_fingerprint())
+    } else if is_webrtc {
+        session.with_full_ice(dtls_fingerprint())
+    } else {
+        session
+    }
+}
+
+/// Creates the session for an INVITE that begins a dialog, and negotiates its offer. The stream is `None` without one.
+pub(crate) fn accept_invite(
+    media: &MediaConfig,
+    transport: Transport,
+    offer: Option<&[u8]>,
+) -> Result<(Session, Option<AudioStream>), RefusedOffer> {
+    let mut session = session(media, transport);
+    let Some(offer) = offer else {
+        if !media.has_codec() {
+            return Err(RefusedOffer::of(&Rejected::NoCodec.into()));
+        }
+        return Ok((session, None));
+    };
+    let mut accepted = accept_offer(&mut session, offer);
+    // DTLS comes second, so that an offer that also has SDES keys needs no handshake, and survives a restart in place.
+    let lacks_keys = accepted
+        .as_ref()
+        .is_err_and(|refused| refused.reason == ReasonCode::NoCommonCrypto);
+    if lacks_keys && media.accepts_dtls() && session.webrtc().is_none() {
+        let policy = policy(media, &Codec::ALL);
+        session = Session::new(policy, Seed(rand::random())).with_full_ice(dtls_fingerprint());
+        accepted = accept_offer(&mut session, offer);
+    }
+    Ok((session, Some(accepted?)))
 }
 
 /// Negotiates the SDP offer in the body of an INVITE.
@@ -30,29 +111,13 @@ pub(crate) fn accept_offer(
     session: &mut Session,
     body: &[u8],
 ) -> Result<AudioStream, RefusedOffer> {
-    let refused = |status: u16, reason: ReasonCode, warning: u16, text: &str| RefusedOffer {
-        status,
-        reason,
-        warning: Some(format!(
-            "{warning} tandem \"{}\"",
-            text.replace(['"', '\\'], "'")
-        )),
-    };
     if body.is_empty() {
         let text = "An INVITE must contain an offer";
-        return Err(refused(488, ReasonCode::NoCommonCodec, 399, text));
+        return Err(RefusedOffer::new(488, ReasonCode::NoCommonCodec, 399, text));
     }
-    session.take_offer(body).map_err(|error| {
-        let warning = match &error {
-            NotAgreed::Rejected(rejected) => rejected.warning(),
-            NotAgreed::Missing
-            | NotAgreed::Unreadable(_)
-            | NotAgreed::Glare
-            | NotAgreed::NoOffer => 399,
-        };
-        let reason = reason_of(&error);
-        refused(error.status(), reason, warning, &error.to_string())
-    })
+    session
+        .take_offer(body)
+        .map_err(|error| RefusedOffer::of(&error))
 }
 
 /// The reason code of a failed negotiation.
@@ -76,6 +141,7 @@ fn policy(media: &MediaConfig, usual: &[Codec]) -> Policy {
         |codec: &Codec| media.allows_codec(codec.name(), codec.clock(), usual.contains(codec));
     Policy {
         codecs: Codec::ALL.into_iter().filter(is_taken).collect(),
+        prefers_wideband: media.prefer_wideband.unwrap_or_default(),
         encryption: match media.encryption.unwrap_or_default() {
             MediaEncryption::Disable => Encryption::Disable,
             MediaEncryption::Allow => Encryption::Allow,
@@ -91,7 +157,12 @@ pub(crate) fn outbound_media(trunk: &OutboundTrunkSpec) -> MediaConfig {
 }
 
 /// The media options of an inbound call: those of trunk and rule, overridden by those of the caller's account.
-pub(crate) fn account_media(mut media: MediaConfig, account: Option<&Account>) -> MediaConfig {
+pub(crate) fn inbound_media(
+    trunk: Option<&InboundTrunk>,
+    rule: &DispatchRule,
+    account: Option<&Account>,
+) -> MediaConfig {
+    let mut media = merged_media(trunk, rule);
     let Some(account) = account else { return media };
     let is_required = media.encryption == Some(MediaEncryption::Require);
     let mut own = account
@@ -108,6 +179,10 @@ pub(crate) fn account_media(mut media: MediaConfig, account: Option<&Account>) -
         .encryption
         .or(own.encryption)
         .or(Some(MediaEncryption::Allow));
+    // A carrier lists first the codec that it need not transcode. A phone has its maker's order, which is no reason to lose
+    // wideband audio, unless the call leaves over a trunk.
+    let stays_inside = BuiltInRule::of(rule.id.as_str()) != Some(BuiltInRule::DialOut);
+    media.prefer_wideband.get_or_insert(stays_inside);
     media.overlaid(own)
 }
 
@@ -116,6 +191,22 @@ mod tests {
     use tandem_model::CodecChoice;
 
     use super::*;
+
+    #[test]
+    fn model_knows_all_codecs() {
+        let codecs = Codec::ALL.map(|codec| (codec.name(), codec.clock()));
+        assert_eq!(codecs, MediaConfig::SUPPORTED_CODECS);
+    }
+
+    #[test]
+    fn invite_without_offer_needs_a_codec() {
+        let media = MediaConfig {
+            only_listed_codecs: true,
+            ..MediaConfig::default()
+        };
+        let refused = accept_invite(&media, Transport::Udp, None).err();
+        assert_eq!(refused.map(|refused| refused.status), Some(488));
+    }
 
     #[test]
     fn opus_must_be_listed() {

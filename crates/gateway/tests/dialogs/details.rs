@@ -365,6 +365,7 @@ fn place(bench: &Bench, callee: &ScriptedDialog, number: &str) -> CallId {
             hide_phone_number: true,
             dialtone: None,
             krisp_enabled: false,
+            caller_codec: None,
             may_replace: false,
         },
         region: None,

@@ -51,6 +51,7 @@ fn media_config(rtp: &Rtp, shards: usize) -> MediaConfig {
     MediaConfig {
         ports: PortRange(rtp.ports.first..=rtp.ports.last),
         shared_port: rtp.shared_port,
+        dscp: rtp.dscp,
         shards,
         quarantine: rtp.quarantine,
         initial_timeout: rtp.initial_timeout,

@@ -326,6 +326,7 @@ fn sip_config(
         },
         capture: Some(capture.clone()),
         receive_buffer: limits.receive_buffer_bytes,
+        dscp: sip.dscp,
         max_queue_delay: limits.queue_delay,
         requests_per_stranger: sip.per_source.requests_per_second,
         max_connections: limits.connections,

@@ -10,6 +10,7 @@ mod backup;
 mod baresip;
 mod buckets;
 mod caller_codecs;
+mod carrier_media;
 mod cluster;
 mod commands;
 mod console;

@@ -33,12 +33,12 @@ const CALLERS: [SampleCall; 8] = [
     },
     SampleCall {
         name: "plivo",
-        codec: "PCMU",
+        codec: "PCMA",
         attribute: ("sip.phoneNumber", "+14155550111"),
     },
     SampleCall {
         name: "vonage",
-        codec: "PCMU",
+        codec: "PCMA",
         attribute: ("sip.phoneNumber", "14155550111"),
     },
     SampleCall {
@@ -58,7 +58,7 @@ const CALLERS: [SampleCall; 8] = [
     },
     SampleCall {
         name: "desk-phone",
-        codec: "G722",
+        codec: "PCMU",
         attribute: ("sip.phoneNumber", "desk302"),
     },
 ];

@@ -27,6 +27,7 @@ pub(crate) use auth::check as check_auth;
 pub(crate) use claims::{check_rule as check_rule_claims, check_trunk as check_trunk_claims};
 pub(crate) use headers::check_rule as check_rule_headers;
 pub(crate) use media::check as check_media;
+pub use media::check_has_codec;
 pub(crate) use numbers::check as check_numbers;
 pub(crate) use policies::{
     check as check_policies, check_syntax as check_policy_syntax, fallback_trunks,

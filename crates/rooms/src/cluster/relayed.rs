@@ -515,7 +515,7 @@ impl MediaEvents for EventForwarder {
     fn media_event(&self, _: u64, event: MediaEvent) {
         match event {
             MediaEvent::RelayLost => self.forward(ParticipantEvent::RelayLost),
-            MediaEvent::Digit(_) | MediaEvent::DtmfDetected(_) => {}
+            MediaEvent::Digit(_) | MediaEvent::DtmfDetected(_) | MediaEvent::Beep => {}
             MediaEvent::PromptDone(_) | MediaEvent::Dialled | MediaEvent::SpeechSent => {}
             MediaEvent::Silent(_) | MediaEvent::Returned | MediaEvent::OtherPayloadType(_) => {}
             MediaEvent::Latched(_) | MediaEvent::Closed(_) | MediaEvent::WebRtcFailed => {}

@@ -53,6 +53,11 @@ impl Clock {
         self.silent_since.get_or_insert(now);
     }
 
+    /// Whether the call is answered.
+    pub(super) fn is_started(&self) -> bool {
+        self.silent_since.is_some()
+    }
+
     /// Notes RTP, RTCP or a keep-alive from the peer.
     pub(super) fn mark_received(&mut self, now: Instant) {
         self.silent_since = self.silent_since.map(|since| since.max(now));

@@ -149,7 +149,7 @@ impl Leg {
         match input {
             InputFrame::Lost | InputFrame::LostBefore(_) => self.stats.pending_concealed += 1,
             InputFrame::Payload(_) | InputFrame::Parts(_) | InputFrame::Samples(_) => {
-                if let Some(inband_dtmf) = &mut self.inband_dtmf {
+                if let Some(inband_dtmf) = self.detectors.dtmf() {
                     inband_dtmf.detect(input);
                 }
                 self.stats.concealed += std::mem::take(&mut self.stats.pending_concealed);

@@ -163,6 +163,10 @@ impl Leg {
             self.stats.digits += u64::from(digit.is_some());
             return digit.map_or(Received::Audio, Received::Digit);
         }
+        // Also while the peer is muted, because an application may wait for the beep before it listens.
+        if kind == Kind::Audio {
+            self.detectors.push(packet, now);
+        }
         if !self.is_open || self.is_muted || !self.stream.direction.receives() {
             return Received::NotReceiving;
         }
@@ -188,7 +192,7 @@ impl Leg {
             reception.level.add(level.below);
         }
         if let Some(relay) = relay {
-            if let Some(inband_dtmf) = &mut self.inband_dtmf {
+            if let Some(inband_dtmf) = self.detectors.dtmf() {
                 inband_dtmf.detect_in_packet(packet.payload);
             }
             relay.relay_packet(format, relay::Kind::Audio, packet, now);

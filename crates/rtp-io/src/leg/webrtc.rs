@@ -82,6 +82,19 @@ impl Leg {
         else {
             return false;
         };
-        self.is_open && transport.tick(now, |datagram, to| sockets.send_multiplexed(datagram, to))
+        if !self.is_open {
+            return false;
+        }
+        // A callee may send its description with 183, and start ICE only when it answers.
+        if !self.clock.is_started() {
+            transport.restart_timeout();
+        }
+        // Until its ACK, the sender of the candidates may be forged, and they may be a victim's addresses.
+        if !self.latch.awaits_peer()
+            && let Some((check, to)) = transport.poll_check(now)
+        {
+            sockets.send_multiplexed(&check, to);
+        }
+        transport.tick(now, |datagram, to| sockets.send_multiplexed(datagram, to))
     }
 }

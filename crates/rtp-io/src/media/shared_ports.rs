@@ -3,10 +3,10 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use crate::LegId;
 use crate::command::Command;
 use crate::queue::Sender;
 use crate::shared_port::{Claim, SharedPort};
+use crate::{LegId, MediaConfig};
 
 /// Local addresses with a shared port at most. Calls to further ones get their own ports.
 const MAX_ADDRESSES: usize = 16;
@@ -15,6 +15,7 @@ const MAX_ADDRESSES: usize = 16;
 pub(crate) struct SharedPorts {
     pub(crate) port: u16,
     quarantine: Duration,
+    dscp: u8,
     /// The queue of the shard that reads the sockets.
     reader: Sender<Command>,
     /// `None` if binding has failed.
@@ -22,10 +23,11 @@ pub(crate) struct SharedPorts {
 }
 
 impl SharedPorts {
-    pub(crate) fn new(port: u16, quarantine: Duration, reader: Sender<Command>) -> Self {
+    pub(crate) fn new(port: u16, config: &MediaConfig, reader: Sender<Command>) -> Self {
         Self {
             port,
-            quarantine,
+            quarantine: config.quarantine,
+            dscp: config.dscp,
             reader,
             by_address: Mutex::default(),
         }
@@ -51,7 +53,7 @@ impl SharedPorts {
             .unwrap_or_else(PoisonError::into_inner);
         if !ports.contains_key(&ip) && ports.len() < MAX_ADDRESSES {
             let address = SocketAddr::new(ip, self.port);
-            let port = SharedPort::bind(address, self.quarantine).map(Arc::new);
+            let port = SharedPort::bind(address, self.quarantine, self.dscp).map(Arc::new);
             match &port {
                 Ok(port) => self.reader.send(Command::Read(Arc::clone(port))),
                 Err(error) => {

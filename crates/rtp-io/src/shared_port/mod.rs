@@ -41,8 +41,8 @@ pub(crate) struct Datagram {
 }
 
 impl SharedPort {
-    pub(crate) fn bind(address: SocketAddr, quarantine: Duration) -> io::Result<Self> {
-        let rtp = RtpSocket::bind(address)?;
+    pub(crate) fn bind(address: SocketAddr, quarantine: Duration, dscp: u8) -> io::Result<Self> {
+        let rtp = RtpSocket::bind(address, dscp)?;
         let udp = &rtp.udp;
         // Only a privileged process may exceed the limits of the system.
         setsockopt(udp, sockopt::RcvBufForce, &BUFFER_OCTETS)

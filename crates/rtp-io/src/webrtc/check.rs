@@ -1,13 +1,29 @@
 use std::net::SocketAddr;
 
-use rtc_stun::attributes::{ATTR_MESSAGE_INTEGRITY, ATTR_USE_CANDIDATE, ATTR_USERNAME};
+use rtc_stun::attributes::{
+    ATTR_ICE_CONTROLLED, ATTR_ICE_CONTROLLING, ATTR_MESSAGE_INTEGRITY, ATTR_PRIORITY,
+    ATTR_USE_CANDIDATE, ATTR_USERNAME, RawAttribute,
+};
 use rtc_stun::fingerprint::FINGERPRINT;
 use rtc_stun::integrity::MessageIntegrity;
-use rtc_stun::message::{BINDING_REQUEST, BINDING_SUCCESS, Message, Setter};
+use rtc_stun::message::{BINDING_REQUEST, BINDING_SUCCESS, Message, Setter, TransactionId};
+use rtc_stun::textattrs::TextAttribute;
 use rtc_stun::xoraddr::XorMappedAddress;
 use tandem_rtp_proto::sdp::IceCredentials;
 
 use super::PROVIDER;
+
+/// The priority of a peer-reflexive candidate for RTP (RFC 8445 §5.1.2.1), which every check must state.
+const PRIORITY: u32 = 110 << 24 | 0xff_ffff;
+
+/// The meaning of a check of our own.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum CheckKind {
+    Controlled,
+    Controlling,
+    /// A check of the controlling agent that chooses its path for media.
+    Nomination,
+}
 
 /// An authentic connectivity check of a peer (RFC 8445 §7.3).
 pub struct IceCheck {
@@ -57,6 +73,43 @@ impl IceCheck {
             )?,
         })
     }
+}
+
+/// A connectivity check (RFC 8445 §7.2.2).
+pub(super) fn request(
+    id: TransactionId,
+    kind: CheckKind,
+    local: &IceCredentials,
+    remote: &IceCredentials,
+) -> Option<Vec<u8>> {
+    let username = TextAttribute::new(ATTR_USERNAME, format!("{}:{}", remote.ufrag, local.ufrag));
+    let raw = |typ, value: &[u8]| RawAttribute {
+        typ,
+        length: 0,
+        value: value.to_vec(),
+    };
+    let priority = raw(ATTR_PRIORITY, &PRIORITY.to_be_bytes());
+    // With the lowest and the highest tie-breaker, the peer is the one that yields in a role conflict (§7.3.1.1).
+    let role = match kind {
+        CheckKind::Controlled => raw(ATTR_ICE_CONTROLLED, &[0; 8]),
+        CheckKind::Controlling | CheckKind::Nomination => raw(ATTR_ICE_CONTROLLING, &[0xff; 8]),
+    };
+    let use_candidate = raw(ATTR_USE_CANDIDATE, &[]);
+    let mut parts: Vec<&dyn Setter> = vec![&BINDING_REQUEST, &id, &username, &priority, &role];
+    if kind == CheckKind::Nomination {
+        parts.push(&use_candidate);
+    }
+    signed(&parts, &remote.password)
+}
+
+/// Whether this answers our check. The password tells the peer from a public STUN server, which would answer any request.
+pub(super) fn is_answer(datagram: &[u8], id: TransactionId, remote: &IceCredentials) -> bool {
+    let mut response = Message::new();
+    response.unmarshal_binary(datagram).is_ok()
+        && response.typ == BINDING_SUCCESS
+        && response.transaction_id == id
+        && MessageIntegrity::check(&mut response, remote.password.as_bytes(), PROVIDER.crypto())
+            .is_ok()
 }
 
 /// A STUN message of these parts, with short-term credentials (RFC 8489 §9.1).

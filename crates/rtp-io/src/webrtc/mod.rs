@@ -1,7 +1,8 @@
-//! ICE and DTLS for the leg of a phone in a browser. They provide the address and the SRTP keys that other legs take from
+//! ICE and DTLS for the leg of a carrier or of a phone in a browser. They provide the address and the SRTP keys that other legs take from
 //! the session description. `tandem-rtc-io` uses the same [`IceCheck`], [`Dtls`] and [`MediaRoute`] for its clients.
 
 mod check;
+mod controlling;
 mod crypto;
 mod dtls;
 mod ice;
@@ -15,9 +16,10 @@ use std::sync::{Arc, LazyLock};
 use std::time::{Duration, Instant};
 
 use rtc_crypto::{RTCCryptoProvider, default_provider};
-use tandem_rtp_proto::sdp::{DtlsParameters, WebRtcParameters};
+use tandem_rtp_proto::sdp::{DtlsParameters, IceRole, WebRtcParameters};
 
 pub use self::check::IceCheck;
+use self::controlling::ControllingAgent;
 pub use self::dtls::{Dtls, dtls_fingerprint};
 use self::ice::IceLite;
 pub use self::route::MediaRoute;
@@ -34,7 +36,10 @@ static PROVIDER: LazyLock<Arc<dyn RTCCryptoProvider>> =
 
 /// The ICE agent and the DTLS association of a leg. Does no I/O: methods take a function that sends a datagram.
 pub(crate) struct WebRtcTransport {
+    /// Answers the peer's checks, in either role.
     ice: IceLite,
+    /// Sends our own checks, and chooses the path. `None` if we are lite, and until the peer has sent a description.
+    controlling: Option<ControllingAgent>,
     /// `None` until the peer has sent a description.
     association: Option<Association>,
     early: Vec<(SocketAddr, Vec<u8>)>,
@@ -64,6 +69,7 @@ impl WebRtcTransport {
     pub(crate) fn new(parameters: &WebRtcParameters) -> Self {
         let mut transport = Self {
             ice: IceLite::new(parameters.ice.clone()),
+            controlling: None,
             association: None,
             early: Vec::new(),
         };
@@ -83,7 +89,31 @@ impl WebRtcTransport {
         {
             self.ice.forget_other_peers();
             self.association = dtls.cloned().map(Association::new);
+            self.controlling = None;
         }
+        if let (IceRole::Controlling(candidates), Some(peer)) = (&parameters.role, &parameters.peer)
+        {
+            let new_agent = || ControllingAgent::new(&parameters.ice, &peer.ice);
+            let agent = self.controlling.get_or_insert_with(new_agent);
+            agent.update(&parameters.ice, &peer.ice);
+            for address in candidates {
+                agent.add_candidate(*address);
+            }
+        }
+    }
+
+    /// The address that the controlling side has chosen.
+    fn selected(&self) -> Option<SocketAddr> {
+        match &self.controlling {
+            Some(agent) => agent.selected(),
+            None => self.ice.selected(),
+        }
+    }
+
+    /// Whether a source has shown that it knows the ICE credentials, by a check or by an answer.
+    fn is_checked(&self, source: SocketAddr) -> bool {
+        let agent = self.controlling.as_ref();
+        self.ice.has_checked(source) || agent.is_some_and(|agent| agent.has_answered(source))
     }
 
     pub(crate) fn srtp(&mut self) -> Option<&mut SrtpContext> {
@@ -111,12 +141,14 @@ impl WebRtcTransport {
 
     /// Moves the media to the address that ICE has selected, and checks that address if it has not answered yet.
     fn follow_selection(&mut self, now: Instant, mut send: impl FnMut(&[u8], SocketAddr)) {
-        let (Some(association), Some(selected)) = (&mut self.association, self.ice.selected())
-        else {
+        let (Some(selected), Some(association)) = (self.selected(), &mut self.association) else {
             return;
         };
         association.route.choose(selected);
-        if let Some(remote) = self.ice.remote()
+        if self.controlling.is_some() {
+            // Our own agent selects only an address that has answered.
+            association.route.confirm(selected);
+        } else if let Some(remote) = self.ice.remote()
             && let Some((check, address)) =
                 association.route.poll_check(self.ice.local(), remote, now)
         {
@@ -124,7 +156,10 @@ impl WebRtcTransport {
         }
     }
 
-    fn is_answer(&mut self, datagram: &[u8]) -> bool {
+    fn is_answer(&mut self, datagram: &[u8], source: SocketAddr, now: Instant) -> bool {
+        if let Some(agent) = &mut self.controlling {
+            return contained(|| agent.receive_answer(datagram, source, now)).unwrap_or(false);
+        }
         let (Some(association), Some(remote)) = (&mut self.association, self.ice.remote()) else {
             return false;
         };
@@ -140,13 +175,16 @@ impl WebRtcTransport {
     ) -> Result<Protocol, DropReason> {
         // The first octet tells STUN, DTLS and RTP apart (RFC 7983 §7), and the second RTCP from RTP (RFC 5761 §4).
         match datagram {
-            [0..=3, ..] if self.is_answer(datagram) => Ok(Protocol::Stun),
+            [0..=3, ..] if self.is_answer(datagram, source, now) => Ok(Protocol::Stun),
             [0..=3, ..] => {
                 let response = contained(|| self.ice.answer(datagram, source)).flatten();
                 send(&response.ok_or(DropReason::UnprovenSource)?, source);
+                if let Some(agent) = &mut self.controlling {
+                    agent.add_candidate(source);
+                }
                 Ok(Protocol::Stun)
             }
-            _ if !self.ice.has_checked(source) => Err(DropReason::ForeignSource),
+            _ if !self.is_checked(source) => Err(DropReason::ForeignSource),
             [20..=63, ..] => {
                 match &mut self.association {
                     Some(association) => association.advance(Some(datagram), source, now, send),
@@ -163,8 +201,28 @@ impl WebRtcTransport {
         }
     }
 
-    /// Runs the timers of the handshake. Returns `true` once if it has failed.
+    /// The next check of our own and its destination, if we control ICE and one is due. Call this every 20 ms.
+    pub(crate) fn poll_check(&mut self, now: Instant) -> Option<(Vec<u8>, SocketAddr)> {
+        self.controlling.as_mut()?.poll_check(now)
+    }
+
+    /// Lets the time limit for ICE and DTLS begin anew.
+    pub(crate) fn restart_timeout(&mut self) {
+        if let Some(association) = &mut self.association {
+            association.deadline = None;
+        }
+    }
+
+    /// Runs the timers. Returns `true` once if the handshake has failed, or if the peer no longer answers our checks.
     pub(crate) fn tick(&mut self, now: Instant, mut send: impl FnMut(&[u8], SocketAddr)) -> bool {
+        if self
+            .controlling
+            .as_mut()
+            .is_some_and(|agent| agent.take_expiry(now))
+        {
+            return true;
+        }
+        let selected = self.selected();
         let Some(association) = self.association.as_mut().filter(|one| one.srtp.is_none()) else {
             return false;
         };
@@ -173,7 +231,7 @@ impl WebRtcTransport {
                 association.advance(Some(&datagram), source, now, &mut send);
             }
         }
-        if let Some(peer) = self.ice.selected() {
+        if let Some(peer) = selected {
             association.route.choose(peer);
             association.advance(None, peer, now, &mut send);
         }

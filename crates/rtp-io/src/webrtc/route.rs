@@ -1,21 +1,15 @@
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-use rtc_stun::attributes::{ATTR_ICE_CONTROLLED, ATTR_PRIORITY, ATTR_USERNAME, RawAttribute};
-use rtc_stun::integrity::MessageIntegrity;
-use rtc_stun::message::{BINDING_REQUEST, BINDING_SUCCESS, Message, TransactionId};
-use rtc_stun::textattrs::TextAttribute;
+use rtc_stun::message::TransactionId;
 use tandem_rtp_proto::sdp::IceCredentials;
 
-use super::PROVIDER;
-use super::check::signed;
+use super::check::{CheckKind, is_answer, request};
 
 /// The most routes that are remembered as answering. The oldest is forgotten, and must answer again.
 const MAX_ANSWERING: usize = 16;
 /// The shortest time between two checks. Each one also needs a datagram from the peer.
 const CHECK_INTERVAL: Duration = Duration::from_millis(100);
-/// The priority of a peer-reflexive candidate for RTP (RFC 8445 §5.1.2.1), which every check must state.
-const PRIORITY: u32 = 110 << 24 | 0xff_ffff;
 
 /// The route of the media for a peer of an ICE-lite agent.
 ///
@@ -132,7 +126,7 @@ impl<R: Copy + Eq> MediaRoute<R> {
             id,
             sent_at: now,
         });
-        Some((request(id, local, remote)?, route))
+        Some((request(id, CheckKind::Controlled, local, remote)?, route))
     }
 
     /// Takes a STUN message that may answer our check. Returns whether it does.
@@ -142,31 +136,4 @@ impl<R: Copy + Eq> MediaRoute<R> {
             .take_if(|check| is_answer(datagram, check.id, remote));
         answered.map(|check| self.confirm(check.route)).is_some()
     }
-}
-
-/// A connectivity check of the controlled agent (RFC 8445 §7.2.2).
-fn request(id: TransactionId, local: &IceCredentials, remote: &IceCredentials) -> Option<Vec<u8>> {
-    let username = TextAttribute::new(ATTR_USERNAME, format!("{}:{}", remote.ufrag, local.ufrag));
-    let raw = |typ, value: &[u8]| RawAttribute {
-        typ,
-        length: 0,
-        value: value.to_vec(),
-    };
-    let priority = raw(ATTR_PRIORITY, &PRIORITY.to_be_bytes());
-    // The lowest tie-breaker: a lite agent never takes control.
-    let role = raw(ATTR_ICE_CONTROLLED, &[0; 8]);
-    signed(
-        &[&BINDING_REQUEST, &id, &username, &priority, &role],
-        &remote.password,
-    )
-}
-
-/// The password tells the peer from a public STUN server, which would answer any request.
-fn is_answer(datagram: &[u8], id: TransactionId, remote: &IceCredentials) -> bool {
-    let mut response = Message::new();
-    response.unmarshal_binary(datagram).is_ok()
-        && response.typ == BINDING_SUCCESS
-        && response.transaction_id == id
-        && MessageIntegrity::check(&mut response, remote.password.as_bytes(), PROVIDER.crypto())
-            .is_ok()
 }

@@ -1,3 +1,5 @@
+mod controlling;
+
 use rtc_stun::attributes::{ATTR_USE_CANDIDATE, ATTR_USERNAME};
 use rtc_stun::message::BINDING_REQUEST;
 use rtc_stun::textattrs::TextAttribute;
@@ -40,6 +42,7 @@ fn parameters(role: DtlsRole, fingerprint: Fingerprint) -> WebRtcParameters {
     };
     WebRtcParameters {
         ice: credentials("leg"),
+        role: IceRole::Lite,
         peer: Some(peer),
     }
 }

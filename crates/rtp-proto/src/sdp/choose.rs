@@ -24,7 +24,7 @@ pub(super) struct Choice {
     pub(super) crypto: Option<Crypto>,
 }
 
-/// Chooses the first audio section that we can accept, preferably one with keys, and our preferred codec in it.
+/// Chooses the first audio section that we can accept, preferably one with keys, and a codec in it.
 pub(super) fn choose(
     offer: &Description<'_>,
     policy: &Policy,
@@ -73,7 +73,7 @@ fn accept_section(
     Ok(Choice { crypto, ..choice })
 }
 
-/// Chooses our preferred codec in a section whose encryption is accepted.
+/// Chooses the codec of a section whose encryption is accepted.
 pub(super) fn accept_formats(
     offer: &Description<'_>,
     section: usize,
@@ -82,9 +82,8 @@ pub(super) fn accept_formats(
 ) -> Result<Choice, Rejected> {
     let media = &offer.sections[section];
     let formats = Formats::read(media);
-    let is_offered = |codec: &&Codec| formats.payload_type(Kind::Audio(**codec)).is_some();
-    let codec = policy.codecs.iter().find(is_offered);
-    let codec = *codec.ok_or(Rejected::NoCodec)?;
+    let codec = policy.choose_codec(formats.codecs());
+    let codec = codec.ok_or(Rejected::NoCodec)?;
     let types = types(&formats, &formats, codec).ok_or(Rejected::NoCodec)?;
     // The static payload type of comfort noise has a clock of 8 kHz (RFC 3389 §4).
     let has_comfort_noise =
@@ -297,7 +296,7 @@ pub(super) fn cryptos(media: &Media<'_>) -> impl Iterator<Item = Crypto> {
 }
 
 /// Whether the address is a single host. The network would multiply media that is sent to a group.
-fn is_one_host(ip: IpAddr) -> bool {
+pub(super) fn is_one_host(ip: IpAddr) -> bool {
     let is_broadcast = matches!(ip, IpAddr::V4(ip) if ip.is_broadcast());
     !ip.is_multicast() && !is_broadcast
 }

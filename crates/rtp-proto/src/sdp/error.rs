@@ -66,7 +66,7 @@ pub enum Rejected {
     NoKeys,
     /// WebRTC media lacks a required attribute, or a WebRTC call is to continue without it.
     #[error(
-        "Incompatible transport protocol: WebRTC audio needs full ICE, a=rtcp-mux, a=setup and a SHA-2 a=fingerprint"
+        "Incompatible transport protocol: WebRTC audio needs ICE, a=rtcp-mux, a=setup and a SHA-2 a=fingerprint"
     )]
     WebRtc,
     /// No codec is supported by both sides.

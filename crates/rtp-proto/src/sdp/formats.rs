@@ -117,6 +117,20 @@ impl Formats {
         formats
     }
 
+    /// The codecs, in their order.
+    pub(super) fn codecs(&self) -> impl Iterator<Item = Codec> + Clone {
+        self.0.iter().filter_map(|format| match format.kind {
+            Kind::Audio(codec) => Some(codec),
+            Kind::Events(_) | Kind::ComfortNoise => None,
+        })
+    }
+
+    /// Moves a codec to the front, if it is among the formats.
+    pub(super) fn put_first(&mut self, codec: Codec) {
+        self.0
+            .sort_by_key(|format| format.kind != Kind::Audio(codec));
+    }
+
     /// The first telephone events, with any clock. A peer that has no others accepts them with each codec.
     fn any_events(&self) -> Option<Format> {
         let mut formats = self.0.iter().copied();

@@ -1,6 +1,7 @@
 //! Session descriptions: offers and answers of either side (RFC 3264, RFC 8866, RFC 4568).
 
 mod bounds;
+mod candidate;
 mod choose;
 mod crypto;
 mod description;
@@ -27,4 +28,4 @@ pub use policy::{Encryption, Policy};
 pub use recording::{RecordingSdp, RecordingStreams};
 pub use session::{SavedSession, Session};
 pub use stream::{AudioStream, PayloadTypes};
-pub use webrtc::{DtlsParameters, DtlsRole, IceCredentials, WebRtcParameters, WebRtcPeer};
+pub use webrtc::{DtlsParameters, DtlsRole, IceCredentials, IceRole, WebRtcParameters, WebRtcPeer};

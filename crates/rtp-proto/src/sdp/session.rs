@@ -11,7 +11,8 @@ use super::formats::{Format, FormatList, Formats, Kind};
 use super::webrtc::{self, WebRtc};
 use super::write::{Audio, Section, body, head, network};
 use super::{
-    AudioStream, Direction, Encryption, Fingerprint, NotAgreed, Policy, Rejected, WebRtcParameters,
+    AudioStream, Direction, Encryption, Fingerprint, IceRole, NotAgreed, Policy, Rejected,
+    WebRtcParameters,
 };
 use crate::COMFORT_NOISE;
 use crate::srtp::{Mki, Seed};
@@ -78,9 +79,13 @@ impl Session {
     /// Creates a session without an agreement. Use a new random seed for each; clones for forks share it.
     #[must_use]
     pub fn new(policy: Policy, seed: Seed) -> Self {
+        let mut formats = Formats::ours(&policy.codecs);
+        if let Some(codec) = policy.first_codec {
+            formats.put_first(codec);
+        }
         Self {
             session_id: seed.session_id(),
-            formats: Formats::ours(&policy.codecs),
+            formats,
             policy,
             seed,
             origin: None,
@@ -104,6 +109,15 @@ impl Session {
     #[must_use]
     pub fn with_webrtc(mut self, fingerprint: Fingerprint) -> Self {
         self.webrtc = Some(Box::new(WebRtc::new(fingerprint, self.seed.clone())));
+        self
+    }
+
+    /// Like [`Self::with_webrtc`], but our first offer is that of a full ICE agent, which a lite peer can accept too.
+    #[must_use]
+    pub fn with_full_ice(mut self, fingerprint: Fingerprint) -> Self {
+        let mut webrtc = WebRtc::new(fingerprint, self.seed.clone());
+        webrtc.parameters.role = IceRole::Controlling(Vec::new());
+        self.webrtc = Some(Box::new(webrtc));
         self
     }
 
@@ -146,10 +160,14 @@ impl Session {
     /// Makes an offer with every codec of the policy. `local` is our media address as the peer sees it.
     ///
     /// # Errors
-    /// [`NotAgreed::Glare`] if an earlier offer still waits for its answer.
+    /// [`NotAgreed::Glare`] if an earlier offer still waits for its answer, and [`Rejected::NoCodec`] if the policy has none.
     pub fn offer(&mut self, local: SocketAddr) -> Result<String, NotAgreed> {
         if self.is_offering() {
             return Err(NotAgreed::Glare);
+        }
+        // A media section needs at least one format (RFC 8866 §5.14).
+        if self.policy.codecs.is_empty() {
+            return Err(Rejected::NoCodec.into());
         }
         if let Some(webrtc) = &mut self.webrtc {
             webrtc.is_offerer = true;
@@ -231,6 +249,10 @@ impl Session {
         }
         let text = text(octets)?;
         let offer = Description::parse(&text)?;
+        // Many peers list all their codecs again for a hold or a session refresh, which must not change the codec.
+        if let Some(agreed) = &self.agreed {
+            self.policy.first_codec = Some(agreed.codec);
+        }
         let choice = match &mut self.webrtc {
             Some(webrtc) if webrtc.applies_to(&offer) => webrtc.take_offer(&offer, &self.policy)?,
             Some(_) | None => {
@@ -245,6 +267,7 @@ impl Session {
             ..choice.stream
         };
         self.formats.adopt(&choice.formats);
+        self.formats.put_first(stream.codec);
         // The answer must repeat every section of the offer, in its order (RFC 3264 §6).
         self.sections = offer.sections.iter().map(section).collect();
         self.audio_index = choice.section;

@@ -10,7 +10,7 @@ use base64::engine::general_purpose::STANDARD_NO_PAD;
 use super::choose::{Choice, accept_formats, is_audio, read_formats, signalled_direction};
 use super::description::{Description, Media};
 use super::formats::Formats;
-use super::{AudioStream, Fingerprint, Policy, Rejected};
+use super::{AudioStream, Fingerprint, Policy, Rejected, candidate};
 use crate::srtp::Seed;
 
 /// The profile of our offers.
@@ -36,8 +36,51 @@ const MAX_FINGERPRINTS: usize = 4;
 pub struct WebRtcParameters {
     /// Our credentials, which change with each ICE restart.
     pub ice: IceCredentials,
+    pub role: IceRole,
     /// `None` until the peer has sent a description.
     pub peer: Option<WebRtcPeer>,
+}
+
+/// Our part in ICE (RFC 8445 §6.1.1). The first offer decides it for the whole session.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum IceRole {
+    /// The peer sends the checks and chooses the path.
+    Lite,
+    /// We check these candidates of the peer, best first, and choose the path.
+    Controlling(Vec<SocketAddr>),
+}
+
+impl IceRole {
+    /// The role of the side that answers this offer. Of a lite agent and a full one, the full one controls.
+    fn of_answerer(offer: &Description<'_>, media: &Media<'_>) -> Self {
+        if is_lite(offer, media) {
+            Self::Controlling(Vec::new())
+        } else {
+            Self::Lite
+        }
+    }
+
+    /// The same role with the candidates of the peer's new description.
+    fn toward(&self, description: &Description<'_>, media: &Media<'_>) -> Result<Self, Rejected> {
+        match self {
+            // Between two lite agents, neither would send a check.
+            Self::Lite if is_lite(description, media) => Err(Rejected::WebRtc),
+            Self::Lite => Ok(Self::Lite),
+            Self::Controlling(_) => {
+                let candidates = values(description, media, "candidate");
+                Ok(Self::Controlling(candidate::addresses(candidates)))
+            }
+        }
+    }
+
+    /// Our DTLS role if the peer leaves the choice to us. The side that nominates knows first that the path works, so as
+    /// the client it saves a round trip.
+    fn dtls_role(&self) -> DtlsRole {
+        match self {
+            Self::Lite => DtlsRole::Server,
+            Self::Controlling(_) => DtlsRole::Client,
+        }
+    }
 }
 
 /// The peer's side of [`WebRtcParameters`].
@@ -93,6 +136,7 @@ impl WebRtc {
         Self {
             parameters: WebRtcParameters {
                 ice: IceCredentials::derive(&seed, 0),
+                role: IceRole::Lite,
                 peer: None,
             },
             fingerprint,
@@ -115,6 +159,11 @@ impl WebRtc {
         Self {
             parameters: WebRtcParameters {
                 ice: IceCredentials::derive(&seed, version),
+                role: if is_lite(saved, audio) {
+                    IceRole::Lite
+                } else {
+                    IceRole::Controlling(Vec::new())
+                },
                 peer: None,
             },
             // Each ICE restart has increased the version too, so no earlier credentials come back.
@@ -149,9 +198,15 @@ impl WebRtc {
             .find(|(_, media)| is_dtls_audio(offer, media))
             .ok_or(Rejected::WebRtc)?;
         let before = self.parameters.peer.as_ref();
+        // A resumed session has no peer yet, but has had its first offer.
+        let ice_role = if before.is_some() || self.is_offerer {
+            self.parameters.role.toward(offer, media)?
+        } else {
+            IceRole::of_answerer(offer, media).toward(offer, media)?
+        };
         let role = match value(offer, media, "setup") {
             // An earlier role is kept, because a change would need a new handshake.
-            Some("actpass") => before.map_or(DtlsRole::Server, |peer| peer.dtls.role),
+            Some("actpass") => before.map_or(ice_role.dtls_role(), |peer| peer.dtls.role),
             // An offer without the attribute is active (RFC 4145 §4.1).
             setup => DtlsRole::opposite_of(setup.unwrap_or("active"))?,
         };
@@ -162,6 +217,7 @@ impl WebRtc {
             self.ice_restarts += 1;
             self.parameters.ice = IceCredentials::derive(&self.seed, self.ice_restarts);
         }
+        self.parameters.role = ice_role;
         self.parameters.peer = Some(peer);
         self.mids = offer
             .sections
@@ -195,6 +251,7 @@ impl WebRtc {
             .read_peer(answer, media, role)
             .ok_or(Rejected::WebRtc)?;
         let stream = read_formats(answer, media, ours, None)?;
+        self.parameters.role = self.parameters.role.toward(answer, media)?;
         self.parameters.peer = Some(peer);
         Ok(without_address(stream, answer, media))
     }
@@ -208,12 +265,7 @@ impl WebRtc {
         let has = |name| description.attribute(media, &[name]).is_some();
         let fingerprints = values(description, media, "fingerprint").filter_map(Fingerprint::parse);
         let fingerprints: Vec<_> = fingerprints.take(MAX_FINGERPRINTS).collect();
-        // Between two lite agents, neither would send a check.
-        if !is_dtls_audio(description, media)
-            || fingerprints.is_empty()
-            || !has("rtcp-mux")
-            || has("ice-lite")
-        {
+        if !is_dtls_audio(description, media) || fingerprints.is_empty() || !has("rtcp-mux") {
             return None;
         }
         Some(WebRtcPeer {
@@ -235,7 +287,9 @@ impl WebRtc {
 
     /// Writes the attributes before the first section.
     pub(super) fn write_session(&self, text: &mut String, audio_index: usize) {
-        text.push_str("a=ice-lite\r\n");
+        if self.parameters.role == IceRole::Lite {
+            text.push_str("a=ice-lite\r\n");
+        }
         if let Some(mid) = self.mid(audio_index).filter(|_| self.is_bundled) {
             text.extend(["a=group:BUNDLE ", mid, "\r\n"]);
         }
@@ -312,6 +366,10 @@ pub(super) fn is_dtls_audio(description: &Description<'_>, media: &Media<'_>) ->
             .iter()
             .any(|profile| profile.eq_ignore_ascii_case(media.profile))
         && value(description, media, "fingerprint").is_some()
+}
+
+fn is_lite(description: &Description<'_>, media: &Media<'_>) -> bool {
+    description.attribute(media, &["ice-lite"]).is_some()
 }
 
 /// Only ICE finds the peer's address. So `c=` is ignored, and 0.0.0.0 there does not mean hold (RFC 8829 §5.2.1).

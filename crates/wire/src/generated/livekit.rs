@@ -2849,6 +2849,17 @@ pub struct SipMediaConfig {
     /// Tandem's own: keys are also looked for in what the peer says.
     #[prost(bool, optional, tag = "1000")]
     pub inband_dtmf: ::core::option::Option<bool>,
+    /// Tandem's own: offers ICE and DTLS-SRTP in place of RTP or SDES. If unset, only the peer's offers may have them, and only
+    /// where `encryption` allows or requires encryption. False refuses such offers.
+    #[prost(bool, optional, tag = "110")]
+    pub dtls_srtp: ::core::option::Option<bool>,
+    /// Tandem's own: reports the beep of an answering machine. On by default for outbound calls over a trunk.
+    #[prost(bool, optional, tag = "111")]
+    pub beep_detection: ::core::option::Option<bool>,
+    /// Tandem's own: answers with G.722 even if the caller prefers G.711. On by default for calls of accounts that do not leave
+    /// over a trunk.
+    #[prost(bool, optional, tag = "112")]
+    pub prefer_wideband: ::core::option::Option<bool>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SipTrunkInfo {

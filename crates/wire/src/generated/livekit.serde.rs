@@ -17342,6 +17342,15 @@ impl serde::Serialize for SipMediaConfig {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("livekit.SIPMediaConfig", len)?;
         if true {
             struct_ser.serialize_field("only_listed_codecs", &self.only_listed_codecs)?;
@@ -17363,6 +17372,15 @@ impl serde::Serialize for SipMediaConfig {
         if let Some(v) = self.inband_dtmf.as_ref() {
             struct_ser.serialize_field("inband_dtmf", v)?;
         }
+        if let Some(v) = self.dtls_srtp.as_ref() {
+            struct_ser.serialize_field("dtls_srtp", v)?;
+        }
+        if let Some(v) = self.beep_detection.as_ref() {
+            struct_ser.serialize_field("beep_detection", v)?;
+        }
+        if let Some(v) = self.prefer_wideband.as_ref() {
+            struct_ser.serialize_field("prefer_wideband", v)?;
+        }
         struct_ser.end()
     }
 }
@@ -17383,6 +17401,12 @@ impl<'de> serde::Deserialize<'de> for SipMediaConfig {
             "dropAudioDuringDtmf",
             "inband_dtmf",
             "inbandDtmf",
+            "dtls_srtp",
+            "dtlsSrtp",
+            "beep_detection",
+            "beepDetection",
+            "prefer_wideband",
+            "preferWideband",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -17393,6 +17417,9 @@ impl<'de> serde::Deserialize<'de> for SipMediaConfig {
             MediaTimeout,
             DropAudioDuringDtmf,
             InbandDtmf,
+            DtlsSrtp,
+            BeepDetection,
+            PreferWideband,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -17421,6 +17448,9 @@ impl<'de> serde::Deserialize<'de> for SipMediaConfig {
                             "mediaTimeout" | "media_timeout" => Ok(GeneratedField::MediaTimeout),
                             "dropAudioDuringDtmf" | "drop_audio_during_dtmf" => Ok(GeneratedField::DropAudioDuringDtmf),
                             "inbandDtmf" | "inband_dtmf" => Ok(GeneratedField::InbandDtmf),
+                            "dtlsSrtp" | "dtls_srtp" => Ok(GeneratedField::DtlsSrtp),
+                            "beepDetection" | "beep_detection" => Ok(GeneratedField::BeepDetection),
+                            "preferWideband" | "prefer_wideband" => Ok(GeneratedField::PreferWideband),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -17446,6 +17476,9 @@ impl<'de> serde::Deserialize<'de> for SipMediaConfig {
                 let mut media_timeout__ = None;
                 let mut drop_audio_during_dtmf__ = None;
                 let mut inband_dtmf__ = None;
+                let mut dtls_srtp__ = None;
+                let mut beep_detection__ = None;
+                let mut prefer_wideband__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::OnlyListedCodecs => {
@@ -17484,6 +17517,24 @@ impl<'de> serde::Deserialize<'de> for SipMediaConfig {
                             }
                             inband_dtmf__ = map_.next_value()?;
                         }
+                        GeneratedField::DtlsSrtp => {
+                            if dtls_srtp__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("dtlsSrtp"));
+                            }
+                            dtls_srtp__ = map_.next_value()?;
+                        }
+                        GeneratedField::BeepDetection => {
+                            if beep_detection__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("beepDetection"));
+                            }
+                            beep_detection__ = map_.next_value()?;
+                        }
+                        GeneratedField::PreferWideband => {
+                            if prefer_wideband__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("preferWideband"));
+                            }
+                            prefer_wideband__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -17496,6 +17547,9 @@ impl<'de> serde::Deserialize<'de> for SipMediaConfig {
                     media_timeout: media_timeout__,
                     drop_audio_during_dtmf: drop_audio_during_dtmf__.unwrap_or_default(),
                     inband_dtmf: inband_dtmf__,
+                    dtls_srtp: dtls_srtp__,
+                    beep_detection: beep_detection__,
+                    prefer_wideband: prefer_wideband__,
                 })
             }
         }

@@ -1763,6 +1763,9 @@ pub struct Call {
     /// The time from the answer until the peer was sent an agent's first speech.
     #[prost(double, optional, tag = "57")]
     pub first_word_seconds: ::core::option::Option<f64>,
+    /// The time from the answer until the beep of an answering machine had ended. Absent if none was heard.
+    #[prost(double, optional, tag = "110")]
+    pub beep_seconds: ::core::option::Option<f64>,
     /// The cause of the end (ITU-T Q.850): the peer's own, or else that of the final status (RFC 3398). 0 while the call is live.
     #[prost(uint32, tag = "58")]
     pub q850_cause: u32,
@@ -2144,7 +2147,7 @@ pub struct WatchCallsResponse {
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CallEvent {
-    /// "began", "ringing", "answered", "changed" (its room or participant), "held", "unheld", "transfer", "move",
+    /// "began", "ringing", "answered", "changed" (its room or participant), "held", "unheld", "beep", "transfer", "move",
     /// "handed_over" (to another node), "resumed" (by this node) or "ended". Later releases may add kinds.
     #[prost(string, tag = "1")]
     pub kind: ::prost::alloc::string::String,

@@ -966,6 +966,9 @@ impl serde::Serialize for Call {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Call", len)?;
         if true {
             struct_ser.serialize_field("call_id", &self.call_id)?;
@@ -1096,6 +1099,9 @@ impl serde::Serialize for Call {
         if let Some(v) = self.first_word_seconds.as_ref() {
             struct_ser.serialize_field("first_word_seconds", v)?;
         }
+        if let Some(v) = self.beep_seconds.as_ref() {
+            struct_ser.serialize_field("beep_seconds", v)?;
+        }
         if true {
             struct_ser.serialize_field("q850_cause", &self.q850_cause)?;
         }
@@ -1202,6 +1208,8 @@ impl<'de> serde::Deserialize<'de> for Call {
             "agentName",
             "first_word_seconds",
             "firstWordSeconds",
+            "beep_seconds",
+            "beepSeconds",
             "q850_cause",
             "q850Cause",
             "attempts",
@@ -1265,6 +1273,7 @@ impl<'de> serde::Deserialize<'de> for Call {
             Region,
             AgentName,
             FirstWordSeconds,
+            BeepSeconds,
             Q850Cause,
             Attempts,
             RouteSetId,
@@ -1341,6 +1350,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                             "region" => Ok(GeneratedField::Region),
                             "agentName" | "agent_name" => Ok(GeneratedField::AgentName),
                             "firstWordSeconds" | "first_word_seconds" => Ok(GeneratedField::FirstWordSeconds),
+                            "beepSeconds" | "beep_seconds" => Ok(GeneratedField::BeepSeconds),
                             "q850Cause" | "q850_cause" => Ok(GeneratedField::Q850Cause),
                             "attempts" => Ok(GeneratedField::Attempts),
                             "routeSetId" | "route_set_id" => Ok(GeneratedField::RouteSetId),
@@ -1414,6 +1424,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                 let mut region__ = None;
                 let mut agent_name__ = None;
                 let mut first_word_seconds__ = None;
+                let mut beep_seconds__ = None;
                 let mut q850_cause__ = None;
                 let mut attempts__ = None;
                 let mut route_set_id__ = None;
@@ -1705,6 +1716,14 @@ impl<'de> serde::Deserialize<'de> for Call {
                                 map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
                             ;
                         }
+                        GeneratedField::BeepSeconds => {
+                            if beep_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("beepSeconds"));
+                            }
+                            beep_seconds__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
                         GeneratedField::Q850Cause => {
                             if q850_cause__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("q850Cause"));
@@ -1814,6 +1833,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                     region: region__.unwrap_or_default(),
                     agent_name: agent_name__.unwrap_or_default(),
                     first_word_seconds: first_word_seconds__,
+                    beep_seconds: beep_seconds__,
                     q850_cause: q850_cause__.unwrap_or_default(),
                     attempts: attempts__.unwrap_or_default(),
                     route_set_id: route_set_id__.unwrap_or_default(),

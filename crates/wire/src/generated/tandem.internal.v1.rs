@@ -74,6 +74,9 @@ pub struct PlaceRequest {
     pub dialtone: i32,
     #[prost(bool, tag = "16")]
     pub krisp_enabled: bool,
+    /// The codec to offer first, by its name in rtpmap.
+    #[prost(string, optional, tag = "110")]
+    pub caller_codec: ::core::option::Option<::prost::alloc::string::String>,
     /// Whether the call fails if another participant has its identity.
     #[prost(bool, tag = "51")]
     pub replaces_nobody: bool,
@@ -1996,6 +1999,8 @@ pub struct StoredDetails {
     pub agent: ::prost::alloc::string::String,
     #[prost(uint64, optional, tag = "7")]
     pub first_word_nanos: ::core::option::Option<u64>,
+    #[prost(uint64, optional, tag = "110")]
+    pub beep_nanos: ::core::option::Option<u64>,
     #[prost(string, repeated, tag = "8")]
     pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(message, repeated, tag = "9")]

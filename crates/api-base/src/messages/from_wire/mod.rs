@@ -393,6 +393,9 @@ pub fn media(media: wire::SipMediaConfig) -> Result<MediaConfig, ApiError> {
         media_timeout: duration("media.media_timeout", media.media_timeout)?,
         inband_dtmf: media.inband_dtmf,
         drop_audio_during_dtmf: media.drop_audio_during_dtmf,
+        dtls_srtp: media.dtls_srtp,
+        beep_detection: media.beep_detection,
+        prefer_wideband: media.prefer_wideband,
     })
 }
 

@@ -433,6 +433,9 @@ pub(crate) fn media(media: &MediaConfig) -> wire::SipMediaConfig {
         media_timeout: media.media_timeout.map(wire_duration),
         inband_dtmf: media.inband_dtmf,
         drop_audio_during_dtmf: media.drop_audio_during_dtmf,
+        dtls_srtp: media.dtls_srtp,
+        beep_detection: media.beep_detection,
+        prefer_wideband: media.prefer_wideband,
     }
 }
 

@@ -19,6 +19,7 @@ use super::copy::CopyState;
 use super::in_place::InPlace;
 use super::resume::TakeOver;
 use super::{CallFailover, arrival, fence};
+use crate::call::beep;
 use crate::call::details::DetailsWriter;
 use crate::call::inbound::intake;
 use crate::call::inbound::routing::CallRouting;
@@ -125,6 +126,7 @@ pub(super) fn restore(
         // The responses of the peer must not queue behind a flood.
         cx.edge.verify_source(flow.peer.ip(), cx.now);
         call.open_leg(cx);
+        beep::listen(call.profile(), &call.media, cx.services);
         if let Some(in_place) = in_place {
             in_place.expect_audio(&call.media, flow, cx.services);
             call.failover.in_place = Some(Box::new(in_place));

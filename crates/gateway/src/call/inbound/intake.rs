@@ -12,7 +12,6 @@ use tandem_call_log::CallRecord;
 use tandem_coordination::phones::DialogState;
 use tandem_dispatch::{
     Attempt, Decision, HiddenParty, PinInput, Verdict, asserted_attributes, header_rules,
-    merged_media,
 };
 use tandem_model::{
     Auth, CallId, DispatchRule, InboundTrunk, ReasonCode, Residency, RoutingPolicy, TrunkId,
@@ -34,7 +33,7 @@ use crate::figures::count_attempt;
 use crate::services::Services;
 use crate::sip::header_filter::HeaderFilter;
 use crate::sip::headers;
-use crate::sip::offer::{accept_offer, account_media, session};
+use crate::sip::offer::{accept_invite, inbound_media};
 use crate::sip::remote_headers::RemoteHeaders;
 use crate::sip::request::{IncomingRequest, Refused};
 use crate::slot::Slot;
@@ -235,13 +234,13 @@ impl Intake<'_> {
         cx: &CallContext<'_>,
     ) -> Result<Prepared, Refused> {
         let session_timer = self.session_timer(cx.config)?;
-        let media = merged_media(trunk.map(|trunk| &**trunk), rule);
-        let media = account_media(media, self.facts.account.as_deref());
-        let mut session = session(&media, self.flow.transport);
-        let stream = match self.invite.session_description() {
-            None => None,
-            Some(offer) => Some(accept_offer(&mut session, &offer)?),
-        };
+        let media = inbound_media(
+            trunk.map(|trunk| &**trunk),
+            rule,
+            self.facts.account.as_deref(),
+        );
+        let offer = self.invite.session_description();
+        let (session, stream) = accept_invite(&media, self.flow.transport, offer.as_deref())?;
         let options = trunk.and_then(|trunk| trunk.spec.options.as_deref());
         let tag = cx.services.tags().of(self.id.as_str());
         let dialog = Dialog::uas(self.invite, &tag, self.flow)

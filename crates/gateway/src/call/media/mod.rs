@@ -14,7 +14,7 @@ use tandem_call::{Liveness, PinPrompt};
 use tandem_call_log::{CallRecord, KeyExchange};
 use tandem_model::{CallId, Dialtone, DtmfMethod, MediaConfig, ReasonCode};
 use tandem_rtp_io::{LegConfig, LegId, Media, Reservation, Toward};
-use tandem_rtp_proto::sdp::{AudioStream, Direction, PayloadTypes};
+use tandem_rtp_proto::sdp::{AudioStream, Direction, IceRole, PayloadTypes};
 use tandem_rtp_proto::{DialString, Signalling, Trust, sdp};
 use tandem_sip_io::{LookupError, LookupResult};
 use tandem_sip_proto::locate::Destination;
@@ -283,12 +283,16 @@ impl CallMedia {
     }
 
     /// Passes the stream and the settings of ICE and DTLS to the leg, if the call has WebRTC media.
-    fn update_webrtc(&self, stream: Option<AudioStream>, services: &Services) {
-        if let (Some(leg), Some(parameters)) = (self.leg, self.session.webrtc()) {
-            services
-                .media
-                .update_webrtc(leg, stream, parameters.clone());
+    fn update_webrtc(&self, stream: Option<AudioStream>, flow: Flow, services: &Services) {
+        let (Some(leg), Some(parameters)) = (self.leg, self.session.webrtc()) else {
+            return;
+        };
+        let mut parameters = parameters.clone();
+        // Checks are packets to addresses of the peer's choice, so the rules for the address of media apply to them.
+        if let IceRole::Controlling(candidates) = &mut parameters.role {
+            candidates.retain(|one| self.reaches(one.ip()) && services.may_send(one.ip(), flow));
         }
+        services.media.update_webrtc(leg, stream, parameters);
     }
 
     /// Looks up the host name in the peer's SDP, once for each name.
@@ -380,7 +384,7 @@ impl CallMedia {
             cookie,
         };
         self.leg = Some(services.media.open(reservation, config));
-        self.update_webrtc(self.stream, services);
+        self.update_webrtc(self.stream, flow, services);
     }
 
     /// Applies the negotiated stream to the leg. Returns whether it differs from the former one.
@@ -395,7 +399,7 @@ impl CallMedia {
             services.notice(call, ReasonCode::UnusualSdp);
         }
         // An ICE restart leaves the stream as it is.
-        self.update_webrtc(Some(stream), services);
+        self.update_webrtc(Some(stream), flow, services);
         // Session refreshes repeat the stream, and need no update of leg, trace or record.
         if self.stream.replace(stream) == Some(stream) {
             return false;

@@ -58,6 +58,7 @@ pub(in crate::call) fn media_event(
         MediaEvent::Digit(_) | MediaEvent::DtmfDetected(_) => MediaFact::Key,
         MediaEvent::PromptDone(_)
         | MediaEvent::Dialled
+        | MediaEvent::Beep
         | MediaEvent::SpeechSent
         | MediaEvent::OtherPayloadType(_)
         | MediaEvent::Silent(_)

@@ -30,7 +30,7 @@ use crate::login::outbound_login;
 use crate::owner::Owner;
 use crate::record::{SentInvite, steps};
 use crate::services::Services;
-use crate::sip::offer::{outbound_media, session};
+use crate::sip::offer::{outbound_media, reason_of, session_for_caller};
 use crate::sip::{headers, invitation};
 use crate::slot::Slot;
 use crate::{record, toll};
@@ -121,10 +121,11 @@ fn prepare(
         .reserve(bind, advertised)
         .map_err(|error| (ReasonCode::GatewaysFull, error.to_string()))?;
     let local = reservation.address();
-    let mut media = session(&outbound_media(trunk), flow.transport);
+    let codec = request.participant.caller_codec.as_deref();
+    let mut media = session_for_caller(&outbound_media(trunk), flow.transport, codec);
     let offer = media
         .offer(local)
-        .map_err(|error| (ReasonCode::Internal, error.to_string()))?;
+        .map_err(|error| (reason_of(&error), error.to_string()))?;
     let session = cx.config.session_interval;
     let host = cx.config.host_name(trunk.options.as_deref(), flow);
     let tag = cx.services.tags().of(request.call.as_str());
@@ -327,6 +328,7 @@ fn participant(
         hide_phone_number: hiding_key.is_some(),
         dialtone: Some(Dialtone::Etsi),
         krisp_enabled: false,
+        caller_codec: None,
         may_replace: false,
     }
 }

@@ -53,8 +53,9 @@ pub(crate) fn next_inputs(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Opti
             Vec::new()
         }
         UacEvent::Refused(refused) => {
-            let encryption = outbound_media(&outbound.request.dial.trunk).encryption;
-            let requires_encryption = encryption == Some(MediaEncryption::Require);
+            let media = outbound_media(&outbound.request.dial.trunk);
+            let requires_encryption =
+                media.encryption == Some(MediaEncryption::Require) || media.dtls_srtp == Some(true);
             let mut why = failed(&refused, requires_encryption);
             if why.reason == ReasonCode::TrunkSilent && call.facts.account.is_some() {
                 why = CallFailed::unavailable(ReasonCode::PhoneSilent);

@@ -30,6 +30,8 @@ pub(super) struct Callees<'a> {
     pub(super) catalog: Arc<Catalog>,
     /// The identity of the call's participant.
     identity: Box<str>,
+    /// The codec of the call; `None` while its offer has no answer.
+    codec: Option<&'static str>,
     /// The room and the bridge of the callees; those of the call by default.
     pub(super) room: RoomName,
     pub(super) bridge: Option<Box<str>>,
@@ -46,6 +48,7 @@ impl<'a> Callees<'a> {
             call,
             catalog: node.services.plane.catalog(),
             identity: record.identity?,
+            codec: record.codec,
             room: record.room?,
             bridge: call.facts.bridge.clone(),
             timeout: None,
@@ -259,6 +262,7 @@ impl Callees<'_> {
         request.limits.ringing_timeout = self.timeout;
         request.limits.max_forwards = self.call.facts.hops_left;
         request.ends_with_asker = true;
+        request.participant.caller_codec = self.codec.map(Box::from);
         request.participant.dialtone = None;
         let bridge = self
             .bridge

@@ -18,7 +18,7 @@ use crate::call::{CallContext, LiveCall, Side, authority};
 use crate::owner::Owner;
 use crate::services::Services;
 use crate::sip::dialog_tags::named_call;
-use crate::sip::offer::{accept_offer, session};
+use crate::sip::offer::accept_invite;
 use crate::sip::remote_headers::RemoteHeaders;
 use crate::sip::request::{IncomingRequest, Refused};
 use crate::sip::{SUPPORTED, headers};
@@ -167,16 +167,18 @@ fn prepare_replacement(
 ) -> Result<Replacement, Refused> {
     let timer = intake.session_timer(cx.config)?;
     let invite = intake.request();
-    let mut description = session(&call.media_options(), invite.flow.transport);
+    let offer = invite.message.session_description();
+    let (mut description, stream) = accept_invite(
+        &call.media_options(),
+        invite.flow.transport,
+        offer.as_deref(),
+    )?;
     let local = cx
         .config
         .advertised_media_address(former_local, invite.flow);
-    let (stream, body) = match invite.message.session_description() {
-        None => (None, description.offer(local).ok()),
-        Some(offer) => {
-            let stream = accept_offer(&mut description, &offer)?;
-            (Some(stream), description.answer(local))
-        }
+    let body = match stream {
+        None => description.offer(local).ok(),
+        Some(_) => description.answer(local),
     };
     // The shared port finds a call by its signalled address, which WebRTC media does not have.
     if description.webrtc().is_some() && cx.services.media.is_shared_port(local.port()) {

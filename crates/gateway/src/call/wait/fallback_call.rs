@@ -151,12 +151,12 @@ fn request(
         dtmf: "".into(),
         phones: None,
     };
-    let room = node.services.plane.calls().get(call.id)?.room?;
+    let record = node.services.plane.calls().get(call.id)?;
     let mut request = request_into_room(
         call,
         node.new_call_id(),
         dial,
-        room,
+        record.room?,
         call.hides_number()
             .then(|| node.services.plane.vault().pseudonym_key()),
         catalog.revision(),
@@ -164,6 +164,7 @@ fn request(
     request.owner = call.fallback_owner();
     request.owner.account = call.facts.account_id().cloned();
     request.limits.max_forwards = call.facts.hops_left;
+    request.participant.caller_codec = record.codec.map(Box::from);
     // Several callers may wait in one room, and equal identities would replace each other.
     request.participant.identity =
         format!("{}_{}", request.participant.identity, request.call).into();

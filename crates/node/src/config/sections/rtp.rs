@@ -19,6 +19,9 @@ pub struct Rtp {
     /// A port that inbound calls share, with RTCP on the next one. Calls that cannot share it use `ports`.
     #[schemars(range(min = 1, max = 65_534))]
     pub shared_port: Option<u16>,
+    /// DSCP of the RTP and RTCP packets for phones and carriers. 46 is Expedited Forwarding, and 0 is no mark.
+    #[schemars(range(min = 0, max = 63))]
+    pub dscp: u8,
     /// Address in session descriptions, if it differs from that of SIP; not used for peers in `sip.networks`.
     #[serde(deserialize_with = "ip_address")]
     pub advertised_ip: Option<IpAddr>,
@@ -49,6 +52,7 @@ impl Default for Rtp {
             },
             advertised_ip: None,
             shared_port: None,
+            dscp: 46,
             shards: None,
             quarantine: Duration::from_secs(2),
             initial_timeout: Duration::from_secs(30),

@@ -25,6 +25,8 @@ fn policies() -> impl Strategy<Value = Policy> {
                 codecs.truncate(most);
                 suites.truncate(most_suites);
                 Policy {
+                    first_codec: None,
+                    prefers_wideband: true,
                     codecs,
                     encryption,
                     suites,

@@ -2,6 +2,7 @@
 
 mod agreement;
 mod answering;
+mod codec_order;
 mod encryption;
 mod irregular;
 mod offering;

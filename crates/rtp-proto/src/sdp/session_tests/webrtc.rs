@@ -72,7 +72,6 @@ fn incomplete_offers_are_rejected() {
         ("sha-256", "sha-1"),
         ("sha-256", "sha-512"),
         ("actpass", "holdconn"),
-        ("sendrecv", "ice-lite"),
     ] {
         let offer = browser("actpass").replace(from, to);
         assert_eq!(
@@ -123,4 +122,65 @@ fn resumed_session_restarts_ice_and_dtls() {
     second
         .take_answer(browser("active").as_bytes())
         .expect("accepted");
+}
+
+/// The description of a carrier with ICE-lite. Only its two IP addresses with UDP for RTP can be checked.
+fn carrier(setup: &str) -> String {
+    let candidates = [
+        "1 1 udp 5 192.0.2.1 3480",
+        "2 1 UDP 9 2001:db8::1 3480",
+        "3 2 udp 7 192.0.2.1 3481",
+        "4 1 tcp 7 192.0.2.1 3482",
+        "5 1 udp 7 host.local 3483",
+        "6 1 udp 7 224.0.0.1 3484",
+    ];
+    let lines = candidates.map(|value| format!("a=candidate:{value} typ host\r\n"));
+    browser(setup).replace("a=sendrecv", &format!("{}a=ice-lite", lines.concat()))
+}
+
+fn controls_carrier(session: &Session) -> bool {
+    let best_first = ["[2001:db8::1]:3480", "192.0.2.1:3480"];
+    let candidates = best_first.map(|text| text.parse().expect("an address"));
+    session.webrtc().expect("WebRTC").role == IceRole::Controlling(candidates.into())
+}
+
+#[test]
+fn lite_offer_gets_a_full_answer() {
+    let mut session = gateway();
+    let text = answer(&mut session, &carrier("actpass")).expect("accepted");
+    assert!(
+        !text.contains("ice-lite") && text.contains("a=setup:active"),
+        "{text}"
+    );
+    assert!(controls_carrier(&session));
+}
+
+#[test]
+fn lite_answer_needs_a_full_offer() {
+    let answer = carrier("passive");
+    let mut lite = gateway();
+    lite.offer(here()).expect("the first");
+    assert_eq!(
+        lite.take_answer(answer.as_bytes()),
+        Err(Rejected::WebRtc.into())
+    );
+    let mut full = encrypting(Encryption::Disable).with_full_ice(Fingerprint::of(b"ours"));
+    assert!(!full.offer(here()).expect("the first").contains("ice-lite"));
+    full.take_answer(answer.as_bytes()).expect("accepted");
+    assert!(controls_carrier(&full));
+}
+
+#[test]
+fn resumed_session_keeps_control() {
+    let mut first = gateway();
+    answer(&mut first, &carrier("actpass")).expect("accepted");
+    let saved = first.save(here()).expect("agreed");
+    let (mut second, offer) = saved
+        .resume(here(), || Fingerprint::of(b"next"))
+        .expect("resumed");
+    assert!(!offer.contains("ice-lite"), "{offer}");
+    second
+        .take_answer(carrier("passive").as_bytes())
+        .expect("accepted");
+    assert!(controls_carrier(&second));
 }

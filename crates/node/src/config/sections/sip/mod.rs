@@ -35,6 +35,9 @@ pub struct Sip {
     /// Number of signalling threads. By default one for every four cores that the process may use, and 4 at most.
     #[schemars(range(min = 1, max = 8))]
     pub threads: Option<NonZero<usize>>,
+    /// DSCP of SIP packets, on all transports. 24 is CS3, and 0 is no mark.
+    #[schemars(range(min = 0, max = 63))]
+    pub dscp: u8,
     /// Drops calls that match no trunk or rule, instead of refusing them with the reason.
     pub hide_unmatched: bool,
     /// Whether a call without a matching inbound trunk may use a rule without `trunk_ids`. `tandem dev` allows it from
@@ -105,6 +108,7 @@ impl Default for Sip {
         Self {
             answer: Answer::WhenHeard,
             threads: None,
+            dscp: 24,
             hide_unmatched: false,
             calls_without_trunk: CallsWithoutTrunk::Refuse,
             drain_deadline: Duration::from_secs(30),

@@ -1,0 +1,133 @@
+//! The beep after the greeting of an answering machine: one pure and steady tone, followed by silence.
+
+#[cfg(test)]
+mod tests;
+
+use std::ops::RangeInclusive;
+
+use crate::tone::power;
+
+/// Ringback and busy tones have 400 or 425 Hz (ITU-T E.180), and a fax machine answers with 2,100 Hz (ITU-T T.30).
+const PITCHES_HZ: RangeInclusive<f32> = 433.0..=2_050.0;
+/// Whole frames of a beep: 120 ms to 2.5 s. A voice rarely holds one harmonic for that long.
+const FRAMES: RangeInclusive<u16> = 6..=125;
+/// The most that the pitch of a frame may differ from that of the frame in which the tone began.
+const MAX_DRIFT_HZ: f32 = 12.0;
+/// The least share of a frame's power that the tone has. Each of the two tones of a key or of a US ringback has half.
+const MIN_TONE_SHARE: f32 = 0.85;
+/// The least mean power of a tone: -50 dBov.
+const MIN_POWER: f32 = 10_000.0;
+/// Silence has at most this share of the power of the tone before it: -15 dB.
+const SILENCE_SHARE: f32 = 0.03;
+/// Frames between a tone and the silence or the next note, in which it fades, or which it only partly fills.
+const MAX_FADING_FRAMES: u16 = 4;
+/// Frames of silence that end a beep: 100 ms.
+const SILENT_FRAMES: u16 = 5;
+
+/// Detects the beep of an answering machine.
+#[derive(Default)]
+pub struct BeepDetector {
+    /// The tone that sounds, or has just ended.
+    tone: Option<Tone>,
+}
+
+struct Tone {
+    hertz: f32,
+    /// The mean power of its loudest frame.
+    power: f32,
+    frames: u16,
+    /// Whether it directly follows another tone, as in music or in a special information tone (ITU-T E.180 §7).
+    is_in_melody: bool,
+    fading_frames: u16,
+    silent_frames: u16,
+}
+
+impl BeepDetector {
+    /// Takes 20 ms of audio at `rate` hertz; no samples mean silence. Returns `true` 100 ms after the end of a beep.
+    pub fn detect(&mut self, samples: &[i16], rate: u32) -> bool {
+        let mean = mean_power(samples);
+        if let Some(tone) = &mut self.tone
+            && mean <= tone.power * SILENCE_SHARE
+        {
+            tone.silent_frames += 1;
+            let ended = self
+                .tone
+                .take_if(|tone| tone.silent_frames >= SILENT_FRAMES);
+            return ended.is_some_and(|tone| tone.is_beep());
+        }
+        match pure_pitch(samples, mean, rate) {
+            Some(hertz) => self.hear_tone(hertz, mean),
+            None => self.hear_other_sound(),
+        }
+        false
+    }
+
+    fn hear_tone(&mut self, hertz: f32, power: f32) {
+        if let Some(tone) = &mut self.tone
+            && (tone.hertz - hertz).abs() <= MAX_DRIFT_HZ
+        {
+            tone.frames = tone.frames.saturating_add(1);
+            tone.power = tone.power.max(power);
+            tone.fading_frames = 0;
+            tone.silent_frames = 0;
+            return;
+        }
+        let is_note = |tone: &Tone| tone.frames >= *FRAMES.start() || tone.is_in_melody;
+        self.tone = Some(Tone {
+            hertz,
+            power,
+            frames: 1,
+            is_in_melody: self.tone.as_ref().is_some_and(is_note),
+            fading_frames: 0,
+            silent_frames: 0,
+        });
+    }
+
+    fn hear_other_sound(&mut self) {
+        if let Some(tone) = &mut self.tone {
+            tone.fading_frames += 1;
+        }
+        self.tone
+            .take_if(|tone| tone.fading_frames > MAX_FADING_FRAMES);
+    }
+}
+
+impl Tone {
+    fn is_beep(&self) -> bool {
+        PITCHES_HZ.contains(&self.hertz) && FRAMES.contains(&self.frames) && !self.is_in_melody
+    }
+}
+
+#[expect(clippy::cast_precision_loss, reason = "counts of samples are small")]
+fn mean_power(samples: &[i16]) -> f32 {
+    let squares = samples.iter().map(|sample| f32::from(*sample).powi(2));
+    squares.sum::<f32>() / samples.len().max(1) as f32
+}
+
+/// The frequency of the frame in hertz, if it has only one. `mean` is its mean power.
+fn pure_pitch(samples: &[i16], mean: f32, rate: u32) -> Option<f32> {
+    if mean < MIN_POWER {
+        return None;
+    }
+    let hertz = crossing_rate(samples, rate)?;
+    // `power` returns a quarter of the squared amplitude of a sine, and the mean square is half of it.
+    let share = 2.0 * power(samples, hertz, rate) / mean;
+    (share >= MIN_TONE_SHARE).then_some(hertz)
+}
+
+/// The rising zero crossings in a second. For a sine that is its frequency, at less cost than a spectrum.
+#[expect(
+    clippy::cast_precision_loss,
+    reason = "counts of samples and rates are small"
+)]
+fn crossing_rate(samples: &[i16], rate: u32) -> Option<f32> {
+    let pairs = samples.windows(2).enumerate();
+    let rising = pairs.filter(|(_, pair)| pair[0] < 0 && pair[1] >= 0);
+    let mut times = rising.map(|(at, pair)| {
+        let before = f32::from(pair[0]);
+        at as f32 + before / (before - f32::from(pair[1]))
+    });
+    let first = times.next()?;
+    let (last, periods) = times.zip(1_u16..).last()?;
+    Some(f32::from(periods) * rate as f32 / (last - first))
+}
