@@ -1,6 +1,7 @@
 //! Checks rules of this workspace that the compiler and clippy do not cover.
 
 mod cycles;
+mod licences;
 mod links;
 mod observability;
 mod security;
