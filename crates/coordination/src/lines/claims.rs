@@ -86,6 +86,15 @@ impl Claims {
             .any(|(node, claim)| node != own && replaced.of(node) != Some(claim))
     }
 
+    /// Whether the take-over by `own` has failed, and the holder among the claims `replaced` has given the line up since.
+    /// Its Contact may have been the cause.
+    pub(super) fn is_unblocked(&self, own: NodeId, replaced: &Self) -> bool {
+        let has_failed = self
+            .of(own)
+            .is_some_and(|own| own.stage == ClaimStage::Failed);
+        has_failed && replaced.holder().is_some() && self.holder().is_none()
+    }
+
     fn registered(&self) -> impl Iterator<Item = (NodeId, &Claim)> {
         self.iter()
             .filter(|(_, claim)| claim.stage == ClaimStage::Registered)
@@ -132,6 +141,17 @@ mod tests {
         assert_eq!(claims.contacts(), ["<sip:1>"]);
         claims.set(2, claim(claims.next_term(), ClaimStage::Registered));
         assert_eq!(claims.contacts(), ["<sip:2>"]);
+    }
+
+    #[test]
+    fn failed_take_over_is_repeated_when_holder_leaves() {
+        let mut claims = Claims::default();
+        claims.set(2, claim(1, ClaimStage::Registered));
+        let replaced = claims.clone();
+        claims.set(1, claim(2, ClaimStage::Failed));
+        assert!(!claims.is_unblocked(1, &replaced));
+        claims.release(2);
+        assert!(claims.is_unblocked(1, &replaced));
     }
 
     #[test]

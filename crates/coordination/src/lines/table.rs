@@ -205,7 +205,8 @@ impl Table {
     fn needs_take_over(&self, line: &TrunkId, claims: &Claims, now: Instant) -> bool {
         self.take_overs.get(line).is_none_or(|last| {
             now >= last.began + MIN_TAKE_OVER_INTERVAL
-                && claims.has_rival(self.node, &last.replaced)
+                && (claims.has_rival(self.node, &last.replaced)
+                    || claims.is_unblocked(self.node, &last.replaced))
         })
     }
 

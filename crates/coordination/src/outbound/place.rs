@@ -194,6 +194,10 @@ impl Outbound {
                 self.nodes.refresh_heartbeats().await;
                 placed = self.decide_placement(&wanted, &tried, line);
             }
+            if request.is_emergency && line.is_some() && placed.outcome.is_err() {
+                // The provider may admit the call from another address, which is better than no attempt.
+                placed = self.decide_placement(&wanted, &tried, None);
+            }
             *metric = CallPlaced::of(&placed);
             // The preferred gateway holds the flow of a phone, and is tried once, before the choice of placement.
             let node = match preferred.take() {

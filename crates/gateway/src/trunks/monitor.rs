@@ -305,6 +305,8 @@ impl TrunkMonitor {
         let registrars = plan.registrars.as_ref();
         let wanted = registrars.and_then(|_| binding(spec, vault, host));
         let is_wanted = match current.and_then(|owner| self.registrant(owner)) {
+            // A removal cannot be taken back.
+            Some(registrant) if registrant.state(now) == RegistrationState::Removing => false,
             Some(registrant) => wanted.as_ref() == Some(registrant.binding()),
             None => false,
         };
