@@ -18,6 +18,7 @@ use tandem_wire::admin as wire;
 pub(super) struct ExplainedCall {
     id: CallId,
     is_inbound: bool,
+    outbound_trunk: Option<TrunkId>,
     country: Option<CountryCode>,
     /// The region that an outbound call prefers, or in which an inbound call arrives.
     region: Option<Region>,
@@ -42,6 +43,7 @@ impl ExplainedCall {
         let id = optional("call_id", &request.call_id, |id| CallId::try_new(id))?;
         let region = optional("region", &request.region, Region::try_new)?;
         let rule = rule(&request.rule_id, catalog)?;
+        let mut outbound_trunk = None;
         let inbound_trunk = match trunk(&request.trunk_id, catalog)? {
             NamedTrunk::None => None,
             NamedTrunk::Inbound(trunk) => Some(trunk),
@@ -53,6 +55,7 @@ impl ExplainedCall {
             }
             NamedTrunk::Outbound(trunk) => {
                 country = country.or(trunk.spec.destination_country);
+                outbound_trunk = Some(trunk.id.clone());
                 None
             }
         };
@@ -66,6 +69,7 @@ impl ExplainedCall {
         Ok(Self {
             id: id.unwrap_or_else(|| CallId::from_random(rand::random())),
             is_inbound,
+            outbound_trunk,
             country,
             region,
             residency: if is_inbound {
@@ -107,7 +111,7 @@ impl ExplainedCall {
         if self.is_inbound {
             place_inbound(&wanted, &nodes.gateways(), &nodes.here())
         } else {
-            outbound.explain_placement(&wanted)
+            outbound.explain_placement(&wanted, self.outbound_trunk.as_ref())
         }
     }
 }

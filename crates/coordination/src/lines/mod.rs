@@ -51,6 +51,18 @@ pub enum LineGateway {
     },
 }
 
+impl LineGateway {
+    /// The gateway that has the line now.
+    #[must_use]
+    pub fn holder(self) -> Option<NodeId> {
+        match self {
+            Self::Any => None,
+            Self::At(node) => Some(node),
+            Self::Moving { from } => from,
+        }
+    }
+}
+
 /// The lines of the cluster, as this node knows them.
 pub struct Lines {
     nodes: Arc<Nodes>,

@@ -13,7 +13,7 @@ use tandem_consensus::NodeId;
 use tandem_dispatch::placement::{
     GatewayState, GatewayView, Load, Placed, PlacementRequest, Unplaced, place,
 };
-use tandem_model::{CallId, ReasonCode};
+use tandem_model::{CallId, ReasonCode, TrunkId};
 use tandem_telemetry::spans;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::calls_client::CallsClient;
@@ -77,8 +77,13 @@ impl Outbound {
 
     /// Decides the placement of a call without placing it.
     #[must_use]
-    pub fn explain_placement(&self, wanted: &PlacementRequest<'_>) -> Placed {
-        self.decide_placement(wanted, &BTreeMap::new(), None)
+    pub fn explain_placement(
+        &self,
+        wanted: &PlacementRequest<'_>,
+        trunk: Option<&TrunkId>,
+    ) -> Placed {
+        let line = trunk.and_then(|trunk| self.departures.lines.gateway_of(trunk).holder());
+        self.decide_placement(wanted, &BTreeMap::new(), line)
     }
 
     fn decide_placement(
