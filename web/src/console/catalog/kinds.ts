@@ -319,6 +319,14 @@ export const OUTBOUND_TRUNK: Kind = {
     {name: "destination_country", label: "Destination country", hint: "A code such as DE, which selects a route."},
     ...SECURITY,
     ...LIMITS,
+    {
+      group: "Limits",
+      name: "max_queue_time",
+      label: "Longest wait for a turn",
+      type: "duration",
+      unset: "60s",
+      hint: "Calls above the rate wait this long. 0s refuses them.",
+    },
     ...HABITS,
   ],
 };
