@@ -127,6 +127,17 @@ impl TrunkStates {
         all.map(|(id, state)| (id.clone(), state.clone())).collect()
     }
 
+    /// `Up` if any target of a trunk is up, and `Down` if all are down.
+    #[must_use]
+    pub fn health(&self, trunk: &TrunkId) -> TargetHealth {
+        let states = self.lock();
+        let targets = states.get(trunk).map_or(&[][..], |state| &state.targets);
+        let is_any = |health: &TargetHealth| targets.iter().any(|one| one.health == *health);
+        let best_first = [TargetHealth::Up, TargetHealth::Unknown, TargetHealth::Down];
+        let best = best_first.into_iter().find(is_any);
+        best.unwrap_or(TargetHealth::Unknown)
+    }
+
     /// The number of targets with this health.
     #[must_use]
     pub fn targets(&self, health: TargetHealth) -> usize {

@@ -10,7 +10,9 @@ use tokio::task::JoinSet;
 use crate::failover::{CallCopies, HandOver, Replication};
 use crate::lines::Lines;
 use crate::nodes::Nodes;
-use crate::outbound::{Departures, LocalGateway, Outbound, PlacementMetrics, Ringer};
+use crate::outbound::{
+    Departures, LocalGateway, Outbound, PlacementMetrics, Ringer, TrunkChooser, TrunkHealth,
+};
 use crate::pacing::Pacer;
 use crate::phones::{PhoneRegistry, PhoneWriter};
 use crate::sip_relay::SipRelay;
@@ -36,6 +38,7 @@ struct Handles {
     trunk_states: TrunkStates,
     lines: Arc<Lines>,
     pacer: Arc<Pacer>,
+    trunk_chooser: Arc<TrunkChooser>,
 }
 
 /// Owns the tasks that count usage, store and ring phones, and relay SIP.
@@ -64,12 +67,20 @@ impl Coordination {
         let mut trunk_tasks = JoinSet::new();
         let lines = Lines::start(Arc::clone(&nodes), dir.join("lines"), &mut trunk_tasks).await;
         let pacer = Pacer::start(Arc::clone(&nodes), &mut trunk_tasks);
+        let trunk_states = TrunkStates::default();
+        let trunk_chooser = Arc::new(TrunkChooser {
+            nodes: Arc::clone(&nodes),
+            lines: Arc::clone(&lines),
+            pacer: Arc::clone(&pacer),
+            health: TrunkHealth::new(trunk_states.clone()),
+        });
         let outbound = Arc::new(Outbound::new(
             Arc::clone(&nodes),
             Arc::clone(&gateway),
             Departures {
                 lines: Arc::clone(&lines),
                 pacer: Arc::clone(&pacer),
+                chooser: Arc::clone(&trunk_chooser),
             },
             metrics,
         ));
@@ -105,7 +116,8 @@ impl Coordination {
             ringer,
             replication,
             hand_over,
-            trunk_states: TrunkStates::default(),
+            trunk_states,
+            trunk_chooser,
             lines,
             pacer,
         };
@@ -188,6 +200,12 @@ impl Coordination {
     #[must_use]
     pub fn pacer(&self) -> &Arc<Pacer> {
         &self.0.pacer
+    }
+
+    /// Chooses among the trunks of a route set.
+    #[must_use]
+    pub fn trunk_chooser(&self) -> &Arc<TrunkChooser> {
+        &self.0.trunk_chooser
     }
 
     /// The state of the outbound trunks that this node monitors.

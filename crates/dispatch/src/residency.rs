@@ -3,7 +3,7 @@
 use tandem_model::{Account, CountryCode, Destination, DispatchRule, InboundTrunk, Residency};
 use tandem_provisioning::Catalog;
 
-use crate::{BuiltInRule, Decision, Verdict};
+use crate::{BuiltInRule, Decision, Verdict, route_sets};
 
 /// The regions of an outbound call: those of its country's route, if that has the policy `never_leave`.
 #[must_use]
@@ -43,7 +43,7 @@ pub fn of_decision(
 /// A phone's call to an outside number has the same number and audio as the outbound call that continues it.
 fn of_dial_out(account: &Account, catalog: &Catalog) -> Residency {
     let id = account.spec.options().outbound_trunk.as_ref();
-    let trunk = id.and_then(|id| catalog.outbound_trunk(id));
+    let trunk = id.and_then(|id| route_sets::first_trunk(catalog, id));
     of_outbound(
         catalog,
         trunk.and_then(|trunk| trunk.spec.destination_country),

@@ -75,13 +75,27 @@ pub fn trunks_of<'a>(
     number: &PhoneNumber,
     turn: u64,
 ) -> Vec<&'a Arc<OutboundTrunk>> {
+    let matched = matched_form(number);
     let mut order = Order {
         catalog,
-        number: &matched_form(number),
+        number: Some(&matched),
         sets: Vec::new(),
         trunks: Vec::new(),
     };
     order.add_set(set, turn.wrapping_mul(GOLDEN_STEP));
+    order.trunks
+}
+
+/// The trunks of all routes of a set, each once: those of the default route first, and within a route by priority.
+#[must_use]
+pub fn all_trunks<'a>(catalog: &'a Catalog, set: &'a RouteSet) -> Vec<&'a Arc<OutboundTrunk>> {
+    let mut order = Order {
+        catalog,
+        number: None,
+        sets: Vec::new(),
+        trunks: Vec::new(),
+    };
+    order.add_set(set, 0);
     order.trunks
 }
 
@@ -96,7 +110,8 @@ pub fn matched_form(number: &PhoneNumber) -> String {
 
 struct Order<'a, 'n> {
     catalog: &'a Catalog,
-    number: &'n str,
+    /// `None` takes all routes.
+    number: Option<&'n str>,
     /// The sets that were entered. A set that is named twice adds nothing the second time.
     sets: Vec<&'a TrunkId>,
     trunks: Vec<&'a Arc<OutboundTrunk>>,
@@ -109,9 +124,17 @@ impl<'a> Order<'a, '_> {
             return;
         }
         self.sets.push(&set.id);
-        let Some(route) = route_of(set, self.number) else {
-            return;
+        let mut routes: Vec<&PrefixRoute> = match self.number {
+            Some(number) => route_of(set, number).into_iter().collect(),
+            None => set.spec.routes.iter().collect(),
         };
+        routes.sort_by_key(|route| route.prefix.len());
+        for route in routes {
+            self.add_route(route, point);
+        }
+    }
+
+    fn add_route(&mut self, route: &PrefixRoute, point: u64) {
         let mut targets: Vec<&RouteTarget> = route.targets.iter().collect();
         targets.sort_by_key(|target| target.priority);
         for equals in targets.chunk_by(|one, other| one.priority == other.priority) {

@@ -16,7 +16,7 @@ use crate::auth::guessing::DelayedRequests;
 use crate::auth::{Authenticator, SharedAuth, StaleCredentials};
 use crate::call::failover::{Failover, fence, hand_over, save};
 use crate::call::inbound::{intake, routing};
-use crate::call::outbound::placing;
+use crate::call::outbound::{placing, reroute};
 use crate::call::ringing::revocation::Revocations;
 use crate::call::ringing::{Ringing, revocation};
 use crate::call::room::events;
@@ -448,6 +448,9 @@ impl TransactionUser for Gateway {
             GatewayCommand::Redirected(slot, uri, found) => {
                 route::redirection(Slot::of(slot), &uri, found, cx)
             }
+            GatewayCommand::NextTrunk(slot, found) => cx.with_call(Slot::of(slot), |call, cx| {
+                reroute::handle_found(call, found, cx)
+            }),
             GatewayCommand::MediaHost(slot, name, found) => {
                 route::media_host(Slot::of(slot), &name, &found, cx)
             }

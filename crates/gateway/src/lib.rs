@@ -39,6 +39,7 @@ mod slot;
 mod status_callbacks;
 mod test_phone;
 mod toll;
+mod trunk_search;
 mod trunks;
 
 pub use callbacks::{CallbackError, Callbacks, CallbacksOwner, PendingCallback};

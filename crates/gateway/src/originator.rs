@@ -16,7 +16,7 @@ use tandem_coordination::phones::{Binding, PhoneRegistry};
 use tandem_coordination::usage::{Denied, Usage};
 use tandem_model::{BranchRole, CallId, ParticipantSid, ReasonCode, RoomName};
 use tandem_rooms::Cluster;
-use tandem_sip_io::{CommandSender, LookupError, Resolver};
+use tandem_sip_io::{CommandSender, Resolver};
 use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{Flow, ForkTarget};
 use tokio::sync::oneshot;
@@ -24,8 +24,8 @@ use tracing::Span;
 
 use crate::command::orders::{CallOrder, MoveOrder, Requester, ScriptOrder, TransferOrder};
 use crate::command::{GatewayCommand, RingCommand};
-use crate::sip::next_hop::{MAX_TARGETS, next_hop};
 use crate::toll;
+use crate::trunk_search::{FoundTrunk, TrunkSearch, look_up_targets, refused};
 
 /// Places calls through this node's gateway.
 #[derive(Clone)]
@@ -37,6 +37,7 @@ pub struct Originator {
     command_sender: CommandSender<GatewayCommand>,
     rooms: Cluster,
     resolver: Resolver,
+    search: TrunkSearch,
 }
 
 impl Originate for Originator {
@@ -112,6 +113,10 @@ impl Originate for Originator {
         toll::check_destination(&self.plane, request)
     }
 
+    fn check_attempt(&self, request: &OutboundRequest) -> Result<(), Denied> {
+        toll::check_attempt(&self.plane, &self.usage, request)
+    }
+
     fn record_refusal(&self, request: &OutboundRequest, denied: &Denied) {
         toll::record_refusal(&self.plane, request, denied);
     }
@@ -160,35 +165,11 @@ impl Originator {
             plane: coordination.plane().clone(),
             usage: Arc::clone(coordination.usage()),
             phones: Arc::clone(coordination.phones()),
+            search: TrunkSearch::new(coordination, resolver.clone()),
             command_sender,
             rooms,
             resolver,
         }
-    }
-
-    /// Looks up the targets of the INVITE, in order of preference.
-    async fn targets(&self, request: &OutboundRequest) -> Result<Vec<Flow>, NotTaken> {
-        let unresolved = |text: String| refused(ReasonCode::TrunkUnresolved, text);
-        let hop = next_hop(request).map_err(unresolved)?;
-        let host = hop.host.clone();
-        let (reply, found) = oneshot::channel();
-        self.resolver.look_up(hop, |targets| {
-            // The requester may have disconnected.
-            let _ = reply.send(targets);
-        });
-        let stopped = |_| refused(ReasonCode::GatewaysDraining, "the gateway is shutting down");
-        let found = found.await.map_err(stopped)?;
-        let mut targets = found.map_err(|error| {
-            let reason = match error {
-                LookupError::Refused | LookupError::Own => ReasonCode::AddressRefused,
-                LookupError::NoAddress | LookupError::Unanswered | LookupError::Busy => {
-                    ReasonCode::TrunkUnresolved
-                }
-            };
-            refused(reason, format!("trunk.address is {host:?}: {error}"))
-        })?;
-        targets.truncate(MAX_TARGETS);
-        Ok(targets)
     }
 
     /// Checks the limits before any look-up. A call that then cannot begin does not count.
@@ -203,10 +184,19 @@ impl Originator {
         {
             return self.join_live(record).await;
         }
-        toll::reserve(&self.plane, &self.usage, &request).await?;
-        self.begin(request, span)
-            .await
-            .inspect_err(|_| self.usage.cancel(&call))
+        let begun = if request.dial.route.is_some() {
+            // The turn ends when the INVITE has left.
+            let FoundTrunk {
+                request,
+                targets,
+                turn: _turn,
+            } = self.search.first(request).await?;
+            self.order(request, targets, Vec::new(), span).await
+        } else {
+            toll::reserve(&self.plane, &self.usage, &request).await?;
+            self.begin(request, span).await
+        };
+        begun.inspect_err(|_| self.usage.cancel(&call))
     }
 
     /// Answers a repeated request whose call has outlived the memory of its idempotency key. A second call with the same
@@ -248,7 +238,7 @@ impl Originator {
         )
         .await;
         let targets = match request.dial.phones {
-            None => self.targets(&request).await?,
+            None => look_up_targets(&request, &self.resolver).await?,
             Some(_) if contacts.is_empty() => {
                 return Err(refused(
                     ReasonCode::NotRegistered,
@@ -257,6 +247,17 @@ impl Originator {
             }
             Some(_) => contacts.iter().map(|contact| contact.flow).collect(),
         };
+        self.order(request, targets, contacts, span).await
+    }
+
+    /// Has the SIP thread begin the call, and waits for its INVITE.
+    async fn order(
+        &self,
+        request: OutboundRequest,
+        targets: Vec<Flow>,
+        contacts: Vec<ForkTarget>,
+        span: Span,
+    ) -> Result<Begun, NotTaken> {
         let is_standby = request.role == Some(BranchRole::Standby);
         let (begun, has_begun) = oneshot::channel();
         let (answer, answered) = oneshot::channel();
@@ -305,11 +306,6 @@ fn stopping() -> CallFailed {
         sip_phrase: "".into(),
         reason: ReasonCode::Draining,
     }
-}
-
-fn refused(reason: ReasonCode, text: impl Into<Box<str>>) -> NotTaken {
-    let text = text.into();
-    NotTaken { reason, text }
 }
 
 /// The contacts of a call that this gateway can reach; none for a call over a trunk. Sets the host in From and To to

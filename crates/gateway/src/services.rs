@@ -6,9 +6,9 @@ use tandem_call_log::{CallEvent, TransferStep};
 use tandem_control_plane::ControlPlane;
 use tandem_coordination::Coordination;
 use tandem_coordination::nodes::Capacity;
-use tandem_coordination::outbound::OutboundRequest;
+use tandem_coordination::outbound::{NamedTrunk, OutboundRequest};
 use tandem_dispatch::placement::may_serve;
-use tandem_model::{CallId, OutboundTrunk, ReasonCode};
+use tandem_model::{CallId, OutboundTrunk, PhoneNumber, ReasonCode, TrunkId};
 use tandem_provisioning::Catalog;
 use tandem_rooms::Rooms;
 use tandem_rtp_io::Media;
@@ -89,12 +89,26 @@ impl Services {
         DialogTags::new(self.plane.vault())
     }
 
-    /// Whether a call must wait for the rate of its trunk, or leave from the gateway that has registered it. A SIP thread can
-    /// do neither, so the call rings as a branch.
+    /// Whether a call must wait for the rate of its trunk or the choice of its route set, or leave from the gateway that
+    /// has registered the trunk. A SIP thread can do none of this, so the call rings as a branch.
     pub(crate) fn needs_placement(&self, request: &OutboundRequest) -> bool {
         let trunk = request.dial.trunk_id.as_ref();
         request.rate().is_some()
+            || request.dial.route.is_some()
             || trunk.is_some_and(|trunk| !self.coordination.lines().may_call_here(trunk))
+    }
+
+    /// The trunk for a call that a peer or a rule requests. `None` if there is none, or if it cannot be called from here.
+    pub(crate) fn trunk_for(
+        &self,
+        catalog: &Catalog,
+        id: &TrunkId,
+        number: &PhoneNumber,
+    ) -> Option<NamedTrunk> {
+        let router = self.coordination.outbound().router();
+        let named = router.resolve(catalog, id, number)?;
+        // The call of a route set is placed by any gateway.
+        (named.route.is_some() || self.may_call(catalog, &named.trunk)).then_some(named)
     }
 
     /// Whether calls over a trunk may leave from this gateway. Calls that a peer requests cannot leave from another

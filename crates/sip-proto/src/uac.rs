@@ -86,6 +86,7 @@ struct Attempt {
     tx: ClientTx,
     invite: OutgoingRequest,
     flow: Flow,
+    sent_at: Instant,
     has_response: bool,
     has_progress: bool,
     /// When the next target is tried, unless there is a response.
@@ -613,6 +614,7 @@ impl Uac {
             tx,
             invite,
             flow,
+            sent_at: now,
             has_response: false,
             has_progress: false,
             // The last target gets the whole timeout of its transaction, as no other one waits.

@@ -6,6 +6,7 @@ mod dialtone;
 mod move_participant;
 mod outbound_call;
 mod participants;
+mod route_set;
 mod sip_failure;
 mod source_call;
 mod transfer;

@@ -16,7 +16,8 @@ use tandem_dispatch::residency;
 use tandem_model::{
     ACCOUNTS_TRUNK, Account, Attributes, CallId, CallOrigin, CountryCode, DispatchRuleId,
     IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunkSpec, PhoneNumber, ReasonCode,
-    Region, Revision, StreamSpec, TrunkId, VoicePolicy, WaitPolicy, international_prefix,
+    Region, Residency, Revision, StreamSpec, TrunkId, VoicePolicy, WaitPolicy,
+    international_prefix,
 };
 use tandem_provisioning::{check_call, check_has_codec, check_inline_trunk, texts};
 use tandem_wire::livekit as wire;
@@ -47,7 +48,7 @@ impl CallService {
     pub async fn place_by(
         &self,
         context: &Context,
-        request: wire::CreateSipParticipantRequest,
+        mut request: wire::CreateSipParticipantRequest,
         rule: Option<DispatchRuleId>,
     ) -> Outcome<wire::SipParticipantInfo> {
         context.caller.check(Grant::SipCall)?;
@@ -56,8 +57,14 @@ impl CallService {
         }
         check(&request)?;
         let revision = self.plane.catalog().revision();
+        let route = self.apply_route_set(&mut request)?;
         let (trunk_id, trunk) = self.trunk_of(&request)?;
-        let placed = self.outbound_request(context, request, trunk_id, trunk, revision)?;
+        let mut placed = self.outbound_request(context, request, trunk_id, trunk, revision)?;
+        if route.is_some() {
+            // The gateway binds the call to the regions of the trunk that it is first sent over.
+            placed.residency = Residency::ANYWHERE;
+            placed.dial.route = route;
+        }
         let placed = OutboundRequest { rule, ..placed };
         self.check_identity_at_backend(&placed).await?;
         let mut message = wire::SipParticipantInfo {
@@ -363,7 +370,9 @@ fn check_destination(request: &wire::CreateSipParticipantRequest) -> Result<(), 
 }
 
 /// The destination country in the request. Lower-case codes are invalid, as in LiveKit.
-fn destination_country(request: &wire::CreateSipParticipantRequest) -> Option<CountryCode> {
+pub(super) fn destination_country(
+    request: &wire::CreateSipParticipantRequest,
+) -> Option<CountryCode> {
     let text = &request.destination.as_ref()?.country;
     let country = CountryCode::try_new(text).ok()?;
     (country.as_str() == text).then_some(country)

@@ -7,7 +7,7 @@ use tandem_consensus::NodeId;
 use tandem_dispatch::placement::{GatewayState, Unplaced};
 use tandem_model::ReasonCode;
 
-use super::{LocalGateway, OutboundRequest};
+use super::{ChoiceStage, ChosenTrunk, LocalGateway, OutboundRequest, TrunkChooser};
 use crate::lines::{LineGateway, Lines};
 use crate::pacing::{Pacer, Rate, Turn};
 use crate::usage::Denied;
@@ -19,11 +19,34 @@ const LINE_TIMEOUT: Duration = Duration::from_secs(5);
 pub(crate) struct Departures {
     pub(crate) lines: Arc<Lines>,
     pub(crate) pacer: Arc<Pacer>,
+    pub(crate) chooser: Arc<TrunkChooser>,
 }
 
 impl Departures {
+    /// Waits until the call's trunk, or a trunk of its route set, can take it.
+    pub(super) async fn trunk(
+        &self,
+        request: &OutboundRequest,
+        gateway: &LocalGateway,
+    ) -> Result<ChosenTrunk, Unplaced> {
+        if request.dial.route.is_some() {
+            let check = |one: &OutboundRequest| gateway.check_attempt(one);
+            let chosen = self.chooser.choose(request, ChoiceStage::Placement, &check);
+            let chosen = chosen.await.inspect_err(|denied| {
+                if denied.reason != ReasonCode::GatewaysDraining {
+                    gateway.record_refusal(request, denied);
+                }
+            });
+            return chosen.map_err(unplaced);
+        }
+        let turn = self.turn(request, gateway).await?;
+        let mut request = request.clone();
+        Rate::lift(&mut request.dial.trunk);
+        Ok(ChosenTrunk { request, turn })
+    }
+
     /// Waits for the turn of a call. `None` if its trunk does not pace it.
-    pub(super) async fn turn(
+    async fn turn(
         &self,
         request: &OutboundRequest,
         gateway: &LocalGateway,

@@ -38,6 +38,14 @@ pub trait Originate: Send + Sync + 'static {
         Ok(())
     }
 
+    /// Checks a call over one trunk of its route set against all lists and quotas. By default all pass.
+    ///
+    /// # Errors
+    /// [`Denied`]; nothing is recorded, because another trunk may take the call.
+    fn check_attempt(&self, _request: &OutboundRequest) -> Result<(), Denied> {
+        Ok(())
+    }
+
     /// Records a call that the queue of its trunk has refused. By default nothing is recorded.
     fn record_refusal(&self, _request: &OutboundRequest, _denied: &Denied) {}
 
@@ -225,6 +233,11 @@ impl LocalGateway {
     pub(super) fn check(&self, request: &OutboundRequest) -> Result<(), Denied> {
         let originate = self.originate.get();
         originate.map_or(Ok(()), |gateway| gateway.check(request))
+    }
+
+    pub(super) fn check_attempt(&self, request: &OutboundRequest) -> Result<(), Denied> {
+        let originate = self.originate.get();
+        originate.map_or(Ok(()), |gateway| gateway.check_attempt(request))
     }
 
     pub(super) fn record_refusal(&self, request: &OutboundRequest, denied: &Denied) {

@@ -28,6 +28,8 @@ mod script;
 mod service;
 mod to_wire;
 mod transfer;
+mod trunk_choice;
+mod trunk_health;
 mod trunk_route;
 
 pub(crate) use departure::Departures;
@@ -46,4 +48,6 @@ pub use ringer::{RingHandle, Ringer};
 pub use script::{ScriptOutcome, ScriptRefusal, ScriptRequest};
 pub use service::CallsService;
 pub use transfer::{TransferError, TransferRequest, Transferred};
+pub use trunk_choice::{ChoiceStage, ChosenTrunk, LimitCheck, TrunkChooser};
+pub use trunk_health::TrunkHealth;
 pub use trunk_route::{NamedTrunk, TrunkRoute, TrunkRouter};

@@ -23,11 +23,10 @@ use tracing::Instrument as _;
 use super::hand_over::hand_over;
 use super::outcome::RingingCall;
 use super::{
-    CallFailed, CallPlaced, Departures, LocalGateway, NotTaken, OutboundRequest, PlaceError,
-    PlacedCall, PlacementMetrics, Settlement, TrunkRouter, from_wire,
+    CallFailed, CallPlaced, ChosenTrunk, Departures, LocalGateway, NotTaken, OutboundRequest,
+    PlaceError, PlacedCall, PlacementMetrics, Settlement, TrunkRouter, from_wire,
 };
 use crate::nodes::Nodes;
-use crate::pacing::Rate;
 
 /// The number of gateways that a call is offered to, one after the other, unless they refuse within ten seconds.
 pub const MAX_TRIES: usize = 4;
@@ -129,17 +128,15 @@ impl Outbound {
         cancelled: impl Future<Output = ()>,
     ) -> Result<RingingCall, PlaceError> {
         // A repeated request whose call is placed needs no turn.
-        if request.rate().is_none()
+        if (request.rate().is_none() && request.dial.route.is_none())
             || (request.may_be_repeat && self.find_placed(&request.call).await.is_some())
         {
             return self.begin_now(request, preferred).await;
         }
-        let turn = tokio::select! {
-            turn = self.departures.turn(request, &self.gateway) => turn?,
+        let ChosenTrunk { request, turn } = tokio::select! {
+            chosen = self.departures.trunk(request, &self.gateway) => chosen?,
             () = cancelled => return Err(CallFailed::unavailable(ReasonCode::Cancelled).into()),
         };
-        let mut request = request.clone();
-        Rate::lift(&mut request.dial.trunk);
         let begun = self.begin_now(&request, preferred).await;
         if let (Some(turn), Err(PlaceError::Unplaced(_))) = (turn, &begun) {
             turn.give_back();

@@ -5,11 +5,11 @@ use std::time::Duration;
 use tandem_dispatch::account_attributes;
 use tandem_model::{
     Account, AccountId, Attributes, BranchRole, CallId, CallOrigin, CountryCode, Dialtone,
-    DispatchRuleId, MediaConfig, OutboundTrunkSpec, ParticipantSid, PhoneNumber, ReasonCode,
-    Region, Residency, Revision, RoomName, TrunkId,
+    DispatchRuleId, MediaConfig, OutboundTrunk, OutboundTrunkSpec, ParticipantSid, PhoneNumber,
+    ReasonCode, Region, Residency, Revision, RoomName, TrunkId,
 };
 
-use super::TrunkRoute;
+use super::{NamedTrunk, TrunkRoute};
 use crate::usage::{CallOwner, Denied};
 
 /// A request for an outbound call. It is complete, so that any gateway can place the call without look-ups.
@@ -72,6 +72,29 @@ pub struct Dial {
     pub dtmf: Box<str>,
     /// Registered phones that are called in place of the trunk's address.
     pub phones: Option<Phones>,
+}
+
+impl Dial {
+    /// Sends the call over a trunk, with one of its numbers. `None` if there is no number to show.
+    #[must_use]
+    pub fn use_trunk(&mut self, named: NamedTrunk) -> Option<()> {
+        self.from_number = named.from_number?;
+        self.number = named.number;
+        self.trunk_id = Some(named.trunk.id.clone());
+        self.trunk = named.trunk.spec.clone();
+        self.route = named.route;
+        Some(())
+    }
+
+    /// Sets a header field of the INVITE, over whichever trunk of a route set it is sent.
+    pub fn set_header(&mut self, name: &str, value: &str) {
+        let overrides = self.route.as_mut().map(|route| &mut route.overrides);
+        for spec in overrides.into_iter().chain([&mut self.trunk]) {
+            let fields = &mut spec.headers.literal;
+            fields.retain(|own, _| !own.eq_ignore_ascii_case(name));
+            fields.insert(name.into(), value.into());
+        }
+    }
 }
 
 /// Registered phones of one account.
@@ -227,6 +250,21 @@ impl OutboundRequest {
     #[must_use]
     pub fn rings_in_room(&self) -> bool {
         self.passes_early_media && self.dial.phones.is_none()
+    }
+
+    /// The same call over a trunk of its route set.
+    pub(super) fn over_trunk(&self, trunk: &OutboundTrunk) -> Self {
+        let mut request = self.clone();
+        let dial = &mut request.dial;
+        // The copy of the current trunk stays, because it shows that the call has had its turn.
+        if let Some(route) = &mut dial.route
+            && dial.trunk_id.as_ref() != Some(&trunk.id)
+        {
+            dial.trunk_id = Some(trunk.id.clone());
+            dial.trunk = route.spec_of(trunk);
+            dial.from_number = route.number_at(trunk, &dial.from_number);
+        }
+        request
     }
 
     /// The destination country, if the request or the trunk names it.

@@ -88,8 +88,9 @@ impl Ringer {
         });
     }
 
-    /// Runs a short task that cleans up after a ring, from any thread. Shutdown aborts it.
-    pub fn spawn_after_ring(&self, task: impl Future<Output = ()> + Send + 'static) {
+    /// Runs a short task for a call, from any thread: one that cleans up after a ring, or seeks the next trunk. Shutdown
+    /// aborts it.
+    pub fn spawn_for_call(&self, task: impl Future<Output = ()> + Send + 'static) {
         self.spawn(task);
     }
 

@@ -6,10 +6,10 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use rand::seq::IndexedRandom as _;
-use tandem_dispatch::route_sets::{called_number, matched_form, route_of, trunks_of};
+use tandem_dispatch::route_sets::{all_trunks, called_number, matched_form, route_of, trunks_of};
 use tandem_model::{
-    IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunk, OutboundTrunkSpec, PhoneNumber,
-    RouteSet, TrunkId, international_prefix,
+    CountryCode, IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunk, OutboundTrunkSpec,
+    PhoneNumber, RouteSet, TrunkId, international_prefix,
 };
 use tandem_provisioning::Catalog;
 
@@ -86,23 +86,25 @@ impl TrunkRouter {
     ) -> Option<NamedTrunk> {
         let number = called_number(catalog, set, dialled);
         let trunks = trunks_of(catalog, set, &number, self.next_turn(set, &number));
-        let trunk = Arc::clone(trunks.first()?);
-        // A trunk without numbers shows one of the next trunk.
-        let mut numbers = trunks.iter().map(|trunk| &trunk.spec.numbers);
-        let from_number = numbers.find_map(|numbers| numbers.choose(&mut rand::rng()).cloned());
-        let route = TrunkRoute {
-            set: set.id.clone(),
-            untried: trunks.iter().map(|trunk| trunk.id.clone()).collect(),
-            attempt_timeout: set.spec.attempt_timeout,
-            overrides: OutboundTrunkSpec::default(),
-            trunk_number: from_number.clone(),
+        NamedTrunk::of_set(set, &trunks, number)
+    }
+
+    /// Like [`Self::resolve`], for an emergency number. It matches no prefix, so all trunks of a set are tried: first those
+    /// of the caller's country, and among equals those of the default route.
+    #[must_use]
+    pub fn resolve_emergency(
+        &self,
+        catalog: &Catalog,
+        id: &TrunkId,
+        number: &PhoneNumber,
+        home: Option<CountryCode>,
+    ) -> Option<NamedTrunk> {
+        let Some(set) = catalog.route_set(id) else {
+            return self.resolve(catalog, id, number);
         };
-        Some(NamedTrunk {
-            trunk,
-            number,
-            from_number,
-            route: Some(Box::new(route)),
-        })
+        let mut trunks = all_trunks(catalog, set);
+        trunks.sort_by_key(|trunk| home.is_some() && trunk.spec.home_country() != home);
+        NamedTrunk::of_set(set, &trunks, number.clone())
     }
 
     fn next_turn(&self, set: &RouteSet, number: &PhoneNumber) -> u64 {
@@ -114,10 +116,47 @@ impl TrunkRouter {
     }
 }
 
+impl NamedTrunk {
+    /// Shows the first number of the trunk, in place of a random one.
+    #[must_use]
+    pub fn with_first_number(mut self) -> Self {
+        self.from_number = self
+            .trunk
+            .spec
+            .numbers
+            .first()
+            .cloned()
+            .or(self.from_number);
+        if let Some(route) = &mut self.route {
+            route.trunk_number.clone_from(&self.from_number);
+        }
+        self
+    }
+
+    fn of_set(set: &RouteSet, trunks: &[&Arc<OutboundTrunk>], number: PhoneNumber) -> Option<Self> {
+        let trunk = Arc::clone(trunks.first()?);
+        // A trunk without numbers shows one of the next trunk.
+        let mut numbers = trunks.iter().map(|trunk| &trunk.spec.numbers);
+        let from_number = numbers.find_map(|numbers| numbers.choose(&mut rand::rng()).cloned());
+        let route = TrunkRoute {
+            set: set.id.clone(),
+            untried: trunks.iter().map(|trunk| trunk.id.clone()).collect(),
+            attempt_timeout: set.spec.attempt_timeout,
+            overrides: OutboundTrunkSpec::default(),
+            trunk_number: from_number.clone(),
+        };
+        Some(Self {
+            trunk,
+            number,
+            from_number,
+            route: Some(Box::new(route)),
+        })
+    }
+}
+
 impl TrunkRoute {
     /// The settings of a trunk, with the request's own ones applied.
-    #[must_use]
-    pub fn spec_of(&self, trunk: &OutboundTrunk) -> OutboundTrunkSpec {
+    pub(super) fn spec_of(&self, trunk: &OutboundTrunk) -> OutboundTrunkSpec {
         let own = &self.overrides;
         let mut spec = trunk.spec.clone();
         spec.headers.literal.extend(own.headers.literal.clone());
@@ -136,7 +175,7 @@ impl TrunkRoute {
     }
 
     /// The calling number over a trunk. A number that the requester has chosen stays.
-    pub fn number_at(&mut self, trunk: &OutboundTrunk, shown: &PhoneNumber) -> PhoneNumber {
+    pub(super) fn number_at(&mut self, trunk: &OutboundTrunk, shown: &PhoneNumber) -> PhoneNumber {
         let numbers = &trunk.spec.numbers;
         if self.trunk_number.as_ref() != Some(shown) || numbers.contains(shown) {
             return shown.clone();

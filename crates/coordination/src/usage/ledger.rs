@@ -81,6 +81,36 @@ impl Ledger {
         Ok(())
     }
 
+    pub(super) fn reroute(
+        &mut self,
+        call: &CallId,
+        budgets: &[Budget],
+        now: u64,
+    ) -> Result<(), Denied> {
+        let added = self.uncounted(call, budgets);
+        self.check(&added, 1, now)?;
+        let former = self.calls.remove(call).map(|former| former.budgets);
+        for left in former.unwrap_or_default() {
+            if budgets.iter().all(|budget| budget.owner != left.owner) {
+                self.change(&left.owner, now, |count| {
+                    count.live = count.live.saturating_sub(1);
+                });
+            }
+        }
+        self.add_call(call, &added, 1, now);
+        if let Some(counted) = self.calls.get_mut(call) {
+            counted.budgets = budgets.to_vec();
+        }
+        Ok(())
+    }
+
+    /// The budgets for which a call is not counted.
+    pub(super) fn uncounted(&self, call: &CallId, budgets: &[Budget]) -> Vec<Budget> {
+        let counted = self.calls.get(call).map_or(&[][..], |call| &call.budgets);
+        let is_new = |budget: &&Budget| counted.iter().all(|one| one.owner != budget.owner);
+        budgets.iter().filter(is_new).cloned().collect()
+    }
+
     pub(super) fn resume(&mut self, call: &CallId, budgets: &[Budget], now: u64) {
         if !self.calls.contains_key(call) {
             // The process that admitted the call has already counted it for the day.

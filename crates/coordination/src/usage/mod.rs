@@ -68,6 +68,27 @@ impl Usage {
         self.change(|ledger, now| ledger.admit(call, budgets, now))
     }
 
+    /// Checks the budgets for which a call is not counted yet, without counting it.
+    ///
+    /// # Errors
+    /// [`Denied`], with the first limit that is reached.
+    pub fn check(&self, call: &CallId, budgets: &[Budget]) -> Result<(), Denied> {
+        if budgets.is_empty() {
+            return Ok(());
+        }
+        let ledger = self.ledger();
+        ledger.check(&ledger.uncounted(call, budgets), 1, now_ms())
+    }
+
+    /// Moves an unanswered call to other budgets. It stays among the day's calls of the former ones, and counts once for
+    /// those that it keeps.
+    ///
+    /// # Errors
+    /// [`Denied`], with the first limit that is reached. The call keeps its former budgets then.
+    pub fn reroute(&self, call: &CallId, budgets: &[Budget]) -> Result<(), Denied> {
+        self.change(|ledger, now| ledger.reroute(call, budgets, now))
+    }
+
     /// Goes on counting an answered call that another process has admitted.
     pub fn resume(&self, call: &CallId, budgets: &[Budget]) {
         if !budgets.is_empty() {

@@ -129,7 +129,7 @@ pub(crate) struct LiveCall {
     /// Its record is complete, and it has left the table.
     is_finished: bool,
     /// Its part in the metrics of its trunk; `None` without a trunk.
-    _trunk_call: Option<TrunkCall>,
+    trunk_call: Option<TrunkCall>,
     spans: CallSpans,
 }
 
@@ -394,7 +394,7 @@ impl LiveCall {
             id: call.id,
             slot,
             state_machine: call.state_machine,
-            _trunk_call: call.side.trunk_series().map(TrunkSeries::begin_call),
+            trunk_call: call.side.trunk_series().map(TrunkSeries::begin_call),
             side: call.side,
             requests: DialogClient::new(Owner::Call(slot).pack(), None, rand::random()),
             peer: CallPeer::new(call.flow),

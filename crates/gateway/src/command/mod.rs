@@ -25,6 +25,7 @@ use self::orders::{CallOrder, MoveOrder, Referred, ReferredBridge, ScriptOrder, 
 use crate::callbacks::CallbackError;
 use crate::saved_call::{RingingCall, SavedCall};
 use crate::slot::Slot;
+use crate::trunk_search::FoundTrunk;
 
 /// A command or an event from another thread. A leading `u64` is the number of the call's slot.
 #[derive(Debug)]
@@ -61,6 +62,8 @@ pub enum GatewayCommand {
     Recorder(CallId, LookupResult),
     /// The looked-up targets of a redirected call.
     Redirected(u64, Box<[u8]>, LookupResult),
+    /// The next trunk of a call's route set; `None` if no trunk can take the call.
+    NextTrunk(u64, Option<Box<FoundTrunk>>),
     /// The looked-up address of a host name in a peer's SDP.
     MediaHost(u64, Box<str>, LookupResult),
     /// The looked-up addresses of host names in the dialog of a call.

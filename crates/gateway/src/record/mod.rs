@@ -112,6 +112,7 @@ pub(crate) fn unplaced(request: &OutboundRequest) -> CallRecord {
             is_number_hidden: request.participant.hide_phone_number,
             country: parties.to.country().or(request.country()),
             api_key: name(&request.owner.key),
+            route_set: request.dial.route.as_ref().map(|route| route.set.clone()),
             residency: request.residency.clone(),
             ..CallDetails::default()
         },

@@ -5,6 +5,7 @@
 use std::sync::Arc;
 
 use ring::digest::{SHA256, digest};
+use tandem_dispatch::route_sets::first_trunk;
 use tandem_model::{
     AgentDispatch, Attributes, CallId, DispatchRule, Fallback, RuleAttributes, RuleKind,
 };
@@ -66,7 +67,7 @@ pub(crate) fn check_target(
         Some(Fallback::Account(name)) if catalog.accounts().named(name).is_none() => {
             Err(wrong("forward", "write an account that exists"))
         }
-        Some(Fallback::Number(_, trunk)) if catalog.outbound_trunk(trunk).is_none() => Err(wrong(
+        Some(Fallback::Number(_, trunk)) if first_trunk(catalog, trunk).is_none() => Err(wrong(
             "forward",
             "set tandem.route.trunk to an outbound trunk",
         )),

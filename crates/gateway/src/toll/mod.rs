@@ -1,6 +1,6 @@
 //! Protection from toll fraud: allowed destinations and quotas, on every path that leads to a call.
 //!
-//! Every outbound INVITE to a provider passes [`admit_outbound`]. Redirections and transfers make a peer call a number,
+//! Every outbound INVITE to a provider passes [`admit_outbound`] or [`admit_attempt`]. Redirections and transfers make a peer call a number,
 //! and have their own checks.
 
 pub(crate) mod policy;
@@ -26,12 +26,40 @@ pub(crate) async fn reserve(
     usage: &Usage,
     request: &OutboundRequest,
 ) -> Result<(), Denied> {
-    let policy = TollPolicy::of_request(request, &plane.catalog());
-    let reserved = match check_request(&policy, request) {
-        Ok(_) => usage.reserve(&request.call, &policy.budgets()).await,
-        Err(denied) => Err(denied),
-    };
+    let reserved = reserve_attempt(plane, usage, request).await;
     reserved.inspect_err(|denied| record_refusal(plane, request, denied))
+}
+
+/// Like [`reserve`], but a refusal is not recorded, because another trunk of a route set may take the call.
+pub(crate) async fn reserve_attempt(
+    plane: &ControlPlane,
+    usage: &Usage,
+    request: &OutboundRequest,
+) -> Result<(), Denied> {
+    let policy = TollPolicy::of_request(request, &plane.catalog());
+    check_request(&policy, request)?;
+    usage.reserve(&request.call, &policy.budgets()).await
+}
+
+/// Checks a call over one trunk of its route set. Nothing is counted or recorded.
+pub(crate) fn check_attempt(
+    plane: &ControlPlane,
+    usage: &Usage,
+    request: &OutboundRequest,
+) -> Result<(), Denied> {
+    let policy = TollPolicy::of_request(request, &plane.catalog());
+    check_request(&policy, request)?;
+    usage.check(&request.call, &policy.budgets())
+}
+
+/// Checks a call that goes on to another trunk of its route set, and counts it for that trunk.
+pub(crate) fn admit_attempt(services: &Services, request: &OutboundRequest) -> Result<(), Denied> {
+    let policy = TollPolicy::of_request(request, &services.plane.catalog());
+    let destinations = check_request(&policy, request)?;
+    let usage = services.coordination.usage();
+    usage.reroute(&request.call, &policy.budgets())?;
+    note_destinations(services, &request.owner, &request.call, &destinations);
+    Ok(())
 }
 
 /// Checks the destination of a call that any gateway may place, without counting it. A refusal is recorded.

@@ -15,6 +15,8 @@ use tandem_sip_proto::NameAddr;
 pub(crate) struct TollPolicy<'a> {
     /// `None` for a trunk inside the request, and for a call without a trunk.
     pub(super) trunk: Option<&'a TrunkId>,
+    /// The route set that has chosen the trunk.
+    pub(super) route_set: Option<&'a TrunkId>,
     pub(super) options: Option<&'a TrunkOptions>,
     pub(super) owner: &'a CallOwner,
     /// The owner's account, as it is now.
@@ -39,6 +41,7 @@ impl<'a> TollPolicy<'a> {
         let caller_country = dial.from_number.country();
         Self {
             trunk: dial.trunk_id.as_ref(),
+            route_set: dial.route.as_ref().map(|route| &route.set),
             options: dial.trunk.options.as_deref(),
             owner: &request.owner,
             account: request
@@ -73,7 +76,9 @@ impl<'a> TollPolicy<'a> {
                 text: format!("account {id} is disabled or deleted"),
             });
         }
-        check_trunk(self.owner, self.trunk.map(TrunkId::as_str))
+        // An owner that may use a route set may use the trunks that the set chooses.
+        check_trunk(self.owner, self.route_set.map(TrunkId::as_str))
+            .or_else(|_| check_trunk(self.owner, self.trunk.map(TrunkId::as_str)))
     }
 
     /// Checks a number against every list, and returns its destination if it has one.
@@ -138,6 +143,7 @@ impl<'a> TollPolicy<'a> {
     ) -> Self {
         Self {
             trunk: trunk.map(|trunk| &trunk.id),
+            route_set: None,
             options: trunk.and_then(|trunk| trunk.spec.options.as_deref()),
             owner,
             account: None,

@@ -33,6 +33,9 @@ const MAX_LOOKUPS: usize = 16;
 /// Maximum number of trunks, in the order of their ids. Further ones are neither monitored nor registered.
 const MAX_TRUNKS: usize = 4096;
 
+/// The time between the OPTIONS to a silent trunk of a route set, unless it has a `health_interval`.
+const SILENT_INTERVAL: Duration = Duration::from_secs(2);
+
 /// Owns the task that follows the catalog.
 pub struct TrunkPlanner {
     stop: watch::Sender<bool>,
@@ -54,6 +57,7 @@ impl TrunkPlanner {
             command_sender,
             revision: None,
             trunks: Vec::new(),
+            silent: Vec::new(),
             addresses: BTreeMap::new(),
             sent: Vec::new(),
         };
@@ -83,6 +87,8 @@ struct PlannerTask {
     revision: Option<Revision>,
     /// The trunks that need OPTIONS or a registration.
     trunks: Vec<Arc<OutboundTrunk>>,
+    /// The trunks that route sets skip because of their silence.
+    silent: Vec<TrunkId>,
     addresses: BTreeMap<(TrunkId, AddressKind), Lookup>,
     /// The last plans that were sent to the gateway.
     sent: Vec<TrunkPlan>,
@@ -134,18 +140,24 @@ impl PlannerTask {
     }
 
     fn update_trunks(&mut self, catalog: &Catalog) {
-        if self.revision.replace(catalog.revision()) == Some(catalog.revision()) {
+        let health = self.coordination.trunk_chooser().health();
+        let silent = health.follow_probes(catalog);
+        let is_known = self.revision.replace(catalog.revision()) == Some(catalog.revision());
+        if is_known && silent == self.silent {
             return;
         }
-        let needs_tasks = |trunk: &&Arc<OutboundTrunk>| {
+        self.silent = silent;
+        let needs_tasks = |trunk: &Arc<OutboundTrunk>| {
             let options = trunk.spec.options.as_ref();
             options.is_some_and(|options| {
                 options.health_interval.is_some() || options.registration.is_some()
             })
         };
-        let monitored = catalog.outbound_trunks().filter(needs_tasks);
+        let trunks = catalog.outbound_trunks();
+        let trunks = trunks.map(|trunk| with_probes(trunk, &self.silent));
+        let monitored = trunks.filter(needs_tasks);
         // One more than the limit, to notice that it is exceeded.
-        self.trunks = monitored.take(MAX_TRUNKS + 1).cloned().collect();
+        self.trunks = monitored.take(MAX_TRUNKS + 1).collect();
         if self.trunks.len() > MAX_TRUNKS {
             tracing::warn!(
                 MAX_TRUNKS,
@@ -248,6 +260,19 @@ impl TrunkPlan {
             && are_same(self.targets.as_ref(), other.targets.as_ref())
             && are_same(self.registrars.as_ref(), other.registrars.as_ref())
     }
+}
+
+/// Gives a silent trunk a `health_interval`, so that its return is noticed without a caller who waits.
+fn with_probes(trunk: &Arc<OutboundTrunk>, silent: &[TrunkId]) -> Arc<OutboundTrunk> {
+    let mut trunk = Arc::clone(trunk);
+    if silent.contains(&trunk.id) {
+        let options = Arc::make_mut(&mut trunk)
+            .spec
+            .options
+            .get_or_insert_default();
+        options.health_interval.get_or_insert(SILENT_INTERVAL);
+    }
+    trunk
 }
 
 fn are_same(one: Option<&LookupResult>, other: Option<&LookupResult>) -> bool {

@@ -53,7 +53,7 @@ pub struct TriedTarget {
 /// An INVITE whose callee is not known to ring.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Silence {
-    /// When its target was first sent the INVITE.
+    /// When it was first sent.
     pub since: Instant,
     /// Whether the target has sent 100.
     pub has_response: bool,

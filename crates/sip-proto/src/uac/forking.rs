@@ -109,7 +109,7 @@ impl ForkingUac {
         let uac = &self.branches.first()?.uac;
         let attempt = uac.attempt.as_ref().filter(|one| !one.has_progress)?;
         Some(Silence {
-            since: uac.tried.last()?.started,
+            since: attempt.sent_at,
             has_response: attempt.has_response,
         })
     }

@@ -158,6 +158,20 @@ impl CallMedia {
         self.local = local;
     }
 
+    /// Continues an outbound call without any answer at another trunk, with the session of a new offer.
+    pub(super) fn redial(
+        &mut self,
+        session: sdp::Session,
+        local: SocketAddr,
+        flow: Flow,
+        services: &Services,
+    ) {
+        self.session = session;
+        self.local = local;
+        self.trust_peer(flow, services);
+        self.update_webrtc(None, services);
+    }
+
     /// Forgets the stream of a former peer.
     pub(super) fn await_answer(&mut self) {
         self.stream = None;

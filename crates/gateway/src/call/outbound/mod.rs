@@ -1,7 +1,10 @@
 //! Outbound calls: `placing.rs` begins one and sends its INVITE, and `responses.rs` applies the callee's responses.
+//! `attempts.rs` and `reroute.rs` take the call of a route set from one trunk to the next.
 
+mod attempts;
 pub(crate) mod placing;
 mod redirect;
+pub(crate) mod reroute;
 pub(super) mod responses;
 
 use std::net::IpAddr;
@@ -15,6 +18,7 @@ use tandem_sip_io::Resolver;
 use tandem_sip_proto::{Dialog, Endpoint, Flow, ForkingUac, Message, PendingInvite};
 use tracing::Span;
 
+use self::attempts::TrunkAttempt;
 use self::redirect::Redirects;
 use crate::command::orders::Requester;
 use crate::sip::invitation;
@@ -26,6 +30,10 @@ pub(crate) struct Outbound {
     requester: Requester,
     resolver: Resolver,
     redirects: Redirects,
+    /// Set for a call over a route set, until it ends.
+    attempt: Option<TrunkAttempt>,
+    /// The CSeq number of the last INVITE to an earlier trunk.
+    sequence: u32,
     /// The call whose peer requested this one by REFER.
     referrer: Option<Slot>,
     /// Addresses of the trunk. Empty once another peer has replaced the callee.
@@ -78,6 +86,8 @@ impl Outbound {
             requester: Requester::none(Span::none()),
             resolver,
             redirects: Redirects::new(Default::default()),
+            attempt: None,
+            sequence: 0,
             referrer: None,
             addresses: Vec::new(),
             sip_call_id: dialog.call_id().into(),
@@ -166,7 +176,7 @@ impl Outbound {
 
     pub(super) fn poll_timeout(&self) -> Option<Instant> {
         match &self.stage {
-            Stage::Calling(uac) => uac.poll_timeout(),
+            Stage::Calling(uac) => uac.poll_timeout().into_iter().chain(self.silent_at()).min(),
             Stage::Waiting(..) | Stage::Talking(_) | Stage::Over => None,
         }
     }
@@ -175,11 +185,26 @@ impl Outbound {
         if let Some(uac) = self.invite() {
             uac.handle_timeout(endpoint, now);
         }
+        if self.silent_at().is_some_and(|at| at <= now)
+            && let (Some(attempt), Stage::Calling(uac)) = (&mut self.attempt, &mut self.stage)
+            && attempt.handle_silence(&self.request)
+        {
+            uac.abandon(endpoint, now);
+        }
+    }
+
+    /// When the trunk of a route set has been silent for too long.
+    fn silent_at(&self) -> Option<Instant> {
+        let Stage::Calling(uac) = &self.stage else {
+            return None;
+        };
+        self.attempt.as_ref()?.deadline(uac.silence()?)
     }
 
     /// Ends the call, and reports the reason to a requester that still waits.
     pub(super) fn end(&mut self, reason: ReasonCode) {
         self.stage = Stage::Over;
+        self.attempt = None;
         let why = self.failure.take().unwrap_or_else(|| CallFailed {
             forward_to: None,
             sip_status: None,

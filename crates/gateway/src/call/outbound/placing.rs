@@ -1,5 +1,6 @@
 //! Begins an outbound call, and sends and cancels its INVITE.
 
+use std::net::SocketAddr;
 use std::time::Instant;
 
 use tandem_call::{Call, Input, OutboundCall, OutboundConfig};
@@ -12,11 +13,13 @@ use tandem_model::{
     Revision, RoomName, StatusEvent, TrunkId,
 };
 use tandem_rtp_io::Toward;
+use tandem_rtp_proto::sdp::Session;
 use tandem_rtp_proto::{DialString, Trust};
 use tandem_sip_proto::{Endpoint, Flow, ForkingUac, Uac, UacPolicy};
 use tandem_telemetry::instruments;
 use tracing::Span;
 
+use super::attempts::TrunkAttempt;
 use super::redirect::Redirects;
 use super::{Outbound, Stage};
 use crate::call::media::{CallMedia, ringback, trace};
@@ -33,6 +36,7 @@ use crate::services::Services;
 use crate::sip::offer::{outbound_media, reason_of, session_for_caller};
 use crate::sip::{headers, invitation};
 use crate::slot::Slot;
+use crate::trunk_search::TrunkSearch;
 use crate::{record, toll};
 
 /// Begins a call, or reports to the requester why it cannot.
@@ -85,7 +89,13 @@ pub(crate) fn begin(order: CallOrder, cx: &mut CallContext<'_>) {
             };
             let entry = record::outbound(&request, invite, first);
             cx.services.plane.calls().begin(entry);
+            let attempt = request.dial.route.as_deref().map(|route| {
+                let search = TrunkSearch::new(&cx.services.coordination, resolver.clone());
+                TrunkAttempt::new(search, route, cx.now)
+            });
             let outbound = Outbound {
+                attempt,
+                sequence: 0,
                 request,
                 requester,
                 resolver,
@@ -113,7 +123,6 @@ fn prepare(
     call_id: String,
     cx: &CallContext<'_>,
 ) -> Result<(CallMedia, Uac), (ReasonCode, String)> {
-    let trunk = &request.dial.trunk;
     let (bind, advertised) = cx.config.media_ips(flow);
     let reservation = cx
         .services
@@ -121,6 +130,27 @@ fn prepare(
         .reserve(bind, advertised)
         .map_err(|error| (ReasonCode::GatewaysFull, error.to_string()))?;
     let local = reservation.address();
+    let (media, uac) = invite(request, referral, flow, local, call_id, cx)?;
+    let replaced =
+        referral.and_then(|referral| authority::replaced_call(referral.request(), cx.services));
+    // Last, so that a call that fails above does not count for any quota.
+    toll::admit_outbound(cx.services, request, replaced.is_some())
+        .map_err(|denied| (denied.reason, denied.text))?;
+    // The operator has chosen the address of the trunk.
+    let media = CallMedia::new(media, Some(reservation), local, Trust::Admitted);
+    Ok((media, uac))
+}
+
+/// Builds the offer for the media address `local`, and the INVITE.
+pub(super) fn invite(
+    request: &OutboundRequest,
+    referral: Option<&ReferTarget>,
+    flow: Flow,
+    local: SocketAddr,
+    call_id: String,
+    cx: &CallContext<'_>,
+) -> Result<(Session, Uac), (ReasonCode, String)> {
+    let trunk = &request.dial.trunk;
     let codec = request.participant.caller_codec.as_deref();
     let mut media = session_for_caller(&outbound_media(trunk), flow.transport, codec);
     let offer = media
@@ -154,13 +184,6 @@ fn prepare(
     // The call has no slot yet, so `send_invite` sets the owner.
     let uac = Uac::new(invitation, policy, 0, rand::random())
         .map_err(|error| (ReasonCode::ProtocolError, error.to_string()))?;
-    let replaced =
-        referral.and_then(|referral| authority::replaced_call(referral.request(), cx.services));
-    // Last, so that a call that fails above does not count for any quota.
-    toll::admit_outbound(cx.services, request, replaced.is_some())
-        .map_err(|denied| (denied.reason, denied.text))?;
-    // The operator has chosen the address of the trunk.
-    let media = CallMedia::new(media, Some(reservation), local, Trust::Admitted);
     Ok((media, uac))
 }
 
@@ -236,6 +259,9 @@ impl Outbound {
         }
         uac.place(Owner::Call(slot).pack(), targets, endpoint, now);
         self.stage = Stage::Calling(uac);
+        if let Some(attempt) = &mut self.attempt {
+            attempt.begin(now);
+        }
         self.requester.report_begun(Placed {
             participant,
             sip_call_id: headers::text(&self.sip_call_id),

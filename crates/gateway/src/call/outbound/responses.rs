@@ -30,6 +30,9 @@ pub(crate) fn next_inputs(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Opti
     let invite = outbound.invite()?;
     let event = invite.poll_event(cx.endpoint, cx.now)?;
     let tried = invite.tried();
+    outbound.sequence = invite.sequence();
+    let attempt = outbound.attempt.as_mut();
+    let failure = attempt.and_then(|one| one.handle_event(&event, &outbound.request, cx.now));
     let mut reported = None;
     let inputs = match event {
         UacEvent::Progress(message) => {
@@ -71,6 +74,11 @@ pub(crate) fn next_inputs(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Opti
             reported = Some(refused.status);
             outbound.failure = Some(why);
             outbound.stage = Stage::Over;
+            if let Some(failure) = failure
+                && outbound.seek_trunk(outbound.request.clone(), failure, call.slot, cx.node())
+            {
+                return Some(Vec::new());
+            }
             vec![Input::Refused(reason)]
         }
     };

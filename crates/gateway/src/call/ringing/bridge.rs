@@ -23,7 +23,7 @@ pub(super) fn end_abandoned(referrer: Slot, bridge: ReferredBridge, cx: &CallCon
     cx.services
         .coordination
         .ringer()
-        .spawn_after_ring(async move {
+        .spawn_for_call(async move {
             if let Err(error) = bridge.remove_last_call(&cluster).await {
                 tracing::warn!(%error, "the other party of a failed transfer could not be hung up");
             }

@@ -4,7 +4,9 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tandem_coordination::outbound::{Dial, OutboundRequest, OwnAddresses, RingStep, RingSteps};
+use tandem_coordination::outbound::{
+    Dial, NamedTrunk, OutboundRequest, OwnAddresses, RingStep, RingSteps,
+};
 use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::BuiltInRule;
 use tandem_dispatch::parties::escaped;
@@ -155,14 +157,25 @@ impl Callees<'_> {
         let mut request = self.number(number, &self.dial_trunk(&own)?)?;
         // An application may show only numbers that the operator has given the trunk.
         let mut wanted = caller_id.into_iter().chain([&own]);
-        if let Some(shown) = wanted.find(|number| request.dial.trunk.numbers.contains(number)) {
+        if let Some(shown) = wanted.find(|number| self.has_number(&request.dial, number)) {
             request.dial.from_number = shown.clone();
+            if let Some(route) = &mut request.dial.route {
+                route.trunk_number = None;
+            }
         }
         // An application that has chosen the number to show does not want the caller shown.
         if caller_id != Some(&request.dial.from_number) {
             request.dial.origin = origin::forwarded(self.call, ForwardingReason::Unconditional);
         }
         Some(request)
+    }
+
+    /// Whether the trunk of a call, or another one that its route set offers, has this number.
+    fn has_number(&self, dial: &Dial, number: &PhoneNumber) -> bool {
+        let others = dial.route.iter().flat_map(|route| &route.untried);
+        let mut others = others.filter_map(|id| self.catalog.outbound_trunk(id));
+        dial.trunk.numbers.contains(number)
+            || others.any(|trunk| trunk.spec.numbers.contains(number))
     }
 
     /// The trunk of `tandem.voice.trunk`, of the call itself, of its transfers, or of its own number.
@@ -176,7 +189,11 @@ impl Callees<'_> {
                 Some(policy) if policy.url.is_some() => return policy.trunk.clone(),
                 Some(_) | None => None,
             },
-            Side::Outbound(outbound) => outbound.request().dial.trunk_id.clone(),
+            Side::Outbound(outbound) => {
+                let dial = &outbound.request().dial;
+                let set = dial.route.as_ref().map(|route| &route.set);
+                set.or(dial.trunk_id.as_ref()).cloned()
+            }
         };
         let of_transfers = || self.call.options()?.refer_trunk.clone();
         let of_number = || {
@@ -224,13 +241,14 @@ impl Callees<'_> {
 
     /// The call to a number over a trunk. The peer's account pays for it, also if a rule has chosen the number.
     fn number(&self, number: &PhoneNumber, trunk: &TrunkId) -> Option<OutboundRequest> {
-        let trunk = self.catalog.outbound_trunk(trunk)?;
-        let prefix = international_prefix(trunk.spec.options.as_deref());
-        let mut request = self.request(number.without_prefix(prefix));
-        request.dial.from_number = trunk.spec.numbers.first()?.clone();
+        let router = self.node.services.coordination.outbound().router();
+        self.over(router.resolve(&self.catalog, trunk, number)?)
+    }
+
+    fn over(&self, trunk: NamedTrunk) -> Option<OutboundRequest> {
+        let mut request = self.request(trunk.number.clone());
+        request.dial.use_trunk(trunk.with_first_number())?;
         request.owner.account = self.call.facts.account_id().cloned();
-        request.dial.trunk_id = Some(trunk.id.clone());
-        request.dial.trunk = trunk.spec.clone();
         request.dial.origin = origin::dialled_by(self.call);
         Some(self.with_own_identity(request))
     }

@@ -104,8 +104,9 @@ pub(in crate::call) fn referred_by_phone(
         ),
         ("Replaces", foreign.map(Replaces::value)),
     ] {
-        let field = value.map(|value| (name.into(), headers::text(&value)));
-        request.dial.trunk.headers.literal.extend(field);
+        if let Some(value) = value {
+            request.dial.set_header(name, &headers::text(&value));
+        }
     }
     Some(request)
 }

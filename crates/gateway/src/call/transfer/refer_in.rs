@@ -3,14 +3,11 @@
 
 use std::time::Instant;
 
-use rand::seq::IndexedRandom as _;
 use tandem_call::{Input, Referral, ReferralStep};
 use tandem_call_log::TransferStep;
-use tandem_coordination::outbound::{Dial, OutboundRequest, OwnAddresses};
-use tandem_model::{
-    BRIDGE_ATTRIBUTE, BranchRole, CallId, CallOrigin, OutboundTrunk, PhoneNumber, ReasonCode,
-    international_prefix,
-};
+use tandem_coordination::outbound::{Dial, NamedTrunk, OutboundRequest, OwnAddresses};
+use tandem_dispatch::route_sets::first_trunk;
+use tandem_model::{BRIDGE_ATTRIBUTE, BranchRole, CallId, CallOrigin, PhoneNumber, ReasonCode};
 use tandem_sip_io::{LookupError, Resolver};
 use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{
@@ -147,7 +144,8 @@ pub(super) fn referred_request(
     let catalog = node.services.plane.catalog();
     let trunk = call
         .options()
-        .and_then(|options| catalog.outbound_trunk(options.refer_trunk.as_ref()?));
+        .and_then(|options| options.refer_trunk.as_ref());
+    let trunk = trunk.filter(|id| first_trunk(&catalog, id).is_some());
     if !call.is_answered
         || transfers(call) >= MAX_TRANSFERS
         || (trunk.is_none() && call.facts.account.is_none())
@@ -174,9 +172,12 @@ pub(super) fn referred_request(
     let trunk = trunk
         .filter(|_| call.facts.account.is_none())
         .ok_or(Refused::new(404, ReasonCode::NoRule))?;
-    if !node.services.may_call(&catalog, trunk) {
-        return Err(Refused::new(603, ReasonCode::NoGateway));
-    }
+    let number =
+        referred_number(&refer_request).ok_or(Refused::new(400, ReasonCode::BadRequest))?;
+    let trunk = node
+        .services
+        .trunk_for(&catalog, trunk, &number)
+        .ok_or(Refused::new(603, ReasonCode::NoGateway))?;
     let room = node
         .services
         .plane
@@ -210,8 +211,11 @@ pub(super) fn referred_request(
     }
     let replaces_own_call = authority::replaced_call(&refer_request, node.services).is_some();
     if !replaces_own_call && node.services.needs_placement(&request) {
-        toll::check_destination(&node.services.plane, &request)
-            .map_err(|denied| Refused::new(toll::status_of(&denied), denied.reason))?;
+        // A route set checks each trunk when it chooses.
+        if request.dial.route.is_none() {
+            toll::check_destination(&node.services.plane, &request)
+                .map_err(|denied| Refused::new(toll::status_of(&denied), denied.reason))?;
+        }
         let branch = as_branch(request, &refer_request);
         return Ok((refer_request, branch, resolver));
     }
@@ -223,19 +227,19 @@ pub(super) fn referred_request(
 /// Makes a call complete without its REFER, so that any gateway can place it. That gateway counts it for its quota.
 fn as_branch(mut request: OutboundRequest, refer: &ReferRequest) -> OutboundRequest {
     request.role = Some(BranchRole::Lead);
-    let fields = &mut request.dial.trunk.headers.literal;
+    let dial = &mut request.dial;
     for (name, value) in &refer.to.headers {
         // The trunk's own fields take precedence.
-        if !fields.keys().any(|own| own.eq_ignore_ascii_case(name)) {
-            fields.insert(name.as_str().into(), headers::text(value));
+        let mut own = dial.trunk.headers.literal.keys();
+        if !own.any(|own| own.eq_ignore_ascii_case(name)) {
+            dial.set_header(name, &headers::text(value));
         }
     }
     let replaces = refer.to.replaces.as_ref().map(Replaces::value);
     let by = refer.referred_by.clone();
     for (name, value) in [("Replaces", replaces), ("Referred-By", by)] {
         if let Some(value) = value {
-            fields.retain(|own, _| !own.eq_ignore_ascii_case(name));
-            fields.insert(name.into(), headers::text(&value));
+            dial.set_header(name, &headers::text(&value));
         }
     }
     request
@@ -380,18 +384,31 @@ fn notify(status: u16, is_last: bool, id: Option<u32>) -> DialogRequest {
     }
 }
 
+/// The user part of a REFER's target, or else its host: the Contact of a call to be replaced often has no user.
+fn referred_number(refer_request: &ReferRequest) -> Option<PhoneNumber> {
+    let uri = Uri::parse(&refer_request.to.uri).ok()?;
+    let host = String::from_utf8_lossy(uri.host());
+    let user = uri.user_decoded();
+    Some(PhoneNumber::new(if user.is_empty() {
+        &host
+    } else {
+        &user
+    }))
+}
+
 /// The destination of the call: the URI itself if calls over the trunk may be redirected to its host, else its user
 /// part over the trunk. `None` if the URI has no user part then.
 ///
 /// `here` is this node's own URI if the call to be replaced is here: no provider knows that call.
 fn dial(
     refer_request: &ReferRequest,
-    trunk: &OutboundTrunk,
+    mut named: NamedTrunk,
     here: Option<Box<str>>,
     policy: &RedirectPolicy,
 ) -> Option<Dial> {
     let uri = Uri::parse(&refer_request.to.uri).ok()?;
     let host = String::from_utf8_lossy(uri.host());
+    let trunk = &named.trunk;
     let user = uri.user_decoded();
     // A number at the trunk's own host is written as the carrier wants it, and not as the peer has.
     let needs_format = trunk.spec.habits().changes_called_number()
@@ -408,21 +425,21 @@ fn dial(
     if user.is_empty() && !goes_there {
         return None;
     }
-    // The Contact of a call to be replaced often has no user.
-    let number = PhoneNumber::new(if user.is_empty() { &host } else { &user });
-    let number = number.without_prefix(international_prefix(trunk.spec.options.as_deref()));
-    let from_number = trunk.spec.numbers.choose(&mut rand::rng()).cloned()?;
+    // Another trunk would be sent the same URI, which names the host of this one.
+    if goes_there && let Some(route) = &mut named.route {
+        route.untried.truncate(1);
+    }
     Some(Dial {
-        trunk_id: Some(trunk.id.clone()),
-        route: None,
-        number,
+        trunk_id: Some(named.trunk.id.clone()),
+        route: named.route,
+        number: named.number,
         own: OwnAddresses {
             // Enough to find the server; `ReferTarget::complete` writes the exact octets.
             request_uri: goes_there
                 .then(|| here.unwrap_or_else(|| headers::text(&refer_request.to.uri))),
             ..OwnAddresses::default()
         },
-        from_number,
+        from_number: named.from_number?,
         display_name: None,
         origin: CallOrigin::default(),
         dtmf: "".into(),

@@ -1,9 +1,8 @@
 //! Calls the fallback number of a rule into the room of a waiting caller. The two calls end together.
 
-use rand::seq::IndexedRandom as _;
 use slotmap::SparseSecondaryMap;
 use tandem_coordination::outbound::{Dial, OutboundRequest, OwnAddresses};
-use tandem_model::{ForwardingReason, PhoneNumber, ReasonCode, TrunkId, international_prefix};
+use tandem_model::{ForwardingReason, PhoneNumber, ReasonCode, TrunkId};
 
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
@@ -136,16 +135,14 @@ fn request(
     node: LocalNode<'_>,
 ) -> Option<OutboundRequest> {
     let catalog = node.services.plane.catalog();
-    let trunk = catalog
-        .outbound_trunk(trunk)
-        .filter(|trunk| node.services.may_call(&catalog, trunk))?;
+    let named = node.services.trunk_for(&catalog, trunk, number)?;
     let dial = Dial {
-        trunk_id: Some(trunk.id.clone()),
-        route: None,
-        trunk: trunk.spec.clone(),
-        number: number.without_prefix(international_prefix(trunk.spec.options.as_deref())),
+        trunk_id: Some(named.trunk.id.clone()),
+        route: named.route,
+        trunk: named.trunk.spec.clone(),
+        number: named.number,
         own: OwnAddresses::default(),
-        from_number: trunk.spec.numbers.choose(&mut rand::rng())?.clone(),
+        from_number: named.from_number?,
         display_name: None,
         origin: origin::forwarded(call, ForwardingReason::NoAnswer),
         dtmf: "".into(),

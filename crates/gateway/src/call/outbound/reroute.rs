@@ -1,0 +1,192 @@
+//! Moves a call to the next trunk of its route set. The state machine of the call sees none of this, so the participant, the
+//! ringback and the ringing timeout go on.
+
+use tandem_call::Input;
+use tandem_coordination::outbound::OutboundRequest;
+use tandem_dispatch::AttemptOutcome;
+use tandem_model::{Attributes, RECORDING_ATTRIBUTE, ReasonCode};
+use tandem_sip_proto::{Flow, ForkingUac, Uac};
+use tandem_telemetry::instruments::{self, TrunkSeries};
+
+use super::attempts::TrunkAttempt;
+use super::redirect::Redirects;
+use super::{Outbound, Stage, placing};
+use crate::call::node::LocalNode;
+use crate::call::{CallContext, LiveCall, Side};
+use crate::command::GatewayCommand;
+use crate::owner::Owner;
+use crate::record::{self, SentInvite};
+use crate::sip::headers;
+use crate::slot::Slot;
+use crate::toll;
+use crate::trunk_search::{FoundTrunk, has_untried};
+
+impl Outbound {
+    /// Begins to seek the next trunk; [`handle_found`] follows. Returns `false` if the call has none left.
+    pub(super) fn seek_trunk(
+        &mut self,
+        rest: OutboundRequest,
+        outcome: AttemptOutcome,
+        slot: Slot,
+        node: LocalNode<'_>,
+    ) -> bool {
+        let Some(attempt) = self.attempt.as_mut().filter(|_| has_untried(&rest)) else {
+            return false;
+        };
+        let (search, ended) = attempt.begin_search(outcome);
+        let sender = node.command_sender.clone();
+        let ringer = node.services.coordination.ringer();
+        ringer.spawn_for_call(async move {
+            let found = tokio::select! {
+                found = search.next(rest) => found,
+                _ = ended => return,
+            };
+            let command = GatewayCommand::NextTrunk(slot.number(), found.map(Box::new));
+            if sender.post(command).is_err() {
+                tracing::error!("the next trunk of a call was lost");
+            }
+        });
+        true
+    }
+}
+
+/// Sends the INVITE to the trunk that was found. Without one, the call fails as its last attempt did.
+pub(crate) fn handle_found(
+    call: &mut LiveCall,
+    found: Option<Box<FoundTrunk>>,
+    cx: &mut CallContext<'_>,
+) {
+    let Side::Outbound(outbound) = &mut call.side else {
+        return;
+    };
+    let Some(outcome) = outbound.attempt.as_ref().and_then(TrunkAttempt::failure) else {
+        return;
+    };
+    let reason = outbound.failure.as_ref().map(|why| why.reason);
+    let refusal = Input::Refused(reason.unwrap_or(ReasonCode::TrunkFailed));
+    let Some(found) = found else {
+        return call.feed(refusal, cx);
+    };
+    match send_invite(call, &found, cx) {
+        Ok(()) => {
+            instruments::route_set_failover(match outcome {
+                AttemptOutcome::Silent => "silent",
+                AttemptOutcome::Refused | AttemptOutcome::Served => "refused",
+            });
+            call.drive(cx);
+        }
+        Err(reason) => {
+            tracing::debug!(call = %call.id, %reason, "a trunk of a route set cannot take a call");
+            let FoundTrunk { request, turn, .. } = *found;
+            if let Some(turn) = turn {
+                turn.give_back();
+            }
+            if !seek_again(call, request, outcome, cx) {
+                call.feed(refusal, cx);
+            }
+        }
+    }
+}
+
+fn seek_again(
+    call: &mut LiveCall,
+    rest: OutboundRequest,
+    outcome: AttemptOutcome,
+    cx: &CallContext<'_>,
+) -> bool {
+    let Side::Outbound(outbound) = &mut call.side else {
+        return false;
+    };
+    outbound.seek_trunk(rest, outcome, call.slot, cx.node())
+}
+
+fn send_invite(
+    call: &mut LiveCall,
+    found: &FoundTrunk,
+    cx: &mut CallContext<'_>,
+) -> Result<(), ReasonCode> {
+    let request = &found.request;
+    let mut targets = found.targets.clone();
+    cx.shared
+        .trunk_monitor()
+        .prefer_up(request.dial.trunk_id.as_ref(), &mut targets);
+    let flow = *targets.first().ok_or(ReasonCode::TrunkUnresolved)?;
+    // The room knows the leg, so the call keeps its port. Only the announced address may depend on the peer.
+    let mut local = call.media.local();
+    let (bind, advertised) = cx.config.media_ips(flow);
+    if bind == cx.config.media_ips(call.peer.flow()).0 {
+        local.set_ip(advertised);
+    }
+    let sip_call_id = headers::text(call.side.sip_call_id());
+    let (session, uac) = placing::invite(request, None, flow, local, sip_call_id.into(), cx)
+        .map_err(|(reason, _)| reason)?;
+    toll::admit_attempt(cx.services, request).map_err(|denied| denied.reason)?;
+    tracing::debug!(call = %call.id, trunk = ?request.dial.trunk_id, "a call goes on to its next trunk");
+    call.media.redial(session, local, flow, cx.services);
+    call.peer.set_flow(flow);
+    change_trunk(call, request, &uac, flow, cx);
+    if let Side::Outbound(outbound) = &mut call.side {
+        outbound.redirects = Redirects::new(uac.uri());
+        let addresses = targets.iter().map(|flow| flow.peer.ip().to_canonical());
+        outbound.addresses = addresses.collect();
+        let mut uac = ForkingUac::new(uac.after_sequence(outbound.sequence), &[]);
+        uac.place(Owner::Call(call.slot).pack(), targets, cx.endpoint, cx.now);
+        outbound.stage = Stage::Calling(Box::new(uac));
+    }
+    Ok(())
+}
+
+/// Shows the new trunk in the call, its participant, its record and the metrics.
+fn change_trunk(
+    call: &mut LiveCall,
+    request: &OutboundRequest,
+    uac: &Uac,
+    flow: Flow,
+    cx: &CallContext<'_>,
+) {
+    if let Some(former) = call.side.trunk_series() {
+        former.ended_unanswered(Some(call.final_status));
+    }
+    let Side::Outbound(outbound) = &mut call.side else {
+        return;
+    };
+    let before = outbound.entry(&call.id).attributes;
+    outbound.request = request.clone();
+    outbound.failure = None;
+    if let Some(attempt) = &mut outbound.attempt {
+        attempt.begin(cx.now);
+    }
+    let after = outbound.entry(&call.id).attributes;
+    let changes = changed_attributes(&before, &after);
+    if call.participant.exists() {
+        call.participant.set_attributes(&changes, cx.services);
+    }
+    call.final_status = 0;
+    call.facts.caller = request.dial.from_number.as_str().into();
+    call.trunk_call = call.side.trunk_series().map(TrunkSeries::begin_call);
+    let invite = SentInvite {
+        sip_call_id: &headers::text(call.side.sip_call_id()),
+        from: uac.from(),
+        request_uri: uac.uri(),
+    };
+    let next = record::outbound(request, invite, flow);
+    cx.services.plane.calls().update(&call.id, |record| {
+        record.parties = next.parties;
+        record.verdict = next.verdict;
+        record.peer_reason = None;
+        record.details.from_uri = next.details.from_uri;
+        record.details.to_uri = next.details.to_uri;
+    });
+}
+
+/// An empty value removes an attribute.
+fn changed_attributes<'a>(before: &Attributes, after: &'a Attributes) -> Vec<(&'a str, &'a str)> {
+    let changed = after
+        .iter()
+        .filter(|(name, value)| before.get(*name) != Some(*value));
+    let mut changes: Vec<_> = changed.map(|(name, value)| (&**name, &**value)).collect();
+    if before.contains_key(RECORDING_ATTRIBUTE) && !after.contains_key(RECORDING_ATTRIBUTE) {
+        changes.push((RECORDING_ATTRIBUTE, ""));
+    }
+    changes
+}
