@@ -22,6 +22,8 @@ tests:
       - {series: 'tandem_calls_ended_total{job="tandem",instance="a",reason="room-lost"}', values: 1x55 2x5}
       - {series: 'tandem_sip_messages_total{job="tandem",instance="a",kind="overloaded"}', values: 0x30 0+9x30}
       - {series: 'tandem_placements_total{job="tandem",instance="a",outcome="none"}', values: _x55 1x5}
+      - {series: 'tandem_emergency_calls_total{job="tandem",instance="a",step="dialled"}', values: 0x55 1x5}
+      - {series: 'tandem_emergency_calls_total{job="tandem",instance="a",step="failed"}', values: 0x55 1x5}
       - {series: 'tandem_trunk_targets{job="tandem",instance="a",health="down"}', values: 0x30 1x30}
       - {series: 'tandem_trunk_registrations{job="tandem",instance="a",stage="failed"}', values: 0x30 1x30}
       - {series: 'tandem_call_mos_bucket{job="tandem",instance="a",le="3.6"}', values: 0+1x30 30+50x30}
@@ -55,6 +57,8 @@ tests:
           - {labels: '{alertname="TandemSipOverloaded"}', value: 1}
           - {labels: '{alertname="TandemNoGateway"}', value: 1}
           - {labels: '{alertname="TandemRoomsLost"}', value: 1}
+          - {labels: '{alertname="TandemEmergencyCall"}', value: 1}
+          - {labels: '{alertname="TandemEmergencyCallFailed"}', value: 1}
           - {labels: '{alertname="TandemTrunkDown"}', value: 1}
           - {labels: '{alertname="TandemRegistrationFailed"}', value: 1}
           - {labels: '{alertname="TandemPoorAudio"}', value: 1}

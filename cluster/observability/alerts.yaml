@@ -136,6 +136,18 @@ groups:
         annotations:
           summary: Calls in {{ $labels.job }} ended because the node of their room failed.
           description: Find the node with `tandem cluster status`, and read its log.
+      - alert: TandemEmergencyCall
+        expr: increase(tandem_emergency_calls_total{step="dialled"}[10m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: A phone at {{ $labels.instance }} has called an emergency number.
+          description: The call's record has the rule built-in:emergency, and names the account. Send somebody there.
+      - alert: TandemEmergencyCallFailed
+        expr: increase(tandem_emergency_calls_total{step="failed"}[10m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: An emergency call from a phone at {{ $labels.instance }} did not get through.
+          description: Reach the caller in another way. The call's record has the rule built-in:emergency, and the reason.
       - alert: TandemTrunkDown
         expr: tandem_trunk_targets{health="down"} > 0
         for: 5m

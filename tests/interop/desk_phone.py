@@ -1,7 +1,8 @@
-"""A SIP phone over UDP whose every message is sent by the test. It has no audio."""
+"""A SIP phone over UDP whose every message is sent by the test. Its audio is a separate object."""
 import hashlib
 import re
 import socket
+import struct
 import time
 import uuid
 
@@ -29,6 +30,35 @@ class Message:
         return f"{self.method} {self.uri} {self['CSeq']} {self['Reason']}"
 
 
+class Audio:
+    """An RTP port with PCMU."""
+    TONE = bytes([0x90, 0x10]) * 80
+
+    def __init__(self, host="127.0.0.1"):
+        self.socket = socket.socket(type=socket.SOCK_DGRAM)
+        self.socket.bind((host, 0))
+        self.socket.setblocking(False)
+        self.sdp = SDP.replace("127.0.0.1", host).replace("audio 9", f"audio {self.socket.getsockname()[1]}")
+        self.sequence = 0
+
+    def speak(self, description):
+        """Sends 20 ms of the tone to the address in an SDP."""
+        self.sequence += 1
+        to = re.search(r"c=IN IP4 (\S+)", description)[1], int(re.search(r"m=audio (\d+)", description)[1])
+        self.socket.sendto(struct.pack("!BBHII", 0x80, 0, self.sequence, self.sequence * 160, 1) + self.TONE, to)
+
+    def heard(self):
+        """Returns the kinds of the packets since the last call: "tone", "music" or "silence"."""
+        kinds = set()
+        while True:
+            try:
+                payload = self.socket.recv(2048)[12:]
+            except BlockingIOError:
+                return kinds
+            is_loud = any(octet & 0x7f < 0x60 for octet in payload)
+            kinds.add("silence" if not is_loud else "tone" if len(set(payload)) <= 2 else "music")
+
+
 class DeskPhone:
     def __init__(self, user, node, host="127.0.0.1"):
         self.user, self.node, self.domain = user, node, "%s:%d" % node
@@ -36,7 +66,7 @@ class DeskPhone:
         self.socket.bind((host, 0))
         self.socket.settimeout(TIMEOUT_SECONDS)
         self.address = "%s:%d" % self.socket.getsockname()
-        self.unread, self.seen = [], set()
+        self.unread, self.seen, self.sdp = [], set(), SDP
 
     def send(self, start, fields, body, to):
         fields = {"Contact": f"<sip:{self.user}@{self.address}>", **fields, "Content-Length": len(body)}
@@ -45,8 +75,8 @@ class DeskPhone:
         lines = "".join(f"{name}: {value}\r\n" for name, value in fields.items())
         self.socket.sendto(f"{start}\r\n{lines}\r\n{body}".encode(), to)
 
-    def respond(self, request, status, body=""):
-        fields = {name: request[name] for name in ("Via", "From", "To", "Call-ID", "CSeq")}
+    def respond(self, request, status, body="", **more):
+        fields = {name: request[name] for name in ("Via", "From", "To", "Call-ID", "CSeq")} | more
         fields["To"] = self.tagged(fields["To"])
         self.send(f"SIP/2.0 {status} Status", fields, body, request.source)
 
@@ -100,7 +130,7 @@ class Dialog:
         self.phone.send(f"{method} {self.uri} SIP/2.0", {
             "Via": f"SIP/2.0/UDP {self.phone.address};rport;branch=z9hG4bK{self.call_id}{self.sequence}{branch}", "Max-Forwards": 70,
             "From": self.local, "To": self.remote, "Call-ID": self.call_id, "CSeq": f"{self.sequence} {method}", **(fields or {}),
-        }, SDP if method == "INVITE" else "", self.peer)
+        }, self.phone.sdp if method == "INVITE" else "", self.peer)
         return self
 
     def authorized(self, method, fields, password=PASSWORD, status=401):
@@ -135,8 +165,11 @@ class Dialog:
         return self
 
     def answer(self, status=200):
-        self.phone.respond(self.invite, status, SDP if status == 200 else "")
+        self.phone.respond(self.invite, status, self.phone.sdp if status in (183, 200) else "")
         return self
+
+    def forward(self, user):
+        self.phone.respond(self.invite, 302, Contact=f"<sip:{user}@elsewhere.example.test>")
 
     def hang_up(self):
         self.send("BYE").ends_with(200)

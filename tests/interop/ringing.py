@@ -6,10 +6,11 @@ import os
 import signal
 import sys
 import time
+import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 from urllib.parse import quote
 
-from desk_phone import PASSWORD, TIMEOUT_SECONDS, DeskPhone
+from desk_phone import PASSWORD, TIMEOUT_SECONDS, Audio, DeskPhone
 from peers.node import Api
 
 ADMIN, ROOMS = "tandem.admin.v1.Admin", "livekit.RoomService"
@@ -19,7 +20,7 @@ COMPLETED_ELSEWHERE = 'SIP;cause=200;text="Call completed elsewhere"'
 nodes = [argument.split(",") for argument in sys.argv[1:]]
 apis = [Api(f"http://{http}").api for http, _, _ in nodes]
 gateways = [(sip.split(":")[0], int(sip.split(":")[1])) for _, sip, _ in nodes]
-api, turns, extensions, background = apis[0], itertools.cycle(gateways), itertools.count(100), ThreadPoolExecutor()
+api, turns, extensions, background = apis[0], itertools.cycle(gateways), itertools.count(200), ThreadPoolExecutor()
 
 
 def until(condition):
@@ -533,6 +534,154 @@ def test_transfer_by_api():
     first.gets("BYE")
     call.hang_up()
     second.gets("BYE")
+
+
+def emergency_calls(step):
+    pages = (urllib.request.urlopen(f"http://{http}/metrics").read().decode() for http, _, _ in nodes)
+    series = f'tandem_emergency_calls_total{{step="{step}"}}'
+    return sum(int(line.split()[1]) for page in pages for line in page.splitlines() if line.startswith(series))
+
+
+def test_emergency_passes_rules_lists_and_quotas():
+    server, trunk = provider()
+    ann = account(outbound_trunk_id=trunk, allowed_destinations=["+4940"], limits={"calls_per_day": 1})
+    write("CreateSIPDispatchRule", {"dispatch_rule": {"numbers": ["112"], "rule": {"dispatchRuleDirect": {"roomName": "trap"}}}})
+    call = ann.call("+49401234567")
+    server.rings().answer(486)
+    call.ends_with(486)
+    call = ann.call("+49112", Privacy="id")
+    invite = server.rings().answer(404).invite
+    assert invite.uri.startswith("sip:112@") and "<sip:+49301000@" in invite["From"] and not invite["Privacy"], invite.fields
+    call.ends_with(404)
+    call, answered = ann.call("112"), server.rings().answer()
+    call.ends_with(200).hang_up()
+    answered.gets("BYE")
+    assert (emergency_calls("dialled"), emergency_calls("failed")) == (2, 1)
+    ann.call("933").ends_with(403)
+    write("UpdateSIPAccount", {"sip_account_id": ann.user, "update": {"emergency_numbers": {"set": ["DE", "933"]}}}, ADMIN)
+    call = ann.call("933")
+    server.rings().answer(486)
+    call.ends_with(486)
+    assert api("Explain", {"account": ann.user, "to": "110", "source": "127.0.0.1"}, ADMIN)["rule_id"] == "built-in:emergency"
+
+
+def with_audio(phone, host="127.0.0.1"):
+    audio = Audio(host)
+    phone.sdp = audio.sdp
+    return audio
+
+
+def test_early_media():
+    server, trunk = provider()
+    ann = account(outbound_trunk_id=trunk)
+    ear, voice = with_audio(ann), with_audio(server, PROVIDER_HOST)
+    for status in 404, 200:
+        call, ringing = ann.call("+49301234567"), server.rings().answer(183)
+        early = call.gets(183)
+        ear.heard()
+        until(lambda: voice.speak(ringing.invite.body) or "tone" in ear.heard())
+        ringing.answer(status)
+        final = call.final()
+        assert (final.status, final.body) == (status, early.body if status == 200 else ""), final
+    ringing.hang_up()
+    call.gets("BYE")
+
+
+def test_answer_waits_for_the_prack_of_early_media():
+    server, trunk = provider()
+    ann = account(outbound_trunk_id=trunk)
+    call, ringing = ann.call("+49301234567", Require="100rel"), server.rings().answer(183)
+    invite = call.sequence
+    for status in 180, 183:
+        response = call.gets(status)
+        if status == 183:
+            ringing.answer().gets("ACK")
+        call.remote = response["To"]
+        call.send("PRACK", {"RAck": f"{response['RSeq']} {invite} INVITE"})
+        assert call.gets(200)["CSeq"].endswith("PRACK")
+    assert call.gets(200)["CSeq"] == f"{invite} INVITE"
+    call.sequence, last = invite, call.sequence
+    call.send("ACK", branch="ack").sequence = last
+    call.hang_up()
+    ringing.gets("BYE")
+
+
+def test_music_on_hold():
+    ann, bob = phones(2)
+    voice, ear = with_audio(ann), with_audio(bob)
+    call = ann.call(bob.number)
+    answered = bob.rings().answer()
+    gateway = call.final().body
+
+    def change(version, direction):
+        ann.sdp = voice.sdp.replace("o=- 1 1", f"o=- 1 {version}") + f"a={direction}\r\n"
+        call.send("INVITE").ends_with(200)
+
+    change(2, "sendonly")
+    until(lambda: "music" in ear.heard())
+    change(3, "sendrecv")
+    until(lambda: voice.speak(gateway) or ear.heard() == {"tone"})
+    # The music of the holding phone goes on for longer than the gateway waits for it.
+    change(4, "sendonly")
+    end = time.monotonic() + 1.5
+    until(lambda: voice.speak(gateway) or time.monotonic() > end)
+    ear.heard()
+    until(lambda: voice.speak(gateway) or "tone" in ear.heard())
+    call.hang_up()
+    answered.gets("BYE")
+
+
+def test_forwarding_to_accounts():
+    ann, bob, cat, dan = phones(4)
+    call = ann.call(bob.number)
+    bob.rings().forward(cat.number)
+    cat.rings().forward(dan.user)
+    answered = dan.rings().answer()
+    assert f"<sip:{ann.number}@" in answered.invite["From"]
+    call.ends_with(200).hang_up()
+    answered.gets("BYE")
+    call = ann.call(bob.number)
+    bob.rings().forward(cat.number)
+    cat.rings().forward(bob.number)
+    call.ends_with(480, "redirected")
+
+
+def test_forwarding_keeps_the_identity_of_a_request():
+    bob, cat = phones(2)
+    second = registered(DeskPhone(bob.user, bob.node))
+    placed = background.submit(api, "CreateSIPParticipant", {
+        "sip_call_to": bob.user, "room_name": "forwarded", "participant_identity": "callee", "wait_until_answered": True})
+    other = second.rings()
+    bob.rings().forward(cat.number)
+    other.cancelled()
+    answered = cat.rings().answer()
+    placed.result()
+    assert participants("forwarded")["callee"]["attributes"]["sip.accountUser"] == cat.user
+    answered.hang_up()
+
+
+def test_forwarding_account_pays():
+    (ann,), (server, trunk) = phones(1), provider()
+    bob = registered(account(outbound_trunk_id=trunk, allowed_destinations=["DE"], limits={"calls_per_day": 1}))
+    call = ann.call(bob.number)
+    bob.rings().forward("+49301234567")
+    answered = server.rings().answer()
+    assert answered.invite.uri == f"sip:+49301234567@{server.address}", answered.invite.uri
+    call.ends_with(200).hang_up()
+    answered.gets("BYE")
+    for target, status, reason in (("+33123456789", 403, "destination-not-allowed"), ("+49301234567", 480, "calls-per-day"),
+                                   ("112", 480, "redirected")):
+        call = ann.call(bob.number)
+        bob.rings().forward(target)
+        call.ends_with(status, reason)
+
+
+def test_one_binding_across_gateways():
+    first = account()
+    for gateway in gateways + gateways[:1]:
+        phone = DeskPhone(first.user, gateway)
+        registered(phone, Contact=f'<sip:{phone.user}@{phone.address}>;+sip.instance="<urn:uuid:1>"')
+    until(lambda: all(len(presence(first, node)["contacts"]) == 1 for node in apis))
 
 
 def lost_gateway():

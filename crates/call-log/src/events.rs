@@ -23,6 +23,8 @@ pub enum CallEvent {
     Hold,
     /// The beep of an answering machine has ended. The record has its time.
     Beep,
+    /// The peer, which is the phone of an account, calls an emergency number.
+    Emergency,
     /// The call has ended.
     Ended,
     /// This process continues the call of a failed one.

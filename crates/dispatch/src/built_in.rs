@@ -12,13 +12,15 @@ pub enum BuiltInRule {
     Account,
     /// Calls the dialled number over the outbound trunk of the caller's account.
     DialOut,
+    /// Calls an emergency number over that trunk, before any rule, quota or list.
+    Emergency,
 }
 
 impl BuiltInRule {
     /// The built-in rule with this id.
     #[must_use]
     pub fn of(id: &str) -> Option<Self> {
-        [Self::Account, Self::DialOut]
+        [Self::Account, Self::DialOut, Self::Emergency]
             .into_iter()
             .find(|one| one.rule().id.as_str() == id)
     }
@@ -28,9 +30,12 @@ impl BuiltInRule {
     pub fn rule(self) -> &'static Arc<DispatchRule> {
         static ACCOUNT: LazyLock<Arc<DispatchRule>> = LazyLock::new(|| rule("built-in:account"));
         static DIAL_OUT: LazyLock<Arc<DispatchRule>> = LazyLock::new(|| rule("built-in:dial-out"));
+        static EMERGENCY: LazyLock<Arc<DispatchRule>> =
+            LazyLock::new(|| rule("built-in:emergency"));
         match self {
             Self::Account => &ACCOUNT,
             Self::DialOut => &DIAL_OUT,
+            Self::Emergency => &EMERGENCY,
         }
     }
 }

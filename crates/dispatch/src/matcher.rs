@@ -10,7 +10,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use tandem_model::{DispatchRule, InboundTrunk, Revision, RuleScope, TrunkId};
-use tandem_provisioning::{Accounts, Catalog, Event};
+use tandem_provisioning::{Catalog, Event};
 
 use crate::candidate::Found;
 use crate::considered::Recorder;
@@ -47,7 +47,8 @@ pub struct Matcher {
     stem_forms: StemForms,
     listed: ListedNetworks,
     rules: Rules,
-    accounts: Accounts,
+    /// For the accounts, and the countries of their trunks.
+    catalog: Catalog,
     calls_without_trunk: CallsWithoutTrunk,
 }
 
@@ -72,7 +73,7 @@ impl Matcher {
             stem_forms: StemForms::default(),
             listed: ListedNetworks::default(),
             rules: Rules::default(),
-            accounts: Accounts::default(),
+            catalog: Catalog::default(),
             calls_without_trunk: CallsWithoutTrunk::default(),
         }
     }

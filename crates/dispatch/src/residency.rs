@@ -33,7 +33,10 @@ pub fn of_decision(
         Verdict::Challenge | Verdict::Refuse(_) => None,
     };
     if let Some(account) = account
-        && rule.and_then(|rule| BuiltInRule::of(rule.id.as_str())) == Some(BuiltInRule::DialOut)
+        && matches!(
+            rule.and_then(|rule| BuiltInRule::of(rule.id.as_str())),
+            Some(BuiltInRule::DialOut | BuiltInRule::Emergency)
+        )
     {
         return Some(of_dial_out(account, catalog));
     }

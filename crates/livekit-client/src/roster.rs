@@ -5,7 +5,10 @@
 
 use std::collections::BTreeMap;
 
-use tandem_model::{Attributes, BRIDGE_ATTRIBUTE, CallStatus, ParticipantSid, WaitPolicy};
+use tandem_model::{
+    Attributes, BRIDGE_ATTRIBUTE, CallStatus, EARLY_MEDIA_ATTRIBUTE, Hold, OtherParty,
+    ParticipantSid, WaitPolicy,
+};
 use tandem_rtp_io::{Media, MixId, TrackInput, TrackPacket};
 use tandem_wire::livekit as wire;
 use wire::participant_info::{Kind, State};
@@ -30,6 +33,10 @@ struct Member {
     may_attend: bool,
     /// Its last bridge. Kept, because a call clears the attribute just before it leaves.
     bridge: Option<Box<str>>,
+    /// Whether it is a call that its peer has put on hold.
+    is_holding: bool,
+    /// The bridge of the caller that it sends early media to.
+    early_media_for: Option<Box<str>>,
 }
 
 struct Track {
@@ -80,7 +87,13 @@ impl Roster {
         let bridge = attributes
             .get(BRIDGE_ATTRIBUTE)
             .filter(|_| info.kind() == Kind::Sip);
+        let is_call = info.kind() == Kind::Sip;
         let member = Member {
+            is_holding: is_call && Hold::of(&attributes) == Some(Hold::ByPeer),
+            early_media_for: attributes
+                .get(EARLY_MEDIA_ATTRIBUTE)
+                .filter(|_| is_call)
+                .cloned(),
             bridge: bridge
                 .or_else(|| self.members.get(sid)?.bridge.as_ref())
                 .cloned(),
@@ -125,6 +138,19 @@ impl Roster {
         self.members
             .values()
             .any(|member| member.bridge.as_deref() == Some(bridge))
+    }
+
+    /// The state of the other calls, for a caller in this bridge.
+    pub(crate) fn other_party(&self, bridge: Option<&str>) -> OtherParty {
+        let mut members = self.members.values();
+        let mut audible = members.clone().filter(|member| member.is_audible);
+        if bridge.is_some() && members.any(|member| member.early_media_for.as_deref() == bridge) {
+            OtherParty::EarlyMedia
+        } else if self.has_audible() && audible.all(|member| member.is_holding) {
+            OtherParty::Holding
+        } else {
+            OtherParty::Normal
+        }
     }
 
     pub(crate) fn has_audible(&self) -> bool {

@@ -103,6 +103,22 @@ impl Binding {
         (self.reg_id, &self.texts) == (other.reg_id, &other.texts) || self.key() == other.key()
     }
 
+    /// Whether this is the new contact of the phone that has registered `old`, which it can no longer use.
+    pub(crate) fn succeeds(&self, old: &Self) -> bool {
+        if self.instance().is_empty() && old.instance().is_empty() {
+            // A phone keeps its Call-ID (RFC 3261 §10.2.4). Contacts that it adds over one flow are meant to coexist, and so
+            // are those that a proxy registers.
+            return self.call_id_hash == old.call_id_hash
+                && self.cseq > old.cseq
+                && self.flow.transport == old.flow.transport
+                && self.flow.peer != old.flow.peer
+                && self.path().is_empty();
+        }
+        // Only `reg-id` gives one instance several flows (RFC 5626 §4.2).
+        self.instance().eq_ignore_ascii_case(old.instance())
+            && (self.reg_id == 0 || old.reg_id == 0)
+    }
+
     /// The next hop of requests to the phone.
     #[must_use]
     pub fn target(&self) -> SocketAddr {

@@ -68,7 +68,9 @@ impl Record {
             // Some phones leave out `reg-id` when they unregister.
             let names =
                 |new: &Binding| new.has_key_of(old) || (new.reg_id == 0 && new.uri() == old.uri());
-            request.removes_all || bindings.iter().any(names)
+            // A phone that unregisters its former contact must keep the new one.
+            let succeeds = |new: &Binding| new.is_live(now) && new.succeeds(old);
+            request.removes_all || bindings.iter().any(|new| names(new) || succeeds(new))
         };
         // An equal CSeq is accepted, against RFC 3261 §10.3: with fresh credentials it cannot be a delayed copy.
         let is_later = |old: &Binding| {

@@ -38,7 +38,7 @@ pub use authentication::{auth_failed, locked_out};
 pub use cluster::{ClusterGauges, cluster};
 pub use disk::disk_free;
 pub use failover::{failover_call, failover_copies, failover_protected};
-pub use limits::{api_limited, call_limited, connection_limited, new_destination};
+pub use limits::{api_limited, call_limited, connection_limited, emergency_call, new_destination};
 pub use pacing::{pacing_turn, pacing_waiting};
 pub use phones::{phone_bindings, phone_registration, phone_subscriptions};
 pub use recordings::{recording_fault, recordings_active};

@@ -31,6 +31,7 @@ impl Recorded {
             CallEvent::Hold if call.hold.is_some() => ("held", ""),
             CallEvent::Hold => ("unheld", ""),
             CallEvent::Beep => ("beep", ""),
+            CallEvent::Emergency => ("emergency", ""),
             CallEvent::Transfer(step) => ("transfer", transfer_step(step)),
             CallEvent::Move(step) => ("move", move_step(step)),
             CallEvent::HandedOver => ("handed_over", ""),

@@ -53,6 +53,7 @@ fn name_and_status(event: CallEvent, status: Status) -> Option<(WebhookEvent, St
         CallEvent::Dtmf(_)
         | CallEvent::Beep
         | CallEvent::Hold
+        | CallEvent::Emergency
         | CallEvent::Resumed
         | CallEvent::HandedOver => {
             return None;

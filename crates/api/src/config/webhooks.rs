@@ -37,6 +37,7 @@ impl LiveKitWebhooks {
         "call_beep",
         "call_held",
         "call_unheld",
+        "call_emergency",
         "call_transferred",
         "call_transfer_failed",
         "call_ended",

@@ -227,6 +227,7 @@ pub(super) fn call_event(event: CallEvent, call: &CallRecord) -> Option<Event> {
         CallEvent::Beep => "call_beep",
         CallEvent::Hold if call.hold.is_some() => "call_held",
         CallEvent::Hold => "call_unheld",
+        CallEvent::Emergency => "call_emergency",
         CallEvent::Transfer(TransferStep::Completed) => "call_transferred",
         CallEvent::Transfer(TransferStep::Failed) => "call_transfer_failed",
         CallEvent::Ended => "call_ended",

@@ -13,6 +13,7 @@
 mod branches;
 mod codec;
 mod departure;
+mod forwarding;
 mod from_wire;
 mod gateway;
 mod hand_over;
@@ -33,6 +34,7 @@ mod trunk_health;
 mod trunk_route;
 
 pub(crate) use departure::Departures;
+pub use forwarding::forwarded;
 pub use gateway::{Begun, GatewayBusy, LocalGateway, Originate, Settlement};
 pub use metrics::{CallPlaced, PlacementMetrics};
 pub use outcome::PlaceError;

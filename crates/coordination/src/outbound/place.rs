@@ -201,6 +201,17 @@ impl Outbound {
                 placed = self.decide_placement(&wanted, &tried, None);
             }
             *metric = CallPlaced::of(&placed);
+            // An emergency call exceeds the limits of its phone's gateway if no other one takes it.
+            let own_node = self.nodes.plane().node_id();
+            if request.is_emergency
+                && placed
+                    .outcome
+                    .as_ref()
+                    .is_err_and(|why| may_try_another_gateway(why.reason))
+                && !tried.contains_key(&own_node)
+            {
+                preferred = Some(own_node);
+            }
             // The preferred gateway holds the flow of a phone, and is tried once, before the choice of placement.
             let node = match preferred.take() {
                 Some(node) => node,
@@ -247,7 +258,9 @@ tracing::debug!(call = %request.call, reason = %unplaced.reason, "no gateway for
             let handed_over = hand_over(&self.nodes, node, request);
             return handed_over.instrument(spans::call_offer(node)).await;
         }
-        if let Err(why) = self.gateway.accepts_call(&request.call) {
+        if let Err(why) = self.gateway.accepts_call(&request.call)
+            && !(request.is_emergency && why.reason == ReasonCode::GatewaysFull)
+        {
             return Ok(Err(why));
         }
         let shared = match self.gateway.begin(request.clone()).await {

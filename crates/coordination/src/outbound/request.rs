@@ -193,6 +193,17 @@ pub struct NotTaken {
     pub text: Box<str>,
 }
 
+impl Dial {
+    /// Shows the number of the account to a callee behind the trunk, unless it is an extension, which means nothing there.
+    pub fn show_number_of(&mut self, account: &Account) {
+        let is_public =
+            |own: &&PhoneNumber| own.as_str().starts_with('+') || self.trunk.numbers.contains(own);
+        if let Some(own) = account.spec.number.as_ref().filter(is_public) {
+            self.from_number = own.clone();
+        }
+    }
+}
+
 impl CallFailed {
     /// The failure of a call that reached no phone, as a proxy would report it (RFC 3261 §16.5).
     #[must_use]

@@ -11,8 +11,11 @@ use tandem_model::{BranchRole, CallId, ReasonCode};
 use tokio::sync::{oneshot, watch};
 
 use super::branches::branches;
+use super::forwarding::Forwardings;
 use super::outcome::RingingCall;
-use super::{CallFailed, Outbound, OutboundRequest, PlaceError, PlacedCall, RingSteps, Settlement};
+use super::{
+    CallFailed, Outbound, OutboundRequest, PlaceError, PlacedCall, RingStep, RingSteps, Settlement,
+};
 use crate::phones::PhoneRegistry;
 
 /// The most branches that ring at once for one caller.
@@ -44,6 +47,7 @@ pub(super) struct Ring<'a> {
     phones: &'a PhoneRegistry,
     events: FuturesUnordered<BoxFuture<'a, Event>>,
     unsettled: Vec<Branch>,
+    forwardings: Forwardings,
     /// Resolves with the reason if the ringing must stop.
     stop: BoxFuture<'static, ReasonCode>,
     is_stopped: bool,
@@ -65,6 +69,7 @@ impl<'a> Ring<'a> {
             phones,
             events: FuturesUnordered::new(),
             unsettled: Vec::new(),
+            forwardings: Forwardings::default(),
             stop,
             is_stopped: false,
             step_over: watch::Sender::new(()),
@@ -103,6 +108,7 @@ impl<'a> Ring<'a> {
             .flat_map(|request| branches(outbound.nodes(), self.phones, request));
         for (request, holder) in branches.take(MAX_BRANCHES) {
             let mut step_over = self.step_over.subscribe();
+            self.forwardings.note(&request);
             self.events.push(Box::pin(async move {
                 let cancelled = step_over.changed().map(drop);
                 let result = outbound.begin_call(&request, holder, cancelled).await;
@@ -129,6 +135,11 @@ impl<'a> Ring<'a> {
                 }
                 event = self.events.next() => event?,
             };
+            if let Some(request) = self.forwarded(&event) {
+                let calls = RingStep::All(vec![request]).calls(self.phones).await;
+                self.place(calls);
+                continue;
+            }
             match event {
                 Event::Placed {
                     id,
@@ -158,6 +169,18 @@ impl<'a> Ring<'a> {
             }
         }
         None
+    }
+
+    /// The call that takes the place of a branch whose phone has forwarded it.
+    fn forwarded(&mut self, event: &Event) -> Option<OutboundRequest> {
+        let Event::Outcome(branch, Err(PlaceError::Failed(failed))) = event else {
+            return None;
+        };
+        let target = failed.forward_to.as_deref()?;
+        let catalog = self.outbound.nodes().plane().catalog();
+        let request = self.forwardings.follow(&branch.id, target, &catalog)?;
+        tracing::debug!(call = %branch.id, next = %request.call, "branch is forwarded");
+        Some(request)
     }
 
     fn await_outcome(&mut self, id: CallId, is_lead: bool, ringing: RingingCall) {

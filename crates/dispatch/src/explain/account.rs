@@ -33,6 +33,12 @@ pub(super) fn callees(search: &Search<'_>) -> Option<String> {
             let trunk = caller(search)?.spec.options().outbound_trunk.as_ref()?;
             format!(" Trunk {trunk} calls {called}, if the limits of trunk and account allow it.")
         }
+        Some(BuiltInRule::Emergency) => {
+            let trunk = caller(search)?.spec.options().outbound_trunk.as_ref()?;
+            format!(
+                " {called} is an emergency number, so trunk {trunk} calls it before any rule, quota or list."
+            )
+        }
         None => {
             let policy = rule.spec.attributes.ring_policy()?;
             // A rule that forwards its calls has a policy without accounts.

@@ -10,21 +10,21 @@ use crate::considered::Recorder;
 use crate::formats::NormalizedNumbers;
 use crate::rule_set::best_admitting;
 use crate::trunk_entry::TrunkMatch;
-use crate::{Attempt, BuiltInRule, Decision, Match, PinInput, Refusal, Verdict};
+use crate::{Attempt, BuiltInRule, Decision, Match, PinInput, Refusal, Verdict, emergency};
 
 /// Shorter numbers are taken for extensions, which a rule for all numbers may take.
 const MIN_OUTSIDE_DIGITS: usize = 7;
 
 impl Matcher {
-    /// Adopts the accounts of a catalog. They are indexed already, so this copies none of them.
+    /// Adopts the accounts of a catalog, and their trunks. They are indexed already, so this copies none of them.
     pub fn share_accounts(&mut self, catalog: &Catalog) {
-        self.accounts = catalog.accounts().clone();
+        self.catalog = catalog.clone();
     }
 
     /// The accounts at the revision of the index.
     #[must_use]
     pub fn accounts(&self) -> &Accounts {
-        &self.accounts
+        self.catalog.accounts()
     }
 
     /// Decides the call of an account. Its credentials admit it, so it needs no trunk. They do not replace the
@@ -41,13 +41,16 @@ impl Matcher {
             trunk,
             revision: self.revision,
         };
-        let account = self.accounts.by_id(account.as_str());
+        let account = self.accounts().by_id(account.as_str());
         let Some(account) = account.filter(|account| !account.spec.options().is_disabled) else {
             return decision(Verdict::Refuse(Refusal::CallerNotAllowed), None);
         };
         // Only the gateway knows its region, and checks it with the credentials.
         if !account.admits(attempt.source, account.spec.options().region.as_ref()) {
             return decision(Verdict::Refuse(Refusal::SourceNotAllowed), None);
+        }
+        if emergency::number(&self.catalog, account, attempt.called).is_some() {
+            return decision(Verdict::Enter(BuiltInRule::Emergency.rule()), None);
         }
         let (verdict, trunk) = self.stored_rule(attempt, numbers, recorder);
         let trunk = trunk.map(TrunkMatch::trunk);
@@ -64,7 +67,7 @@ impl Matcher {
         }
         // A number that an inbound trunk lists is served here, and is not called over the provider.
         let is_own_number = trunk.is_some_and(|trunk| !trunk.spec.numbers.is_empty());
-        if self.accounts.dialled(attempt.called).is_some() {
+        if self.accounts().dialled(attempt.called).is_some() {
             decision(Verdict::Enter(BuiltInRule::Account.rule()), None)
         } else if !is_own_number && dials_out(account, attempt.called, rule.is_some()) {
             decision(Verdict::Enter(BuiltInRule::DialOut.rule()), None)
@@ -103,7 +106,7 @@ impl Matcher {
         called: &str,
     ) -> Verdict<&'m Arc<DispatchRule>> {
         let lacks_rule = matches!(verdict, Verdict::Refuse(Refusal::NoRule));
-        if lacks_rule && self.accounts.by_number(called).is_some() {
+        if lacks_rule && self.accounts().by_number(called).is_some() {
             Verdict::Enter(BuiltInRule::Account.rule())
         } else {
             verdict

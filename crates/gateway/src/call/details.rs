@@ -30,7 +30,9 @@ enum FirstWord {
     #[default]
     AwaitsAgent,
     AwaitsAnswer,
-    /// The media leg was asked for it, or the call comes from another process, where it may have been spoken.
+    /// The media leg was asked for it.
+    AwaitsSpeech,
+    /// It is recorded, or the call comes from another process, where it may have been spoken.
     Settled,
 }
 
@@ -84,8 +86,17 @@ impl DetailsWriter {
     /// Lets the media leg of an answered call report the first word, if the call has an agent.
     pub(super) fn await_first_word(&mut self, media: &CallMedia, services: &Services) {
         if self.first_word == FirstWord::AwaitsAnswer {
-            self.first_word = FirstWord::Settled;
+            self.first_word = FirstWord::AwaitsSpeech;
             media.with_leg(services, Media::await_speech);
+        }
+    }
+
+    /// Records the first word, if it is awaited. The media leg also reports speech for the music on hold.
+    pub(super) fn handle_speech(&mut self, call: &CallId, services: &Services) {
+        if self.first_word == FirstWord::AwaitsSpeech {
+            self.first_word = FirstWord::Settled;
+            tracing::debug!(%call, "the peer is sent the first word of an agent");
+            services.plane.calls().update(call, note_first_word);
         }
     }
 
@@ -117,7 +128,7 @@ impl DetailsWriter {
 }
 
 /// Records that the peer has just been sent an agent's first word.
-pub(super) fn note_first_word(record: &mut CallRecord) {
+fn note_first_word(record: &mut CallRecord) {
     record.details.first_word = since_answer(record, tandem_telemetry::now());
 }
 

@@ -6,7 +6,7 @@ use tandem_call::{CallStatus, Input, Output};
 use tandem_call_log::{CallEvent, CallRecord, CallState};
 use tandem_coordination::phones::DialogState;
 use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, DtmfMethod, ReasonCode, StatusEvent};
-use tandem_rtp_io::LegReport;
+use tandem_rtp_io::{LegReport, Media};
 use tandem_rtp_proto::sdp::AudioStream;
 use tandem_telemetry::instruments;
 use tandem_twiml::Action;
@@ -16,7 +16,7 @@ use super::failover::save;
 use super::inbound::routing;
 use super::media::info_keys::InfoStep;
 use super::media::trace;
-use super::outbound::responses;
+use super::outbound::{early_media, responses};
 use super::session_timer::SessionStep;
 use super::wait::fallback_call;
 use super::{CallContext, LiveCall, Side, failover, recording, ringing, script, wait};
@@ -60,6 +60,9 @@ impl LiveCall {
         // The table has already removed the deadline that was due. `drive` sets the next one.
         self.deadline = None;
         self.state_machine.handle_timeout(cx.now);
+        if self.hold_music.handle_timeout(cx.now) {
+            self.media.with_leg(cx.services, Media::await_speech);
+        }
         if self.announcement.handle_timeout(cx.now) {
             self.participant
                 .set_attributes(&[(ANNOUNCEMENT_ATTRIBUTE, "")], cx.services);
@@ -177,6 +180,7 @@ impl LiveCall {
             self.info_keys.poll_timeout(),
             self.failover.poll_timeout(),
             self.announcement.poll_timeout(),
+            self.hold_music.poll_timeout(),
             self.script.poll_timeout().filter(|_| script::may_run(self)),
         ]
         .into_iter()
@@ -241,9 +245,13 @@ impl LiveCall {
                     outbound.report_outcome();
                 }
             }
-            Output::StartEarly => self.media.start_early(cx.services),
+            Output::StartEarly => {
+                self.media.start_early(cx.services);
+                early_media::begin(self, cx.services);
+            }
             Output::Start => {
                 self.media.start_answered(cx.services);
+                early_media::end(self, cx.services);
                 self.remember_answer(cx.now, cx.services);
                 cx.ringing
                     .report_connected(self.profile(), self.participant.id().cloned());
@@ -306,7 +314,7 @@ impl LiveCall {
     /// Starts or stops the music, and shows a change of the hold state in the room, in the record and by webhook.
     pub(super) fn follow_hold(&mut self, cx: &CallContext<'_>) {
         if let Some(leg) = self.media.leg()
-            && let Some(playing) = self.hold.poll_music()
+            && let Some(playing) = self.hold.poll_music(self.hold_music.is_playing())
         {
             let music = playing.music(&self.id, self.profile().wait_policy(), cx.node());
             cx.services.media.set_music(leg, music);

@@ -140,17 +140,19 @@ impl CallHold {
         by_application.or((self.peer == Peer::Holding).then_some(Hold::ByPeer))
     }
 
-    fn wanted(&self) -> Playing {
+    fn wanted(&self, is_held_by_other: bool) -> Playing {
         match &self.music {
             Some(name) => Playing::Hold(name.clone()),
             None if self.is_waiting => Playing::WaitPolicy,
+            None if is_held_by_other => Playing::Hold(WaitPolicy::BUILT_IN_SOUND.into()),
             None => Playing::Nothing,
         }
     }
 
-    /// The audio that must replace the room from now on, if it has changed.
-    pub(super) fn poll_music(&mut self) -> Option<Playing> {
-        let wanted = self.wanted();
+    /// The audio that must replace the room from now on, if it has changed. `is_held_by_other` if the other party holds the call
+    /// in silence.
+    pub(super) fn poll_music(&mut self, is_held_by_other: bool) -> Option<Playing> {
+        let wanted = self.wanted(is_held_by_other);
         if wanted == self.playing {
             return None;
         }

@@ -10,7 +10,7 @@ use tandem_sip_proto::Reply;
 use super::failover::in_place;
 use super::media::dtmf::{self, DtmfSource};
 use super::media::trace;
-use super::{CallContext, LiveCall, beep, details};
+use super::{CallContext, LiveCall, beep};
 use crate::sip::request::IncomingRequest;
 
 pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContext<'_>) {
@@ -22,9 +22,8 @@ pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
             calls.update(&call.id, |record| call.details.note_report(record, &report));
         }
         MediaEvent::SpeechSent => {
-            tracing::debug!(call = %call.id, "the peer is sent the first word of an agent");
-            let calls = cx.services.plane.calls();
-            calls.update(&call.id, details::note_first_word);
+            call.hold_music.handle_sound();
+            call.details.handle_speech(&call.id, cx.services);
         }
         // Before the ACK, the ACK timeout ends the call.
         MediaEvent::Silent(_) if cx.calls.awaits_first_ack(&call.side) => {}

@@ -21,6 +21,7 @@ mod dialog;
 mod drive;
 pub(crate) mod failover;
 mod hold;
+mod hold_music;
 pub(crate) mod inbound;
 mod media;
 mod media_events;
@@ -56,6 +57,8 @@ use tandem_telemetry::instruments::{TrunkCall, TrunkSeries};
 use self::details::DetailsWriter;
 use self::failover::{CallFailover, Failover};
 use self::hold::CallHold;
+use self::hold_music::HoldMusic;
+use self::inbound::provisional::EarlyAnswer;
 use self::inbound::routing::CallRouting;
 use self::media::CallMedia;
 use self::media::dtmf::DtmfFilter;
@@ -109,6 +112,7 @@ pub(crate) struct LiveCall {
     session: SessionRefresh,
     participant: RoomParticipant,
     hold: CallHold,
+    hold_music: HoldMusic,
     announcement: Announcement,
     end_request: EndRequest,
     script: CallScript,
@@ -261,6 +265,8 @@ struct Inbound {
     invite: Option<ServerTx>,
     /// Reliable provisional responses, if the caller requires them and no final response was sent.
     reliable: Option<Reliable>,
+    /// Present while a phone hears the early media of its callee.
+    early: Option<Box<EarlyAnswer>>,
     trunk: Option<Arc<InboundTrunk>>,
     /// With the changes that a routing callback or a weight has made for this call.
     rule: Arc<DispatchRule>,
@@ -406,6 +412,7 @@ impl LiveCall {
             session: call.session,
             participant: RoomParticipant::Absent,
             hold: CallHold::default(),
+            hold_music: HoldMusic::default(),
             announcement: Announcement::default(),
             end_request: EndRequest::default(),
             script: CallScript::default(),

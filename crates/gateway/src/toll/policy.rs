@@ -25,6 +25,8 @@ pub(crate) struct TollPolicy<'a> {
     pub(super) home: Option<CountryCode>,
     /// The country of the calling number. Some providers read national numbers by it.
     pub(super) caller_country: Option<CountryCode>,
+    /// No list and no quota applies.
+    pub(super) is_emergency: bool,
 }
 
 impl<'a> TollPolicy<'a> {
@@ -51,10 +53,14 @@ impl<'a> TollPolicy<'a> {
                 .and_then(|id| catalog.accounts().by_id(id.as_str()).cloned()),
             home: home.or(caller_country),
             caller_country,
+            is_emergency: request.is_emergency,
         }
     }
 
     pub(crate) fn budgets(&self) -> Vec<Budget> {
+        if self.is_emergency {
+            return Vec::new();
+        }
         let of_trunk = self.trunk.and_then(|id| Budget::of_trunk(id, self.options));
         of_trunk
             .into_iter()
@@ -108,6 +114,9 @@ impl<'a> TollPolicy<'a> {
     }
 
     fn check_lists(&self, dialled: &DialledNumber) -> Result<(), Denied> {
+        if self.is_emergency {
+            return Ok(());
+        }
         let default = AllowedDestinations::default();
         let of_key = &self.owner.limits.destinations;
         let of_trunk = self
@@ -118,6 +127,7 @@ impl<'a> TollPolicy<'a> {
             ("trunk", of_trunk, self.trunk.is_some()),
             ("API key", of_key, self.trunk.is_none()),
             ("token or caller", &self.owner.narrowed, false),
+            ("forwarded call", &self.owner.inherited, false),
         ];
         for (owner, list, applies_if_empty) in lists {
             if (applies_if_empty || !list.is_empty())
@@ -149,12 +159,17 @@ impl<'a> TollPolicy<'a> {
             account: None,
             home: PhoneNumber::new(called).country(),
             caller_country: None,
+            is_emergency: false,
         }
     }
 
-    /// The same policy with the limits of another owner.
+    /// The same policy with the limits of another owner, for a further call. That is no emergency call.
     pub(crate) fn with_owner(self, owner: &'a CallOwner) -> Self {
-        Self { owner, ..self }
+        Self {
+            owner,
+            is_emergency: false,
+            ..self
+        }
     }
 }
 

@@ -15,7 +15,7 @@ use bytes::Bytes;
 use futures::FutureExt as _;
 use serde_json::Value;
 use tandem_model::{
-    AgentDispatch, Attributes, BRIDGE_ATTRIBUTE, Hold, ParticipantSid, is_listening,
+    AgentDispatch, Attributes, BRIDGE_ATTRIBUTE, Hold, OtherParty, ParticipantSid, is_listening,
 };
 use tandem_rooms::{Change, Departure, Join, ParticipantLink, RoomEvent};
 use tandem_rtp_io::{Codec, MixId, TrackPacket, TrackSink};
@@ -64,6 +64,8 @@ pub(crate) struct Caller {
     is_heard: bool,
     /// Whether the gateway was told of an agent in the room.
     has_reported_agent: bool,
+    /// The last [`RoomEvent::OtherParty`].
+    other_party: OtherParty,
 }
 
 struct AudioSender(mpsc::Sender<TrackPacket>);
@@ -113,6 +115,7 @@ impl Caller {
             joining: Some(joining),
             is_heard: false,
             has_reported_agent: false,
+            other_party: OtherParty::Normal,
         }
     }
 
@@ -292,6 +295,13 @@ impl Caller {
             } else {
                 RoomEvent::Unattended
             });
+        }
+    }
+
+    /// Reports a change.
+    pub(crate) fn set_other_party(&mut self, state: OtherParty) {
+        if std::mem::replace(&mut self.other_party, state) != state {
+            self.report(RoomEvent::OtherParty(state));
         }
     }
 

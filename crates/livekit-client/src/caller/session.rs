@@ -251,6 +251,8 @@ impl<'a> Session<'a> {
             self.caller
                 .report(RoomEvent::Fault(ReasonCode::EncryptedAudio));
         }
+        let other_party = self.roster.other_party(self.caller.bridge().as_deref());
+        self.caller.set_other_party(other_party);
         if had_other_party && !self.has_other_party() {
             self.caller
                 .report(RoomEvent::Removed(RemovalReason::BridgeEnded));

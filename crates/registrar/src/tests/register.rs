@@ -139,3 +139,32 @@ fn targets() {
         );
     }
 }
+
+#[test]
+fn instance_has_one_binding() {
+    let mut node = Node::new(1);
+    let contact =
+        |port: u16| format!("m: <sip:ann@192.0.2.7:{port}>;+sip.instance=\"<urn:uuid:1>\"");
+    node.register("m: <sip:other@h>;+sip.instance=\"<urn:uuid:2>\"")
+        .unwrap();
+    for port in [5070, 5071] {
+        node.register(&contact(port)).unwrap();
+    }
+    // Linphone removes its former contact after it has registered the new one.
+    node.register(&format!("{};expires=0", contact(5070)))
+        .unwrap();
+    let bindings = node.presence().bindings;
+    let uris: Vec<_> = bindings.iter().map(crate::Binding::uri).collect();
+    assert_eq!(uris, ["sip:ann@192.0.2.7:5071", "sip:other@h"]);
+}
+
+#[test]
+fn call_id_identifies_a_phone_without_instance() {
+    let mut node = Node::new(1);
+    node.register("m: <sip:ann@192.0.2.7:5060>").unwrap();
+    node.register("m: <sip:second@192.0.2.7:5060>").unwrap();
+    assert_eq!(node.presence().bindings.len(), 2);
+    node.flow = udp("192.0.2.7:5071");
+    node.register("m: <sip:ann@192.0.2.7:5071>").unwrap();
+    assert_eq!(node.presence().bindings.len(), 1);
+}

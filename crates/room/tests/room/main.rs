@@ -4,6 +4,7 @@ mod lifecycle;
 mod listeners;
 mod model;
 mod moves;
+mod other_party;
 mod streams;
 mod support;
 

@@ -4,6 +4,7 @@ use metrics::{Unit, counter, describe_counter};
 
 const CALLS: &str = "tandem_calls_limited_total";
 const DESTINATIONS: &str = "tandem_new_destinations_total";
+const EMERGENCIES: &str = "tandem_emergency_calls_total";
 const REQUESTS: &str = "tandem_api_limited_total";
 const CONNECTIONS: &str = "tandem_connections_limited_total";
 
@@ -18,6 +19,15 @@ pub(super) fn describe() {
         Unit::Count,
         "First calls of an API key to a destination, by key"
     );
+    describe_counter!(
+        EMERGENCIES,
+        Unit::Count,
+        "Calls of phones to emergency numbers, by step: dialled, or failed"
+    );
+    // An alert sees the first increase only if the series exists before.
+    for step in ["dialled", "failed"] {
+        counter!(EMERGENCIES, "step" => step).increment(0);
+    }
     describe_counter!(
         REQUESTS,
         Unit::Count,
@@ -39,6 +49,11 @@ pub fn call_limited(reason: &'static str) {
 /// alert sees the first increase.
 pub fn new_destination(key: &str, count: u64) {
     counter!(DESTINATIONS, "key" => key.to_owned()).increment(count);
+}
+
+/// Counts a step of a call to an emergency number: `dialled` or `failed`.
+pub fn emergency_call(step: &'static str) {
+    counter!(EMERGENCIES, "step" => step).increment(1);
 }
 
 /// Counts a refused API request: `source`, `key` or `lockout`.

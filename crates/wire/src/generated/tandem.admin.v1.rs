@@ -2147,7 +2147,7 @@ pub struct WatchCallsResponse {
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CallEvent {
-    /// "began", "ringing", "answered", "changed" (its room or participant), "held", "unheld", "beep", "transfer", "move",
+    /// "began", "ringing", "answered", "changed" (its room or participant), "held", "unheld", "beep", "emergency", "transfer", "move",
     /// "handed_over" (to another node), "resumed" (by this node) or "ended". Later releases may add kinds.
     #[prost(string, tag = "1")]
     pub kind: ::prost::alloc::string::String,

@@ -10,7 +10,7 @@ use tandem_sip_proto::{ClientTx, DialogRequest, Failure, Flow, Message, Method, 
 use tandem_telemetry::spans;
 
 use self::sender::Sender;
-use super::{CallContext, LiveCall, inbound, media_events, transfer};
+use super::{CallContext, LiveCall, Side, inbound, media_events, transfer};
 use crate::pending_byes::PendingBye;
 use crate::services::Services;
 use crate::sip::headers;
@@ -149,8 +149,10 @@ impl LiveCall {
         tracing::debug!(call = %self.id, status = response.status(), "a response has arrived");
         cx.services.note_repair(&self.id, &response);
         outcomes::handle_response(self, tx, &response, cx);
-        if let Some(invite) = self.side.pending_invite() {
-            invite.handle_response(tx, response, flow, cx.endpoint, cx.now);
+        if let Side::Outbound(outbound) = &mut self.side
+            && outbound.invite().is_some()
+        {
+            outbound.handle_response(tx, response, flow, cx.services, cx.endpoint, cx.now);
             self.drive(cx);
         }
     }

@@ -178,6 +178,7 @@ fn restore_side(saved: &SavedCall, flow: Flow, cx: &CallContext<'_>) -> Option<S
         trunk: trunk.cloned(),
         rule,
         routing,
+        early: None,
         pending_join: None,
     })))
 }

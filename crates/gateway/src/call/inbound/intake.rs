@@ -11,7 +11,8 @@ use tandem_call::{Call, CallConfig, InboundCall, Input};
 use tandem_call_log::CallRecord;
 use tandem_coordination::phones::DialogState;
 use tandem_dispatch::{
-    Attempt, Decision, HiddenParty, PinInput, Verdict, asserted_attributes, header_rules,
+    Attempt, BuiltInRule, Decision, HiddenParty, PinInput, Verdict, asserted_attributes,
+    header_rules,
 };
 use tandem_model::{
     Auth, CallId, DispatchRule, InboundTrunk, ReasonCode, Residency, RoutingPolicy, TrunkId,
@@ -67,7 +68,8 @@ pub(crate) fn handle_invite(invite: IncomingRequest<'_>, cx: &mut CallContext<'_
     let mut intake = Intake::new(invite, cx);
     intake.spans = CallSpans::new(&intake.id, "inbound", &Span::none());
     intake.read_numbers(cx.services);
-    if let Some(reason) = cx.unavailable().or_else(|| cx.overload()) {
+    let overload = || cx.overload().filter(|_| !intake.may_be_emergency(cx));
+    if let Some(reason) = cx.unavailable().or_else(overload) {
         return intake.refuse(None, &try_later(reason, cx.config), cx);
     }
     let decision = intake.decide(None, cx.services);
@@ -206,6 +208,11 @@ impl Intake<'_> {
                 return self.refuse(Some(decision), &refused, cx);
             }
         };
+        let is_emergency = BuiltInRule::of(rule.id.as_str()) == Some(BuiltInRule::Emergency);
+        // A full gateway has let the INVITE come this far because it claimed to be an emergency call.
+        if let Some(reason) = cx.overload().filter(|_| !is_emergency) {
+            return self.refuse(Some(decision), &try_later(reason, cx.config), cx);
+        }
         let Some(residency) = self.check_regions(decision, cx) else {
             return;
         };
@@ -217,7 +224,7 @@ impl Intake<'_> {
             return self.refuse(Some(decision), &refused, cx);
         }
         // Before `prepare`, so that a source beyond its share takes neither quota nor a port.
-        if !self.check_share(decision, cx) {
+        if !is_emergency && !self.check_share(decision, cx) {
             return;
         }
         match self.prepare(decision.trunk.as_ref(), rule, cx) {
@@ -343,6 +350,7 @@ impl Intake<'_> {
                 trunk: decision.trunk.clone(),
                 rule: Arc::clone(rule),
                 routing: CallRouting::default(),
+                early: None,
                 pending_join: None,
             })),
             flow: self.flow,

@@ -2,7 +2,7 @@
 //! call. Before that, `routing.rs` asks the callback of its rule, and `provisional.rs` lets it ring.
 
 pub(crate) mod intake;
-mod provisional;
+pub(super) mod provisional;
 pub(crate) mod routing;
 
 use tandem_call::{Input, PinCheck};
@@ -26,7 +26,9 @@ impl LiveCall {
         if let Side::Inbound(inbound) = &mut self.side
             && inbound.confirm_ringing(prack.message)
         {
-            cx.endpoint.respond(prack.tx, &Reply::new(200), cx.now)
+            cx.endpoint.respond(prack.tx, &Reply::new(200), cx.now);
+            let answered = inbound.after_prack(self.peer.flow(), cx.endpoint, cx.now);
+            self.handle_inputs(answered, cx.now);
         } else {
             prack.refuse_in_call(
                 &self.id,
@@ -36,6 +38,23 @@ impl LiveCall {
             );
         }
         self.drive(cx);
+    }
+
+    /// Lets the phone of an account hear its room before the answer. A phone whose INVITE had no offer rings on.
+    pub(super) fn pass_early_media(&mut self, cx: &mut CallContext<'_>) {
+        if self.is_answered() || self.facts.account.is_none() {
+            return;
+        }
+        let (Side::Inbound(inbound), Some(description)) = (&mut self.side, self.media.answer())
+        else {
+            return;
+        };
+        tracing::debug!(call = %self.id, "a phone gets the early media of its callee");
+        let flow = self.peer.flow();
+        inbound.answer_early(description, flow, cx.endpoint, cx.now);
+        // The phone has answered a challenge from this address, which proves as much as an ACK.
+        self.media.confirm(true, flow, cx.services);
+        self.media.start_early(cx.services);
     }
 
     pub(super) fn answer(&mut self, cx: &mut CallContext<'_>) {

@@ -1,21 +1,87 @@
-//! The 180 responses to the INVITE of an inbound call, which may be reliable (RFC 3262).
+//! The 180 and 183 responses to the INVITE of an inbound call, which may be reliable (RFC 3262).
 
 use std::time::Instant;
 
-use tandem_call::Input;
+use tandem_call::{Input, RingOutcome};
 use tandem_sip_proto::{ALLOW, Endpoint, Flow, Message, Reliable, ReliableDue, Reply};
 
 use crate::call::Inbound;
 use crate::sip::headers;
 
+/// The 183 with which a phone hears the early media of its callee (RFC 3960 §3). No 180 follows it, because the phone would
+/// return to its own ringback.
+pub(in crate::call) struct EarlyAnswer {
+    /// The SDP answer, which the 200 repeats.
+    description: String,
+    is_sent: bool,
+    /// The callee has answered, and the 200 waits for the PRACK.
+    has_deferred_answer: bool,
+}
+
 impl Inbound {
-    /// Sends 180. A reliable one is only sent when the last one was acknowledged.
+    /// Sends 180, or the 183 of early media. A reliable one is only sent when the last one was acknowledged.
     pub(in crate::call) fn ring(&mut self, flow: Flow, endpoint: &mut Endpoint, now: Instant) {
-        match self.reliable.as_mut().map(|reliable| reliable.next(now)) {
-            None => self.respond_ringing(None, flow, endpoint, now),
-            Some(Some(number)) => self.respond_ringing(Some(number), flow, endpoint, now),
-            Some(None) => {}
+        // A browser takes each repetition for a new answer, so only a 183 that may be lost is repeated.
+        let arrives = self.reliable.is_some() || flow.transport.is_reliable();
+        if arrives && self.sent_description().is_some() {
+            return;
         }
+        let number = match self.reliable.as_mut().map(|reliable| reliable.next(now)) {
+            None => None,
+            Some(Some(number)) => Some(number),
+            Some(None) => return,
+        };
+        if let Some(early) = &mut self.early {
+            early.is_sent = true;
+        }
+        self.respond_ringing(number, flow, endpoint, now);
+    }
+
+    /// Sends 183 with this SDP answer from now on. Does nothing the second time.
+    pub(super) fn answer_early(
+        &mut self,
+        description: String,
+        flow: Flow,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        if self.early.is_none() {
+            self.early = Some(Box::new(EarlyAnswer {
+                description,
+                is_sent: false,
+                has_deferred_answer: false,
+            }));
+            self.ring(flow, endpoint, now);
+        }
+    }
+
+    /// Whether the 200 must wait for the PRACK of a response with SDP (RFC 3262 §3). [`Self::after_prack`] then resumes it.
+    pub(in crate::call) fn defer_answer(&mut self) -> bool {
+        let awaits_prack = self.poll_timeout().is_some();
+        let Some(early) = &mut self.early else {
+            return false;
+        };
+        early.has_deferred_answer = early.is_sent && awaits_prack;
+        early.has_deferred_answer
+    }
+
+    /// Sends a 183 that has waited for this PRACK, or returns the answer that has.
+    pub(super) fn after_prack(
+        &mut self,
+        flow: Flow,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) -> Option<Input> {
+        if std::mem::take(&mut self.early.as_mut()?.has_deferred_answer) {
+            return Some(Input::Rung(RingOutcome::Answered));
+        }
+        self.ring(flow, endpoint, now);
+        None
+    }
+
+    fn sent_description(&self) -> Option<&str> {
+        let early = self.early.as_ref().filter(|early| early.is_sent)?;
+        Some(&early.description)
     }
 
     /// Whether a PRACK acknowledges our last 180 (RFC 3262 §3).
@@ -27,6 +93,7 @@ impl Inbound {
 
     /// Stops repeating the 180, because the final response is sent.
     pub(super) fn stop_ringing(&mut self) {
+        self.early = None;
         if let Some(reliable) = &mut self.reliable {
             reliable.settle();
         }
@@ -54,7 +121,7 @@ impl Inbound {
         self.reliable.as_ref().and_then(Reliable::poll_timeout)
     }
 
-    /// Sends 180, with this `RSeq` if it is reliable.
+    /// Sends 180 or 183, with this `RSeq` if it is reliable.
     fn respond_ringing(
         &self,
         number: Option<u32>,
@@ -66,7 +133,11 @@ impl Inbound {
         let contact = self.dialog.contact(flow);
         let number = number.map(|number| number.to_string());
         let tag = headers::text(self.dialog.local_tag());
-        let mut reply = Reply::new(180).to_tag(&tag).header("Contact", &contact);
+        let reply = match self.sent_description() {
+            Some(description) => Reply::new(183).body("application/sdp", description.as_bytes()),
+            None => Reply::new(180),
+        };
+        let mut reply = reply.to_tag(&tag).header("Contact", &contact);
         // UPDATE may follow a reliable response only (RFC 3311 §5.1).
         if let Some(number) = &number {
             let reliable = reply.header("Allow", ALLOW).header("Require", "100rel");

@@ -2,6 +2,8 @@
 //! `attempts.rs` and `reroute.rs` take the call of a route set from one trunk to the next.
 
 mod attempts;
+pub(super) mod early_media;
+pub(super) mod forwarding;
 pub(crate) mod placing;
 mod redirect;
 pub(crate) mod reroute;
@@ -12,7 +14,7 @@ use std::time::Instant;
 
 use tandem_coordination::outbound::{CallFailed, OutboundRequest};
 use tandem_dispatch::Entry;
-use tandem_model::{CallId, ReasonCode};
+use tandem_model::{BRIDGE_ATTRIBUTE, CallId, ReasonCode};
 use tandem_rtp_proto::sdp::Session as Description;
 use tandem_sip_io::Resolver;
 use tandem_sip_proto::{Dialog, Endpoint, Flow, ForkingUac, Message, PendingInvite};
@@ -45,6 +47,8 @@ pub(crate) struct Outbound {
     updated: Option<(Box<[u8]>, Box<Description>)>,
     /// Why the INVITE failed.
     failure: Option<CallFailed>,
+    /// The user or number to which a phone has forwarded the call.
+    forward_to: Option<Box<str>>,
 }
 
 /// The progress of the INVITE.
@@ -94,6 +98,7 @@ impl Outbound {
             stage: Stage::Talking(Box::new(dialog)),
             updated: None,
             failure: None,
+            forward_to: None,
         }
     }
 
@@ -171,7 +176,12 @@ impl Outbound {
     }
 
     pub(super) fn entry(&self, call: &CallId) -> Entry {
-        invitation::entry(&self.request, call)
+        let mut entry = invitation::entry(&self.request, call);
+        // In the bridge, a callee that fails would end its caller before that has learnt the reason.
+        if self.request.rings_in_room() {
+            entry.attributes.remove(BRIDGE_ATTRIBUTE);
+        }
+        entry
     }
 
     pub(super) fn poll_timeout(&self) -> Option<Instant> {

@@ -9,8 +9,8 @@ use tandem_coordination::phones::DialogState;
 use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::PseudonymKey;
 use tandem_model::{
-    Attributes, CallId, Dialtone, DispatchRuleId, ParticipantSid, PhoneNumber, ReasonCode,
-    Revision, RoomName, StatusEvent, TrunkId,
+    Attributes, BranchRole, CallId, Dialtone, DispatchRuleId, ParticipantSid, PhoneNumber,
+    ReasonCode, Revision, RoomName, StatusEvent, TrunkId,
 };
 use tandem_rtp_io::Toward;
 use tandem_rtp_proto::sdp::Session;
@@ -57,7 +57,7 @@ pub(crate) fn begin(order: CallOrder, cx: &mut CallContext<'_>) {
         return requester
             .report_refused(ReasonCode::GatewaysDraining, "the gateway is shutting down");
     }
-    if cx.overload().is_some() {
+    if cx.overload().is_some() && !request.is_emergency {
         return requester.report_refused(
             ReasonCode::GatewaysFull,
             "the gateway has reached its limit of calls or of load",
@@ -109,6 +109,7 @@ pub(crate) fn begin(order: CallOrder, cx: &mut CallContext<'_>) {
                 stage: Stage::Waiting(Box::new(ForkingUac::new(uac, &contacts)), targets),
                 updated: None,
                 failure: None,
+                forward_to: None,
             };
             add_call(outbound, media, first, cx);
         }
@@ -197,7 +198,11 @@ fn add_call(mut outbound: Outbound, media: CallMedia, flow: Flow, cx: &mut CallC
         sends_dtmf: !request.dial.dtmf.is_empty(),
     };
     let facts = Facts::of_outbound(request, &cx.services.plane);
-    let state_machine = OutboundCall::new(config, cx.now).with_role(request.role, cx.now);
+    let role = request
+        .rings_in_room()
+        .then_some(BranchRole::Lead)
+        .or(request.role);
+    let state_machine = OutboundCall::new(config, cx.now).with_role(role, cx.now);
     instruments::call_began();
     tracing::debug!(
         call = %id,

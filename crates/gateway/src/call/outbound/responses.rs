@@ -63,6 +63,7 @@ pub(crate) fn next_inputs(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Opti
             if why.reason == ReasonCode::TrunkSilent && call.facts.account.is_some() {
                 why = CallFailed::unavailable(ReasonCode::PhoneSilent);
             }
+            let why = outbound.with_forwarding(why);
             let reason = why.reason;
             call.final_status = refused.status;
             let said = refused.message.as_ref().and_then(headers::peer_reason);

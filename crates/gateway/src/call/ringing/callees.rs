@@ -8,8 +8,8 @@ use tandem_coordination::outbound::{
     Dial, NamedTrunk, OutboundRequest, OwnAddresses, RingStep, RingSteps,
 };
 use tandem_coordination::usage::CallOwner;
-use tandem_dispatch::BuiltInRule;
 use tandem_dispatch::parties::escaped;
+use tandem_dispatch::{BuiltInRule, emergency};
 use tandem_model::{
     Account, BRIDGE_ATTRIBUTE, CallOrigin, Fallback, ForwardingReason, OutboundTrunkSpec,
     PhoneNumber, RingPolicy, RingStrategy, RoomName, TrunkId, international, international_prefix,
@@ -62,7 +62,7 @@ impl Callees<'_> {
     /// The callees of the call's rule. `None` if the dialled account or the caller's trunk no longer exists.
     pub(super) fn of_rule(self) -> Option<RingSteps> {
         let called = &self.call.facts.called;
-        let request = match self.call.built_in_rule() {
+        let mut request = match self.call.built_in_rule() {
             Some(BuiltInRule::Account) => {
                 let accounts = self.catalog.accounts();
                 let spelled = international(called, international_prefix(self.call.options()));
@@ -73,10 +73,12 @@ impl Callees<'_> {
                 )
             }
             Some(BuiltInRule::DialOut) => self.outside(called)?,
+            Some(BuiltInRule::Emergency) => self.emergency(called)?,
             None => {
                 return self.call.ring_policy().map(|policy| self.of_policy(policy));
             }
         };
+        request.passes_early_media = self.hears_early_media();
         // The caller may have dialled one phone by its GRUU.
         Some(vec![match self.call.facts.instance.as_deref() {
             Some(instance) => RingStep::Instance(Box::new(request), instance.into()),
@@ -85,11 +87,14 @@ impl Callees<'_> {
     }
 
     fn of_policy(mut self, policy: &RingPolicy) -> RingSteps {
-        let fallback = match &policy.fallback {
+        let mut fallback = match &policy.fallback {
             Some(Fallback::Account(name)) => self.named(name),
             Some(Fallback::Number(number, trunk)) => self.fallback_number(number, trunk, policy),
             Some(Fallback::Agent(_) | Fallback::Room(_)) | None => None,
         };
+        if let Some(fallback) = &mut fallback {
+            fallback.passes_early_media = self.hears_early_media();
+        }
         self.timeout = Some(policy.timeout.unwrap_or(RingPolicy::DEFAULT_TIMEOUT));
         // A member that calls its own group does not ring.
         let mut seen: HashSet<_> = self.call.facts.account_id().into_iter().collect();
@@ -123,6 +128,11 @@ impl Callees<'_> {
         let mut request = self.number(number, trunk)?;
         request.dial.origin = origin::forwarded(self.call, reason);
         Some(request)
+    }
+
+    /// Whether the caller is the phone of an account, and has nothing to hear but its own ringback.
+    fn hears_early_media(&self) -> bool {
+        self.call.facts.account.is_some() && !self.call.is_answered
     }
 
     /// The callee of a `<Dial>`. `None` if the account is unknown, or if there is no trunk.
@@ -221,21 +231,28 @@ impl Callees<'_> {
     /// The call to a number over the trunk of the peer's account, within the account's destinations and quota.
     pub(super) fn outside(&self, dialled: &str) -> Option<OutboundRequest> {
         let account = &self.call.facts.account.as_ref()?.id;
-        let spec = &self.catalog.accounts().by_id(account.as_str())?.spec;
-        let options = Some(spec.options()).filter(|options| !options.is_disabled)?;
+        let account = self.catalog.accounts().by_id(account.as_str())?;
+        let options = Some(account.spec.options()).filter(|options| !options.is_disabled)?;
         let number = PhoneNumber::new(dialled);
         number.check().ok()?;
         let mut request = self.number(&number, options.outbound_trunk.as_ref()?)?;
         request.owner.narrowed = options.allowed_destinations.clone();
-        let dial = &mut request.dial;
-        // An extension means nothing outside.
-        let is_public =
-            |own: &&PhoneNumber| own.as_str().starts_with('+') || dial.trunk.numbers.contains(own);
-        if let Some(own) = spec.number.as_ref().filter(is_public)
-            && !self.call.hides_number()
-        {
-            dial.from_number = own.clone();
+        if !self.call.hides_number() {
+            request.dial.show_number_of(account);
         }
+        Some(request)
+    }
+
+    /// The call to an emergency number of the peer's account; `None` for other numbers.
+    pub(super) fn emergency(&self, dialled: &str) -> Option<OutboundRequest> {
+        let account = self.call.facts.account_id()?;
+        let account = self.catalog.accounts().by_id(account.as_str())?;
+        let mut request = self.outside(emergency::number(&self.catalog, account, dialled)?)?;
+        request.is_emergency = true;
+        // The emergency service finds the caller's address by this number, and calls it back, so it is never withheld.
+        request.dial.show_number_of(account);
+        request.dial.origin = CallOrigin::default();
+        request.dial.display_name = Some(account.spec.name.clone()).filter(|name| !name.is_empty());
         Some(request)
     }
 

@@ -7,6 +7,7 @@
 pub(super) mod bridge;
 mod callees;
 pub(super) mod dial;
+mod emergency;
 pub(crate) mod revocation;
 pub(super) mod transfer;
 
@@ -17,6 +18,7 @@ use tandem_coordination::outbound::{
     Branch, OutboundRequest, PlaceError, PlacedCall, RingHandle, RingStep, RingSteps, Settlement,
     TransferError, Transferred,
 };
+use tandem_dispatch::BuiltInRule;
 use tandem_model::{BRIDGE_ATTRIBUTE, Fallback, ParticipantSid, ReasonCode, RoomName};
 use tandem_rtp_io::Music;
 use tokio::sync::oneshot;
@@ -27,7 +29,7 @@ use super::node::LocalNode;
 use super::options::CallProfile;
 use super::room::move_room;
 use super::table::CallTable;
-use super::{CallContext, LiveCall};
+use super::{CallContext, LiveCall, Side};
 use crate::command::RingCommand;
 use crate::services::Services;
 use crate::sip::headers;
@@ -184,6 +186,21 @@ struct AccountTransfer {
 
 /// Rings the callees of a call's rule. Returns the outcome if it is known at once.
 pub(super) fn ring_callees(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<Input> {
+    let input = start_rule(call, cx);
+    if is_emergency(call) {
+        emergency::report_dialled(&call.id, cx.services);
+        if let Some(Input::Rung(RingOutcome::Failed(_, reason))) = input {
+            emergency::report_failed(&call.id, reason);
+        }
+    }
+    input
+}
+
+fn is_emergency(call: &LiveCall) -> bool {
+    call.profile().built_in_rule() == Some(BuiltInRule::Emergency)
+}
+
+fn start_rule(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<Input> {
     if cx.ringing.is_looping(call.profile(), cx.calls) {
         return Some(Input::Rung(RingOutcome::Failed(
             482,
@@ -334,6 +351,17 @@ fn handle_outcome(
     match (purpose, result) {
         (Purpose::Rule, result) => {
             set_rule_ringback(call.profile(), false, &call.media, cx.services);
+            if let Side::Inbound(inbound) = &mut call.side
+                && result.is_ok()
+                && inbound.defer_answer()
+            {
+                return;
+            }
+            if let Err(error) = &result
+                && is_emergency(call)
+            {
+                emergency::report_failed(&call.id, error.reason());
+            }
             let outcome = match result {
                 Ok(_) => RingOutcome::Answered,
                 Err(error) => after_no_answer(call, &error, cx),

@@ -2,6 +2,7 @@
 
 use std::time::{Duration, Instant};
 
+use tandem_dispatch::BuiltInRule;
 use tandem_model::{AccountId, ReasonCode, Revision};
 use tandem_provisioning::Catalog;
 
@@ -45,9 +46,11 @@ impl Revocations {
 }
 
 /// Whether the peer's account, or the account that pays, may no longer call. The latter covers a call that a phone has
-/// transferred and left.
+/// transferred and left. An emergency call goes on.
 fn is_revoked(call: CallProfile<'_>, catalog: &Catalog) -> bool {
     let quota_owner = match call.side {
+        Side::Inbound(_) if call.built_in_rule() == Some(BuiltInRule::Emergency) => return false,
+        Side::Outbound(outbound) if outbound.request().is_emergency => return false,
         Side::Inbound(_) => None,
         Side::Outbound(outbound) => outbound.request().owner.account.as_ref(),
     };

@@ -14,7 +14,7 @@ use tandem_rtp_io::Toward;
 use tandem_sip_proto::{NameAddr, ReferRequest, RefusedNetworks, Replaces, Uri, reason_phrase};
 
 use super::callees::Callees;
-use super::{AccountTransfer, Purpose, bridge, status_for_caller};
+use super::{AccountTransfer, Purpose, bridge, emergency, status_for_caller};
 use crate::call::media::{CallMedia, ringback};
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
@@ -67,9 +67,12 @@ pub(in crate::call) fn referred_by_phone(
         }
     }
     let uri = Uri::parse(&refer.to.uri).ok()?;
-    let dial = |dialled: &str| match callees.catalog.accounts().dialled(dialled) {
-        Some(account) => Some(callees.account(account)),
-        None => callees.outside(dialled),
+    let dial = |dialled: &str| {
+        let account = || Some(callees.account(callees.catalog.accounts().dialled(dialled)?));
+        callees
+            .emergency(dialled)
+            .or_else(account)
+            .or_else(|| callees.outside(dialled))
     };
     let mut request = match (
         call.facts.account_id(),
@@ -143,6 +146,10 @@ pub(crate) fn ring_referred(
 ) {
     let plane = &cx.services.plane;
     let sender = cx.command_sender.clone();
+    let emergency_call = request.is_emergency.then(|| call.id.clone());
+    if request.is_emergency {
+        emergency::report_dialled(&call.id, cx.services);
+    }
     // These fail at once, so that a referrer that hangs up does not leave its other party waiting.
     if let Err(denied) = toll::check_destination(plane, &request) {
         return call.notify_referrer(toll::status_of(&denied), cx);
@@ -166,6 +173,9 @@ pub(crate) fn ring_referred(
             .coordination
             .ringer()
             .ring(vec![RingStep::All(vec![request])], move |result| {
+                if let (Some(call), Err(error)) = (&emergency_call, &result) {
+                    emergency::report_failed(call, error.reason());
+                }
                 let status = result.as_ref().map_or_else(status_for_caller, |_| 200);
                 RingCommand::Referred {
                     slot: referrer.number(),

@@ -1,7 +1,7 @@
 //! Passes the events of a room to the call of a participant.
 
 use tandem_call::Input;
-use tandem_model::{ReasonCode, Residency};
+use tandem_model::{OtherParty, ReasonCode, Residency};
 use tandem_rooms::{Checkpoint, RemovalReason, RoomEvent, RpcRequest};
 
 use super::rpc::PhoneMethod;
@@ -16,7 +16,7 @@ pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext
         RoomEvent::Heard => Input::Heard,
         RoomEvent::Unattended => Input::Unattended,
         RoomEvent::BridgeEnded => return dial::handle_bridge_end(call, cx),
-        RoomEvent::OtherParty(_) => return,
+        RoomEvent::OtherParty(state) => return follow_other_party(call, state, cx),
         RoomEvent::Recorded => return announce_recording(call, cx),
         RoomEvent::Fault(reason) => return cx.services.notice(&call.id, reason),
         RoomEvent::Entered { heard } => {
@@ -39,6 +39,15 @@ pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext
             .suspend(&call.id, call.slot, cx.failover, cx.services);
     }
     call.feed(input, cx);
+}
+
+fn follow_other_party(call: &mut LiveCall, state: OtherParty, cx: &mut CallContext<'_>) {
+    call.hold_music
+        .set_held(state == OtherParty::Holding, cx.now);
+    if state == OtherParty::EarlyMedia {
+        call.pass_early_media(cx);
+    }
+    call.drive(cx);
 }
 
 pub(crate) fn handle_rpc(call: &mut LiveCall, request: &RpcRequest, cx: &mut CallContext<'_>) {
@@ -93,6 +102,8 @@ pub(crate) fn follow_room(call: &mut LiveCall, checkpoint: Checkpoint, cx: &Call
     let sink = sink(call.slot, cx.command_sender);
     if let Some(leg) = call.media.leg() {
         let audio = relayed_audio(call.profile(), &call.media);
+        // The new node only reports a state that differs from this one.
+        sink.room_event(RoomEvent::OtherParty(OtherParty::Normal));
         let now = tandem_telemetry::now();
         let participant = cx.cluster.reenter(
             checkpoint,

@@ -147,6 +147,8 @@ fn change_room(
     call.script.handle_move();
     let now = Instant::now();
     call.announcement = announcement;
+    // The new room reports a hold by itself.
+    call.hold_music.set_held(false, now);
     if call.is_answered() {
         call.announcement.call_activated(now);
     }

@@ -1,7 +1,7 @@
 //! Admits the calls that the phones of accounts place.
 
 use tandem_coordination::phones::Binding;
-use tandem_dispatch::{Decision, Verdict};
+use tandem_dispatch::{Decision, Verdict, emergency};
 use tandem_sip_proto::Uri;
 
 use super::Intake;
@@ -53,6 +53,15 @@ impl Intake<'_> {
                 );
                 origin.claims(&account.spec, from_user)
             })
+    }
+
+    /// Whether the account in From, which is not proved yet, would make an emergency call with this INVITE.
+    pub(super) fn may_be_emergency(&self, cx: &CallContext<'_>) -> bool {
+        let catalog = cx.services.plane.catalog();
+        let named = catalog.accounts().dialled(&self.facts.caller);
+        named.is_some_and(|account| {
+            emergency::number(&catalog, account, &self.facts.called).is_some()
+        })
     }
 
     /// Lets an INVITE wait for the bindings of the account in From, because its source may be a phone that has registered

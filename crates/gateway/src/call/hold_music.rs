@@ -1,0 +1,74 @@
+//! Music for a call whose other party has put it on hold, and sends no music of its own.
+//!
+//! The SDP does not tell the two apart: a carrier with music and a desk phone without both offer `sendonly`. So the audio that
+//! the held peer is sent decides.
+
+use std::time::{Duration, Instant};
+
+/// The time for which the last words of the other party may still be on their way.
+const DRAIN_TIME: Duration = Duration::from_millis(300);
+/// The time for which the other party must be silent after that.
+const SILENCE_TIME: Duration = Duration::from_millis(700);
+
+/// Decides whether a call gets music on hold.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub(super) enum HoldMusic {
+    #[default]
+    NotHeld,
+    Draining {
+        until: Instant,
+    },
+    Listening {
+        until: Instant,
+    },
+    /// The other party has its own music.
+    Passing,
+    Playing,
+}
+
+impl HoldMusic {
+    /// Takes the room's word on whether the other party holds the call.
+    pub(super) fn set_held(&mut self, is_held: bool, now: Instant) {
+        if !is_held {
+            *self = Self::NotHeld;
+        } else if *self == Self::NotHeld {
+            *self = Self::Draining {
+                until: now + DRAIN_TIME,
+            };
+        }
+    }
+
+    /// The peer was sent audio of its room that is as loud as speech.
+    pub(super) fn handle_sound(&mut self) {
+        if matches!(self, Self::Listening { .. }) {
+            *self = Self::Passing;
+        }
+    }
+
+    /// Returns `true` when the media leg must begin to look for sound.
+    pub(super) fn handle_timeout(&mut self, now: Instant) -> bool {
+        match *self {
+            Self::Draining { until } if until <= now => {
+                *self = Self::Listening {
+                    until: now + SILENCE_TIME,
+                };
+                return true;
+            }
+            Self::Listening { until } if until <= now => *self = Self::Playing,
+            Self::NotHeld | Self::Draining { .. } | Self::Listening { .. } => {}
+            Self::Passing | Self::Playing => {}
+        }
+        false
+    }
+
+    pub(super) fn poll_timeout(self) -> Option<Instant> {
+        match self {
+            Self::Draining { until } | Self::Listening { until } => Some(until),
+            Self::NotHeld | Self::Passing | Self::Playing => None,
+        }
+    }
+
+    pub(super) fn is_playing(self) -> bool {
+        self == Self::Playing
+    }
+}

@@ -1,0 +1,56 @@
+//! The state of the other calls, as each call is told it.
+
+use tandem_model::{
+    BRIDGE_ATTRIBUTE, EARLY_MEDIA_ATTRIBUTE, Hold, OtherParty, ParticipantSid, RoomConfig,
+};
+use tandem_room::Notification;
+
+use crate::support::{Observed, audio, phone, sid, web};
+
+fn two_phones() -> Observed {
+    let mut room = Observed::new("r", &RoomConfig::default());
+    for id in [1, 2] {
+        room.join(phone(id), vec![audio(id)]).expect("joined");
+    }
+    room
+}
+
+fn set(room: &mut Observed, id: usize, name: &str, value: &str) {
+    room.change(|room| room.set_attributes(&sid(id), &[(name, value)]))
+        .expect("known");
+}
+
+fn told(room: &mut Observed) -> Vec<(ParticipantSid, OtherParty)> {
+    let state = |(sid, notification)| {
+        let Notification::OtherParty(state) = notification else {
+            return None;
+        };
+        Some((sid, state))
+    };
+    room.notifications().into_iter().filter_map(state).collect()
+}
+
+#[test]
+fn hold_counts_while_nobody_else_is_audible() {
+    let mut room = two_phones();
+    set(&mut room, 2, Hold::PEER_ATTRIBUTE, "true");
+    assert_eq!(told(&mut room), [(sid(1), OtherParty::Holding)]);
+    room.join(web(3), vec![audio(3)]).expect("joined");
+    assert_eq!(told(&mut room), [(sid(1), OtherParty::Normal)]);
+    room.leave(&sid(3));
+    assert_eq!(told(&mut room), [(sid(1), OtherParty::Holding)]);
+    room.leave(&sid(2));
+    assert_eq!(told(&mut room), [(sid(1), OtherParty::Normal)]);
+}
+
+#[test]
+fn only_the_callee_of_a_bridge_starts_early_media() {
+    let mut room = two_phones();
+    room.join(web(3), vec![]).expect("joined");
+    set(&mut room, 1, BRIDGE_ATTRIBUTE, "b");
+    set(&mut room, 3, EARLY_MEDIA_ATTRIBUTE, "b");
+    set(&mut room, 2, EARLY_MEDIA_ATTRIBUTE, "another");
+    assert_eq!(told(&mut room), []);
+    set(&mut room, 2, EARLY_MEDIA_ATTRIBUTE, "b");
+    assert_eq!(told(&mut room), [(sid(1), OtherParty::EarlyMedia)]);
+}
