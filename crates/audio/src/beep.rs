@@ -21,6 +21,8 @@ const MIN_POWER: f32 = 10_000.0;
 const SILENCE_SHARE: f32 = 0.03;
 /// Frames between a tone and the silence or the next note, in which it fades, or which it only partly fills.
 const MAX_FADING_FRAMES: u16 = 4;
+/// The fewest pure frames for each frame that interrupts them. Two close tones beat, and look pure only at each peak.
+const FRAMES_PER_GAP: u16 = 5;
 /// Frames of silence that end a beep: 100 ms.
 const SILENT_FRAMES: u16 = 5;
 
@@ -36,6 +38,8 @@ struct Tone {
     /// The mean power of its loudest frame.
     power: f32,
     frames: u16,
+    /// The frames between its pure ones.
+    gaps: u16,
     /// Whether it directly follows another tone, as in music or in a special information tone (ITU-T E.180 §7).
     is_in_melody: bool,
     fading_frames: u16,
@@ -68,6 +72,9 @@ impl BeepDetector {
         {
             tone.frames = tone.frames.saturating_add(1);
             tone.power = tone.power.max(power);
+            tone.gaps = tone
+                .gaps
+                .saturating_add(tone.fading_frames + tone.silent_frames);
             tone.fading_frames = 0;
             tone.silent_frames = 0;
             return;
@@ -77,6 +84,7 @@ impl BeepDetector {
             hertz,
             power,
             frames: 1,
+            gaps: 0,
             is_in_melody: self.tone.as_ref().is_some_and(is_note),
             fading_frames: 0,
             silent_frames: 0,
@@ -94,7 +102,11 @@ impl BeepDetector {
 
 impl Tone {
     fn is_beep(&self) -> bool {
-        PITCHES_HZ.contains(&self.hertz) && FRAMES.contains(&self.frames) && !self.is_in_melody
+        let is_steady = self.gaps <= self.frames / FRAMES_PER_GAP;
+        is_steady
+            && PITCHES_HZ.contains(&self.hertz)
+            && FRAMES.contains(&self.frames)
+            && !self.is_in_melody
     }
 }
 

@@ -32,7 +32,6 @@ pub struct NoPort;
 #[derive(Clone)]
 pub(crate) struct Ports {
     shared: Arc<Mutex<Pool>>,
-    dscp: u8,
 }
 
 /// A bound port for a future leg. Dropping it releases the port.
@@ -66,13 +65,18 @@ impl Ports {
         let pool = Pool::new(even, quarantine, limit / 3);
         Self {
             shared: Arc::new(Mutex::new(pool)),
-            dscp: 0,
         }
     }
 
     /// Marks the packets of all ports with this DSCP.
     pub(crate) fn with_dscp(self, dscp: u8) -> Self {
-        Self { dscp, ..self }
+        self.locked().dscp = dscp;
+        self
+    }
+
+    fn bind(&self, address: SocketAddr) -> io::Result<RtpSocket> {
+        let dscp = self.locked().dscp;
+        RtpSocket::bind(address, dscp)
     }
 
     /// Removes a port and the next one from the range, before any is reserved.
@@ -98,7 +102,7 @@ impl Ports {
         if !self.locked().take_unused(port) {
             return Err(NoPort);
         }
-        match RtpSocket::bind(SocketAddr::new(bind, port), self.dscp) {
+        match self.bind(SocketAddr::new(bind, port)) {
             Ok(socket) => Ok(self.lease(Arc::new(socket), announced.ip())),
             Err(error) => {
                 tracing::debug!(port, %error, "the former RTP port of a call cannot be bound");
@@ -124,7 +128,7 @@ impl Ports {
                 FreePort::Open(socket) => socket.address.port(),
                 FreePort::Closed(port) => port,
             };
-            match RtpSocket::bind(SocketAddr::new(bind, port), self.dscp) {
+            match self.bind(SocketAddr::new(bind, port)) {
                 Ok(socket) => return Ok(self.lease(Arc::new(socket), announced)),
                 Err(error) if error.kind() == io::ErrorKind::AddrInUse => {
                     tracing::debug!(port, "another process uses an RTP port");

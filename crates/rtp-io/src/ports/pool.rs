@@ -33,6 +33,8 @@ pub(super) struct Pool {
     /// When a search last found no free port.
     exhausted_at: Option<Instant>,
     pub(super) in_use: usize,
+    /// The DSCP of new sockets. It is kept here, because every leg has a handle of the pool.
+    pub(super) dscp: u8,
 }
 
 pub(super) enum FreePort {

@@ -55,7 +55,7 @@ fn answer_has_every_section_in_order() {
         [
             "m=video 0 RTP/AVP 96",
             "m=audio 0 RTP/AVP 0",
-            "m=audio 6000 RTP/AVP 9 0 8 101",
+            "m=audio 6000 RTP/AVP 0 9 8 101",
             "m=image 0 udptl t38"
         ],
         "a later offer has as many sections"

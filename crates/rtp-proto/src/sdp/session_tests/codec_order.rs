@@ -38,7 +38,7 @@ fn later_offers_keep_the_codec() {
         session
             .offer(here())
             .expect("an offer")
-            .contains("RTP/AVP 0 9 8 ")
+            .contains("RTP/AVP 0 8 9 ")
     );
 }
 

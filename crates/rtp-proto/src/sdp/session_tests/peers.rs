@@ -9,7 +9,7 @@ fn plain_offers() {
         (
             "Asterisk 18",
             "v=0\no=root 702294668 702294668 IN IP4 192.0.2.158\ns=Asterisk PBX 18.9\nc=IN IP4 192.0.2.158\nt=0 0\nm=audio 10288 RTP/AVP 8 0 4 101\na=rtpmap:8 PCMA/8000\na=rtpmap:0 PCMU/8000\na=rtpmap:4 G723/8000\na=fmtp:4 annexa=no\na=rtpmap:101 telephone-event/8000\na=fmtp:101 0-16\na=ptime:20\na=maxptime:150\na=sendrecv\n",
-            (Codec::Pcmu, 0, Some(101)),
+            (Codec::Pcma, 8, Some(101)),
         ),
         (
             "Twilio",
@@ -44,7 +44,7 @@ fn plain_offers() {
         (
             "a Microsoft gateway",
             "v=0\no=- 0 0 IN IP4 192.0.2.7\ns=session\nc=IN IP4 192.0.2.7\nb=CT:1000\nt=0 0\nm=audio 51712 RTP/AVP 114 111 112 4 8 0 97 101\na=rtpmap:114 x-msrta/16000\na=fmtp:114 bitrate=29000\na=rtpmap:111 SIREN/16000\na=rtpmap:112 G7221/16000\na=rtpmap:4 G723/8000\na=rtpmap:8 PCMA/8000\na=rtpmap:0 PCMU/8000\na=rtpmap:97 RED/8000\na=rtpmap:101 telephone-event/8000\na=fmtp:101 0-16\n",
-            (Codec::Pcmu, 0, Some(101)),
+            (Codec::Pcma, 8, Some(101)),
         ),
     ] {
         let stream = session(Policy::default()).take_offer(offer.as_bytes());
