@@ -231,10 +231,16 @@ impl<'a> Diagnosis<'a> {
         let rule = self.rule?;
         let owner = self.media_owner(rule, |media| media.encryption.is_some());
         let allow = format!("Set media.encryption of {owner} to SIP_MEDIA_ENCRYPT_ALLOW.");
-        let (cause, remedy) = match merged_media(self.inbound, rule)
-            .encryption
-            .unwrap_or_default()
-        {
+        let media = merged_media(self.inbound, rule);
+        if offer.has_dtls && !media.accepts_dtls() {
+            let owner = self.media_owner(rule, |media| media.dtls_srtp.is_some());
+            let cause = format!("The peer offered DTLS-SRTP, which {owner} does not accept.");
+            return Some((
+                cause,
+                Some(format!("Set media.dtls_srtp of {owner} to true.")),
+            ));
+        }
+        let (cause, remedy) = match media.encryption.unwrap_or_default() {
             MediaEncryption::Disable if offer.has_keys => (
                 format!("The peer offered only SRTP, and {owner} has encryption disabled."),
                 format!("{allow} Or turn off SRTP at the peer."),

@@ -75,8 +75,7 @@ impl Evidence {
             .ok()
             .and_then(|via| Transport::of(via.transport()));
         Some(Offer {
-            is_webrtc: transport.is_some_and(Transport::is_websocket)
-                && sdp.contains("\na=fingerprint:"),
+            is_over_websocket: transport.is_some_and(Transport::is_websocket),
             ..Offer::read(&sdp)
         })
     }

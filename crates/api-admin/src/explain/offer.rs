@@ -3,6 +3,7 @@
 use tandem_call_log::{CallRecord, KeyExchange};
 use tandem_model::{MediaConfig, MediaEncryption, ReasonCode};
 use tandem_rtp_proto::Codec;
+use tandem_sip_proto::Transport;
 
 /// Static payload types that offers may list without `a=rtpmap` (RFC 3551 §6).
 const STATIC_TYPES: [(&str, &str); 6] = [
@@ -22,13 +23,18 @@ pub(super) struct Offer {
     pub(super) codecs: Vec<String>,
     pub(super) has_plain_profile: bool,
     pub(super) has_keys: bool,
-    /// A WebRTC offer is accepted with every setting of encryption, and may use Opus even if `media.codecs` omits it.
-    pub(super) is_webrtc: bool,
+    /// ICE and DTLS-SRTP, with which a call may use Opus even if `media.codecs` omits it.
+    pub(super) has_dtls: bool,
+    /// Over a WebSocket, DTLS-SRTP is accepted with every setting of encryption.
+    pub(super) is_over_websocket: bool,
 }
 
 impl Offer {
     pub(super) fn read(sdp: &str) -> Self {
-        let mut offer = Self::default();
+        let mut offer = Self {
+            has_dtls: sdp.contains("\na=fingerprint:") && sdp.contains("\na=ice-ufrag:"),
+            ..Self::default()
+        };
         for section in sdp
             .split("\nm=")
             .filter(|section| section.starts_with("audio "))
@@ -61,11 +67,14 @@ impl Offer {
 
     /// The part of an offer that a call has used, for calls without a trace.
     pub(super) fn of_record(record: &CallRecord) -> Option<Self> {
+        let has_dtls = record.media_encryption == Some(KeyExchange::Dtls);
+        let transport = Transport::of(record.parties.transport.as_bytes());
         Some(Self {
             codecs: vec![record.codec?.to_owned()],
             has_plain_profile: record.media_encryption.is_none(),
-            has_keys: record.media_encryption.is_some(),
-            is_webrtc: record.media_encryption == Some(KeyExchange::Dtls),
+            has_keys: record.media_encryption.is_some() && !has_dtls,
+            has_dtls,
+            is_over_websocket: transport.is_some_and(Transport::is_websocket),
         })
     }
 
@@ -81,11 +90,12 @@ impl Offer {
             MediaEncryption::Allow => self.has_plain_profile || self.has_keys,
             MediaEncryption::Require => self.has_keys,
         };
-        if !has_encryption && !self.is_webrtc {
+        let is_webrtc = self.has_dtls && (self.is_over_websocket || media.accepts_dtls());
+        if !has_encryption && !is_webrtc {
             return Some(ReasonCode::NoCommonCrypto);
         }
         let is_allowed = |codec: Codec| {
-            if self.is_webrtc {
+            if is_webrtc {
                 media.allows_codec(codec.name(), codec.clock(), true)
             } else {
                 allows(media, codec)

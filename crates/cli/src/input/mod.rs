@@ -76,6 +76,11 @@ pub(crate) fn to_list_update(value: &mut Value) {
     }
 }
 
+/// Parses an option whose value is a whole message in JSON.
+pub(crate) fn json_object(text: &str) -> Result<Fields, serde_json::Error> {
+    serde_json::from_str(text)
+}
+
 /// Serializes a repeated option. Each use has values separated by commas, or a JSON array such as `[]`.
 pub(crate) fn list<S: Serializer>(uses: &[String], serializer: S) -> Result<S::Ok, S::Error> {
     let values = uses.iter().flat_map(|text| {

@@ -69,8 +69,12 @@ fn root() -> PathBuf {
 
 /// Returns the JSON blocks of a page: the inbound trunk, then the outbound one.
 fn trunks(name: &str) -> Vec<Value> {
-    let page = root().join(format!("docs/providers/{name}.md"));
-    let text = fs::read_to_string(page).expect("a page");
+    json_blocks(&format!("providers/{name}.md"))
+}
+
+/// Returns the JSON blocks of a page in `docs`.
+pub(crate) fn json_blocks(page: &str) -> Vec<Value> {
+    let text = fs::read_to_string(root().join("docs").join(page)).expect("a page");
     let blocks = text.split("```json\n").skip(1);
     let block = |text: &str| {
         let (json, _) = text.split_once("```").expect("the block ends");

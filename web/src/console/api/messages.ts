@@ -46,6 +46,7 @@ export interface Call {
   region: string;
   agent_name: string;
   first_word_seconds?: number;
+  beep_seconds?: number;
   q850_cause: number;
   attempts: CallStep[];
   transfers: CallStep[];

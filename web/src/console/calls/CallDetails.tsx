@@ -38,6 +38,7 @@ function factsOf(call: Call) {
     Participant: call.participant_identity,
     Agent: call.agent_name,
     "First word": ifSet(call.first_word_seconds, (delay) => `${seconds(delay)} after the answer`),
+    Beep: ifSet(call.beep_seconds, (delay) => `${seconds(delay)} after the answer`),
     "Held by": capitalized(call.held_by),
     Codec: call.codec,
     Encryption: call.codec && ENCRYPTION[call.media_encryption],

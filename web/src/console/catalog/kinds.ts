@@ -10,8 +10,20 @@ export interface Setting {
   /** The heading under which the form shows the setting. */
   group?: string;
   label: string;
-  /** Text by default. A password is a secret that is required, and that the form can generate. */
-  type?: "list" | "count" | "secret" | "password" | "flag" | "room" | "trunks" | "agents" | "recording" | "routes" | "duration";
+  /** Text by default. A password is a secret that is required, and that the form can generate. A switch is a flag that may be unset. */
+  type?:
+    | "list"
+    | "count"
+    | "secret"
+    | "password"
+    | "flag"
+    | "switch"
+    | "room"
+    | "trunks"
+    | "agents"
+    | "recording"
+    | "routes"
+    | "duration";
   options?: Record<string, string>;
   /** The meaning of an empty value. */
   unset?: string;
@@ -223,24 +235,104 @@ const ROUTING: Setting[] = [
 ];
 
 const HABIT = {parent: "habits", group: "Habits of the carrier"};
-const FORMATS = {"": "Default", "unchanged": "As dialled", "e164": "+4930123456", "plain": "4930123456", "international": "004930123456", "national": "030123456"};
+const FORMATS = {
+  "": "Default",
+  unchanged: "As dialled",
+  e164: "+4930123456",
+  plain: "4930123456",
+  international: "004930123456",
+  national: "030123456",
+};
 const HABITS: Setting[] = [
-{...HABIT, name: "preset", label: "Preset", hint: "Fills the habits that have their default.", options: {"": "None", "twilio": "Twilio", "telnyx": "Telnyx", "plivo": "Plivo", "vonage": "Vonage", "asterisk": "Asterisk", "freeswitch": "FreeSWITCH", "kamailio": "Kamailio"}},
-{...HABIT, name: "number_format", label: "Called number", options: FORMATS},
-{...HABIT, name: "caller_format", label: "Calling number", options: FORMATS, hint: "As the called one by default."},
-{...HABIT, name: "tech_prefix", label: "Technical prefix", hint: "Digits in front of the called number."},
-{...HABIT, name: "user_phone", label: "Add user=phone", type: "flag"},
-{...HABIT, name: "outbound_proxy", label: "Outbound proxy", hint: "A host, with an optional port."},
-{...HABIT, name: "from_user", label: "User in From", hint: "A fixed user, {number} or {account}."},
-{...HABIT, name: "identity_header", label: "Asserted identity", options: {"": "Default", "auto": "If From lacks the number", "asserted": "P-Asserted-Identity", "preferred": "P-Preferred-Identity", "off": "Never"}},
-{...HABIT, name: "privacy", label: "From of a withheld call", options: {"": "Default", "anonymous": "Anonymous", "header": "Keeps the number"}},
-{...HABIT, name: "always_withhold", label: "Always withhold the number", type: "flag"},
-{...HABIT, name: "forwarding", label: "Caller of a forwarded call", options: {"": "Default", "display-name": "In the display name", "diversion": "In From, with Diversion", "history-info": "In From, with History-Info", "from": "In From, with an asserted identity", "off": "Not shown"}},
-{...HABIT, name: "dtmf_method", label: "Send keys as", options: {"": "Default", "rfc4733": "Telephone events", "info": "INFO", "tones": "Tones"}},
+  {
+    ...HABIT,
+    name: "preset",
+    label: "Preset",
+    hint: "Fills the habits that have their default.",
+    options: {
+      "": "None",
+      twilio: "Twilio",
+      telnyx: "Telnyx",
+      plivo: "Plivo",
+      vonage: "Vonage",
+      asterisk: "Asterisk",
+      freeswitch: "FreeSWITCH",
+      kamailio: "Kamailio",
+    },
+  },
+  {...HABIT, name: "number_format", label: "Called number", options: FORMATS},
+  {...HABIT, name: "caller_format", label: "Calling number", options: FORMATS, hint: "As the called one by default."},
+  {...HABIT, name: "tech_prefix", label: "Technical prefix", hint: "Digits in front of the called number."},
+  {...HABIT, name: "user_phone", label: "Add user=phone", type: "flag"},
+  {...HABIT, name: "outbound_proxy", label: "Outbound proxy", hint: "A host, with an optional port."},
+  {...HABIT, name: "from_user", label: "User in From", hint: "A fixed user, {number} or {account}."},
+  {
+    ...HABIT,
+    name: "identity_header",
+    label: "Asserted identity",
+    options: {
+      "": "Default",
+      auto: "If From lacks the number",
+      asserted: "P-Asserted-Identity",
+      preferred: "P-Preferred-Identity",
+      off: "Never",
+    },
+  },
+  {
+    ...HABIT,
+    name: "privacy",
+    label: "From of a withheld call",
+    options: {"": "Default", anonymous: "Anonymous", header: "Keeps the number"},
+  },
+  {...HABIT, name: "always_withhold", label: "Always withhold the number", type: "flag"},
+  {
+    ...HABIT,
+    name: "forwarding",
+    label: "Caller of a forwarded call",
+    options: {
+      "": "Default",
+      "display-name": "In the display name",
+      diversion: "In From, with Diversion",
+      "history-info": "In From, with History-Info",
+      from: "In From, with an asserted identity",
+      off: "Not shown",
+    },
+  },
+  {
+    ...HABIT,
+    name: "dtmf_method",
+    label: "Send keys as",
+    options: {"": "Default", rfc4733: "Telephone events", info: "INFO", tones: "Tones"},
+  },
 ];
 
+const MEDIUM = {
+  parent: "media",
+  group: "Media",
+  type: "switch",
+  options: {"": "Default", true: "On", false: "Off"},
+} as const;
+const DTLS: Setting = {
+  ...MEDIUM,
+  name: "dtls_srtp",
+  label: "ICE and DTLS-SRTP",
+  hint: "For WhatsApp. By default accepted where encryption is allowed, and never offered.",
+};
+const WIDEBAND: Setting = {
+  ...MEDIUM,
+  name: "prefer_wideband",
+  label: "Prefer G.722",
+  hint: "By default a carrier gets the codec that it lists first.",
+};
+const BEEP: Setting = {
+  ...MEDIUM,
+  name: "beep_detection",
+  label: "Report the beep of answering machines",
+  hint: "On by default.",
+};
+
 /** Most objects use none of these groups, so the form folds those that have no value. */
-export const FOLDED_GROUPS = [STREAM.group, VOICE.group, ROUTE.group, HABIT.group];
+export const FOLDED_GROUPS = [MEDIUM.group, STREAM.group, VOICE.group, ROUTE.group, HABIT.group];
 
 export const ACCOUNT: Kind = {
   name: "account",
@@ -259,8 +351,14 @@ export const ACCOUNT: Kind = {
     {group: "Access", name: "disabled", label: "Disabled", type: "flag"},
     {group: "Outside calls", name: "outbound_trunk_id", label: "Outbound trunk", hint: "Its name or id."},
     {group: "Outside calls", ...DESTINATIONS},
-    {group: "Outside calls", name: "emergency_numbers", label: "Emergency numbers", type: "list", unset: "Those of the trunk's country",
-      hint: "Countries such as US, and short codes such as 933. They pass all rules and limits."},
+    {
+      group: "Outside calls",
+      name: "emergency_numbers",
+      label: "Emergency numbers",
+      type: "list",
+      unset: "Those of the trunk's country",
+      hint: "Countries such as US, and short codes such as 933. They pass all rules and limits.",
+    },
     {...LIMIT, group: "Outside calls", name: "calls_at_once", label: "Calls at once", unset: "5"},
     {...LIMIT, group: "Outside calls", name: "calls_per_second", label: "Calls a second", unset: "5"},
     {...LIMIT, group: "Outside calls", name: "calls_per_day", label: "Calls a day", unset: "100"},
@@ -289,6 +387,8 @@ export const INBOUND_TRUNK: Kind = {
     {name: "krisp_enabled", label: "Remove background noise", type: "flag"},
     REGIONS,
     ...LIMITS,
+    DTLS,
+    WIDEBAND,
   ],
 };
 
@@ -328,6 +428,8 @@ export const OUTBOUND_TRUNK: Kind = {
       hint: "Calls above the rate wait this long. 0s refuses them.",
     },
     ...HABITS,
+    DTLS,
+    BEEP,
   ],
 };
 
@@ -341,7 +443,13 @@ export const ROUTE_SET: Kind = {
   initial: {routes: [{targets: [{}]}]},
   settings: [
     NAME,
-    {name: "attempt_timeout", label: "Attempt timeout", type: "duration", unset: "2s", hint: "The silence after which the next trunk is tried, from 0.5s to 32s."},
+    {
+      name: "attempt_timeout",
+      label: "Attempt timeout",
+      type: "duration",
+      unset: "2s",
+      hint: "The silence after which the next trunk is tried, from 0.5s to 32s.",
+    },
     {group: "Targets", name: "routes", label: "Prefixes", type: "routes", listed: true},
   ],
 };
@@ -436,7 +544,9 @@ export function readSetting(settings: Settings, {name, parent}: Setting) {
   return (isOverridden(settings, name) ? settings.media.encryption : settings[name]) ?? undefined;
 }
 
-export function withSetting(settings: Settings, {name, parent}: Setting, value: unknown): Settings {
+export function withSetting(settings: Settings, {name, parent, type}: Setting, value: unknown): Settings {
+  if (parent && type === "switch")
+    return {...settings, [parent]: {...settings[parent], [name]: value ? value === "true" : undefined}};
   // JSON omits undefined, so an emptied field leaves no empty attribute behind.
   if (parent) return {...settings, [parent]: {...settings[parent], [name]: value || undefined}};
   return isOverridden(settings, name)
@@ -447,6 +557,7 @@ export function withSetting(settings: Settings, {name, parent}: Setting, value: 
 /** A rule records by its attribute, or by the term that VideoSDK's API sets. */
 export function valueOf(kind: Kind, object: CatalogObject, setting: Setting) {
   const value = readSetting(object[kind.name], setting);
+  if (setting.type === "switch") return value?.toString();
   return setting.type === "recording" ? value === "true" || object.rule_terms?.recording : value;
 }
 

@@ -8,7 +8,7 @@ use serde::Serialize;
 use crate::Fault;
 use crate::args::Common;
 use crate::client::{Client, methods};
-use crate::input::{from_file, from_options, map, pair, read, switch};
+use crate::input::{Fields, from_file, from_options, json_object, map, pair, read, switch};
 use crate::names::replace_outbound_target;
 use crate::output::show;
 use crate::output::table::record;
@@ -67,6 +67,9 @@ struct CallOptions {
     /// Keys to dial after the answer; w pauses
     #[arg(long, value_name = "KEYS")]
     dtmf: Option<String>,
+    /// Media settings over those of the trunk, such as '{"beep_detection": false}'
+    #[arg(long, value_name = "JSON", value_parser = json_object)]
+    media: Option<Fields>,
     /// How long the phone may ring, such as 30s
     #[arg(long, alias = "timeout", value_name = "DURATION")]
     ringing_timeout: Option<String>,

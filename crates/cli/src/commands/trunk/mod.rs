@@ -18,7 +18,7 @@ use self::habits::HabitOptions;
 use crate::Fault;
 use crate::client::{Received, field, methods};
 use crate::commands::resource::{Resource, ResourceCommand};
-use crate::input::list;
+use crate::input::{Fields, json_object, list};
 use crate::names::Named;
 use crate::output::table::{Cell, Column};
 use crate::view::View;
@@ -138,6 +138,9 @@ struct TrunkOptions {
     /// SRTP: disable, allow or require
     #[arg(long = "media-enc", value_name = "MODE")]
     media_encryption: Option<String>,
+    /// All other media settings, such as '{"dtls_srtp": true}'; replaces the stored ones
+    #[arg(long, value_name = "JSON", value_parser = json_object)]
+    media: Option<Fields>,
     /// Any text, for your application
     #[arg(long, value_name = "TEXT")]
     metadata: Option<String>,

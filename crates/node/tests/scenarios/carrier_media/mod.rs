@@ -4,6 +4,7 @@ mod beep;
 mod codecs;
 mod dscp;
 mod ice;
+mod pages;
 
 use std::net::SocketAddr;
 
