@@ -169,7 +169,7 @@ impl CallMedia {
         self.session = session;
         self.local = local;
         self.trust_peer(flow, services);
-        self.update_webrtc(None, services);
+        self.update_webrtc(None, flow, services);
     }
 
     /// Forgets the stream of a former peer.

@@ -9,7 +9,9 @@ use tandem_coordination::outbound::{
     Transferred,
 };
 use tandem_coordination::phones::Lookup;
-use tandem_model::{ACCOUNTS_TRUNK, Account, BranchRole, Dialtone, IdSuffix, ReasonCode, RoomName};
+use tandem_model::{
+    ACCOUNTS_TRUNK, Account, BranchRole, Dialtone, IdSuffix, MediaConfig, ReasonCode, RoomName,
+};
 use tandem_rtp_io::Toward;
 use tandem_sip_proto::{NameAddr, ReferRequest, RefusedNetworks, Replaces, Uri, reason_phrase};
 
@@ -134,7 +136,12 @@ fn call_to_self(
     let transport = transport.as_str().to_ascii_lowercase();
     request.dial.own.request_uri = Some(format!("sip:{address};transport={transport}").into());
     request.dial.trunk.address = address.to_string().into();
-    request.dial.trunk.media = Some(call.media_options());
+    // The replaced call may not accept DTLS, and no machine answers this one.
+    request.dial.trunk.media = Some(MediaConfig {
+        dtls_srtp: None,
+        beep_detection: Some(false),
+        ..call.media_options()
+    });
     Some(callees.with_own_identity(request))
 }
 
