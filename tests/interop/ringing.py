@@ -676,6 +676,19 @@ def test_forwarding_account_pays():
         call.ends_with(status, reason)
 
 
+def test_route_set_takes_emergency_and_forwarded_calls():
+    (ann,), (server, trunk) = phones(1), provider()
+    made = write("CreateRouteSet", {"route_set": {"name": "phones", "routes": [{"prefix": "+49", "targets": [{"trunk_id": trunk}]}]}}, ADMIN)
+    bob = registered(account(outbound_trunk_id=made["id"]))
+    call = bob.call("110")
+    assert server.rings().answer(486).invite.uri.startswith("sip:110@")
+    call.ends_with(486)
+    call = ann.call(bob.number)
+    bob.rings().forward("+49301234567")
+    server.rings().answer(486)
+    call.ends_with(486)
+
+
 def test_one_binding_across_gateways():
     first = account()
     for gateway in gateways + gateways[:1]:

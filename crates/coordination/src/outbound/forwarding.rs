@@ -4,12 +4,11 @@ use std::collections::{HashMap, HashSet};
 
 use tandem_dispatch::{account_attributes, emergency};
 use tandem_model::{
-    Account, AccountId, CallId, Forwarded, ForwardingReason, OutboundTrunkSpec, PhoneNumber,
-    international_prefix, normalize,
+    Account, AccountId, CallId, Forwarded, ForwardingReason, PhoneNumber, normalize,
 };
 use tandem_provisioning::Catalog;
 
-use super::{OutboundRequest, OwnAddresses};
+use super::{OutboundRequest, OwnAddresses, TrunkRouter};
 
 /// The most forwardings that are followed for one caller.
 const MAX_FORWARDINGS: usize = 5;
@@ -40,9 +39,10 @@ impl Forwardings {
         branch: &CallId,
         target: &str,
         catalog: &Catalog,
+        router: &TrunkRouter,
     ) -> Option<OutboundRequest> {
         let original = self.placed.remove(branch)?;
-        let mut request = forwarded(&original, target, catalog)?;
+        let mut request = forwarded(&original, target, catalog, router)?;
         let phones = request.dial.phones.as_ref();
         if phones.is_some_and(|phones| self.rung.contains(&phones.account))
             || self.forwarders.len() >= MAX_FORWARDINGS
@@ -64,6 +64,7 @@ pub fn forwarded(
     original: &OutboundRequest,
     target: &str,
     catalog: &Catalog,
+    router: &TrunkRouter,
 ) -> Option<OutboundRequest> {
     let accounts = catalog.accounts();
     let forwarder = accounts.by_id(original.dial.phones.as_ref()?.account.as_str())?;
@@ -88,7 +89,7 @@ pub fn forwarded(
     let keeps_identity = request.participant.may_replace;
     match callee {
         Some(callee) => Some(request.to_account(callee, keeps_identity)),
-        None => to_number(request, forwarder, target, catalog),
+        None => to_number(request, forwarder, target, catalog, router),
     }
 }
 
@@ -123,10 +124,11 @@ fn to_number(
     forwarder: &Account,
     target: &str,
     catalog: &Catalog,
+    router: &TrunkRouter,
 ) -> Option<OutboundRequest> {
     let options = forwarder.spec.options();
-    let trunk = catalog.outbound_trunk(options.outbound_trunk.as_ref()?)?;
     let number = PhoneNumber::new(target);
+    let trunk = router.resolve(catalog, options.outbound_trunk.as_ref()?, &number)?;
     let owner = &mut request.owner;
     // An owner has room for one inherited list, and none may be lost.
     if number.check().is_err() || target.is_empty() || !owner.inherited.is_empty() {
@@ -135,10 +137,8 @@ fn to_number(
     owner.account = Some(forwarder.id.clone());
     owner.inherited = std::mem::replace(&mut owner.narrowed, options.allowed_destinations.clone());
     let dial = &mut request.dial;
-    dial.number = number.without_prefix(international_prefix(trunk.spec.options.as_deref()));
-    let caller = std::mem::replace(&mut dial.from_number, trunk.spec.numbers.first()?.clone());
-    dial.trunk_id = Some(trunk.id.clone());
-    dial.trunk = OutboundTrunkSpec::clone(&trunk.spec);
+    let caller = dial.from_number.clone();
+    dial.use_trunk(trunk.with_first_number())?;
     dial.show_number_of(forwarder);
     dial.origin.forwarded = Some(Forwarded {
         caller: Some(caller).filter(|caller| {

@@ -178,7 +178,9 @@ impl<'a> Ring<'a> {
         };
         let target = failed.forward_to.as_deref()?;
         let catalog = self.outbound.nodes().plane().catalog();
-        let request = self.forwardings.follow(&branch.id, target, &catalog)?;
+        let request =
+            self.forwardings
+                .follow(&branch.id, target, &catalog, self.outbound.router())?;
         tracing::debug!(call = %branch.id, next = %request.call, "branch is forwarded");
         Some(request)
     }

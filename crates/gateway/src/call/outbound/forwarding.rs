@@ -41,8 +41,9 @@ impl Outbound {
             return false;
         }
         let catalog = services.plane.catalog();
+        let router = services.coordination.outbound().router();
         let target = target_of(response)
-            .filter(|target| forwarded(&self.request, target, &catalog).is_some());
+            .filter(|target| forwarded(&self.request, target, &catalog, router).is_some());
         tracing::debug!(call = %self.request.call, is_followed = target.is_some(), "a phone forwards its call");
         self.forward_to = target;
         self.forward_to.is_some()

@@ -247,7 +247,12 @@ impl Callees<'_> {
     pub(super) fn emergency(&self, dialled: &str) -> Option<OutboundRequest> {
         let account = self.call.facts.account_id()?;
         let account = self.catalog.accounts().by_id(account.as_str())?;
-        let mut request = self.outside(emergency::number(&self.catalog, account, dialled)?)?;
+        let number = PhoneNumber::new(emergency::number(&self.catalog, account, dialled)?);
+        let home = emergency::homes(&self.catalog, account).first().copied();
+        let trunk = account.spec.options().outbound_trunk.as_ref()?;
+        let router = self.node.services.coordination.outbound().router();
+        let mut request =
+            self.over(router.resolve_emergency(&self.catalog, trunk, &number, home)?)?;
         request.is_emergency = true;
         // The emergency service finds the caller's address by this number, and calls it back, so it is never withheld.
         request.dial.show_number_of(account);
