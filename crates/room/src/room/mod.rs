@@ -10,8 +10,8 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use tandem_model::{
-    AGENT_DIALLED_ATTRIBUTE, Attributes, DispatchId, ParticipantSid, RoomConfig, RoomName, RoomSid,
-    Sealed, Timestamp,
+    AGENT_DIALLED_ATTRIBUTE, Attributes, DispatchId, EARLY_MEDIA_ATTRIBUTE, ParticipantSid,
+    RoomConfig, RoomName, RoomSid, Sealed, Timestamp,
 };
 
 pub use media::{MAX_TRACKS, PublishError, SubscribeError, UnknownTrack};
@@ -270,8 +270,14 @@ impl Room {
         participant.merge_attributes(changes);
         participant.mark_changed();
         let left = bridge.filter(|bridge| participant.bridge() != Some(bridge));
+        // A callee that has rung in the room joins its bridge with the answer. Its caller may have hung up by then.
+        let has_answered = changes.contains(&(EARLY_MEDIA_ATTRIBUTE, ""));
+        let joined = participant
+            .bridge()
+            .filter(|_| has_answered)
+            .map(str::to_owned);
         self.announce_change(index);
-        self.end_bridge_if_alone(left.as_deref());
+        self.end_bridge_if_alone(left.or(joined).as_deref());
         Ok(())
     }
 

@@ -54,3 +54,21 @@ fn only_the_callee_of_a_bridge_starts_early_media() {
     set(&mut room, 2, EARLY_MEDIA_ATTRIBUTE, "b");
     assert_eq!(told(&mut room), [(sid(1), OtherParty::EarlyMedia)]);
 }
+
+#[test]
+fn callee_that_answers_after_its_caller_has_left_is_removed() {
+    for has_left in [false, true] {
+        let mut room = two_phones();
+        if has_left {
+            room.leave(&sid(1));
+        } else {
+            set(&mut room, 1, BRIDGE_ATTRIBUTE, "b");
+        }
+        let answer = [(EARLY_MEDIA_ATTRIBUTE, ""), (BRIDGE_ATTRIBUTE, "b")];
+        room.change(|room| room.set_attributes(&sid(2), &answer))
+            .expect("known");
+        let mut notifications = room.notifications().into_iter();
+        let is_removed = notifications.any(|(_, one)| matches!(one, Notification::Removed { .. }));
+        assert_eq!(is_removed, has_left);
+    }
+}
