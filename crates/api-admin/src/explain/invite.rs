@@ -4,10 +4,12 @@ use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
 use tandem_api_base::{Answer, ApiError, Code, Outcome};
 use tandem_dispatch::parties::{OutboundCall, Parties};
+use tandem_dispatch::route_sets::{called_number, trunks_of};
 use tandem_model::{
     CallOrigin, DtmfMethod, Forwarded, ForwardingReason, OutboundTrunkSpec, PhoneNumber, TrunkId,
     international_prefix,
 };
+use tandem_provisioning::Catalog;
 use tandem_wire::admin as wire;
 
 use super::ExplainService;
@@ -19,10 +21,11 @@ impl ExplainService {
     pub(crate) async fn explain_invite(
         &self,
         context: &Context,
-        request: wire::ExplainInviteRequest,
+        mut request: wire::ExplainInviteRequest,
     ) -> Outcome<wire::ExplainInviteResponse> {
         context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.catalog();
+        replace_route_set(&mut request, &catalog)?;
         let id = TrunkId::try_new(request.trunk_id.as_str()).ok();
         let Some(trunk) = id.and_then(|id| catalog.outbound_trunk(&id)) else {
             let id = &request.trunk_id;
@@ -35,6 +38,28 @@ impl ExplainService {
             response(parties, &trunk.spec),
         ))
     }
+}
+
+/// Turns a request for a route set into one for its preferred trunk. Any other request stays as it is.
+fn replace_route_set(
+    request: &mut wire::ExplainInviteRequest,
+    catalog: &Catalog,
+) -> Result<(), ApiError> {
+    let id = TrunkId::try_new(request.trunk_id.as_str()).ok();
+    let Some(set) = id.and_then(|id| catalog.route_set(&id)) else {
+        return Ok(());
+    };
+    let called = called_number(catalog, set, &PhoneNumber::new(&request.to));
+    // A fixed turn, so that the same request gets the same response.
+    let trunks = trunks_of(catalog, set, &called, 0);
+    let trunk = trunks.first().ok_or_else(|| {
+        let id = &set.id;
+        let text = format!("to matches no prefix of route set {id}: add a route for it");
+        ApiError::new(Code::FailedPrecondition, text).with("field", "to")
+    })?;
+    request.trunk_id = trunk.id.to_string();
+    called.as_str().clone_into(&mut request.to);
+    Ok(())
 }
 
 fn parties(

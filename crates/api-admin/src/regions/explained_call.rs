@@ -7,6 +7,7 @@ use tandem_coordination::nodes::Nodes;
 use tandem_coordination::outbound::Outbound;
 use tandem_dispatch::placement::{Placed, PlacementRequest, Unplaced, place_inbound};
 use tandem_dispatch::residency;
+use tandem_dispatch::route_sets::first_trunk;
 use tandem_model::{
     AgentDispatch, CallId, CountryCode, DispatchRule, DispatchRuleId, InboundTrunk, OutboundTrunk,
     ReasonCode, Region, Residency, RuleDirection, TrunkId,
@@ -123,7 +124,7 @@ fn trunk<'a>(id: &str, catalog: &'a Catalog) -> Result<NamedTrunk<'a>, ApiError>
     if let Some(trunk) = catalog.inbound_trunk(&id) {
         return Ok(NamedTrunk::Inbound(trunk));
     }
-    match catalog.outbound_trunk(&id) {
+    match first_trunk(catalog, &id) {
         Some(trunk) => Ok(NamedTrunk::Outbound(trunk)),
         None => Err(unknown("trunk_id", id.as_str(), "a trunk")),
     }

@@ -7,14 +7,14 @@ use tandem_wire::admin::{ExplainInviteRequest, ExplainInviteResponse};
 use crate::Fault;
 use crate::args::Common;
 use crate::client::{Client, methods};
-use crate::names::Named;
+use crate::names::outbound_target;
 use crate::output::show;
 use crate::output::table::plain;
 
 /// A hypothetical outbound call.
 #[derive(Debug, clap::Args)]
 pub struct InviteArgs {
-    /// Name or id of an outbound trunk
+    /// Name or id of an outbound trunk, or of a route set for its preferred trunk
     #[arg(value_name = "NAME|ID")]
     trunk: String,
     /// Called number
@@ -36,7 +36,7 @@ pub struct InviteArgs {
 pub(super) fn run(args: &InviteArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let connection = &args.common.connection;
     let request = ExplainInviteRequest {
-        trunk_id: Named::OUTBOUND_TRUNK.id(connection, &args.trunk)?,
+        trunk_id: outbound_target(connection, &args.trunk)?,
         to: args.to.clone(),
         from: args.from.clone().unwrap_or_default(),
         is_withheld: args.withheld,

@@ -12,7 +12,7 @@ fn refusal(user: &User, line: &str) -> String {
 }
 
 fn trunk(id: &str) -> Value {
-    json!({"id": id, "name": format!("{id}-carrier"), "address": "192.0.2.1", "numbers": ["+4930111"]})
+    json!({"id": id, "name": format!("{id}-carrier"), "address": format!("{id}.example"), "numbers": ["+4930111"]})
 }
 
 fn with_trunks() -> User {
@@ -52,6 +52,8 @@ fn route_set_commands() {
         choices(&user, "main", "+4930901820"),
         json!([["c", "+49", 1.0]])
     );
+    let invite = user.run("trunk explain main --to +4930901820");
+    assert!(invite.contains("+4930901820@c.example"), "{invite}");
     user.run("rollback route-set main");
     assert_eq!(choices(&user, "main", "+4930901820"), shared);
 
