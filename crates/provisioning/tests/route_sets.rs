@@ -204,6 +204,7 @@ fn used_set_cannot_be_deleted() {
     })));
     let mut waiting = rule(None, &[], &[], &[]);
     let attributes = [
+        ("tandem.wait.timeout", "30s"),
         ("tandem.wait.fallback", "number:+4930333"),
         ("tandem.wait.trunk", of_rule.as_str()),
     ];
