@@ -159,7 +159,7 @@ reasons! {
     /// The two sides do not agree on media encryption, or on its cipher suites.
     NoCommonCrypto = "no-common-crypto", "The two sides do not agree on media encryption.", "Set media_encryption of the trunk and rule to match the peer; allow accepts both. Keys are SDES over RTP/SAVP or RTP/AVP.";
     /// The media connection of a call over WebSocket was not established.
-    WebRtcFailed = "webrtc-failed", "ICE or DTLS with a browser did not complete, or its certificate differs from its fingerprint.", "Check that the browser reaches rtp.ports over UDP at the advertised address.";
+    WebRtcFailed = "webrtc-failed", "ICE or DTLS with a browser or carrier failed, or its certificate differs from its fingerprint.", "Check that UDP passes in both directions between the peer and rtp.ports at the advertised address.";
     /// The requester disconnected before the answer.
     AskerGone = "asker-gone", "The client closed the connection before the call was answered.", "Keep the connection open, or leave wait_until_answered unset.";
     /// The address belongs to this node, or to a network that it must not call.

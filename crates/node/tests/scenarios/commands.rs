@@ -250,7 +250,7 @@ fn documented_commands_parse() {
                 })
                 .take_while(|word| !word.starts_with(['|', '>', '<']))
                 .filter(|word| !word.is_empty())
-                .map(|word| word.trim_matches('"'));
+                .map(|word| word.trim_matches(['"', '\'']));
             let parsed = Cli::try_parse_from(words);
             assert!(parsed.is_ok(), "{}: {line}: {parsed:?}", file.display());
             count += 1;
