@@ -64,10 +64,8 @@ fn route_set_commands() {
     assert!(refusal(&user, "route-set delete main").contains("ann"));
     user.run("account delete ann");
     user.run("route-set delete main");
-    assert!(
-        user.run(&format!("history route-set {id}"))
-            .contains("delete")
-    );
+    let history = user.run_json(&format!("history route-set {id}"));
+    assert_eq!(history["entries"][0]["changes"][0]["action"], "delete");
     user.run("trunk out delete a");
 }
 
