@@ -106,17 +106,24 @@ impl Binding {
     /// Whether this is the new contact of the phone that has registered `old`, which it can no longer use.
     pub(crate) fn succeeds(&self, old: &Self) -> bool {
         if self.instance().is_empty() && old.instance().is_empty() {
-            // A phone keeps its Call-ID (RFC 3261 §10.2.4). Contacts that it adds over one flow are meant to coexist, and so
-            // are those that a proxy registers.
+            // A phone keeps its Call-ID (RFC 3261 §10.2.4) and the user of its contact. Contacts that it adds over one flow are
+            // meant to coexist, and so are those that a proxy registers.
             return self.call_id_hash == old.call_id_hash
                 && self.cseq > old.cseq
                 && self.flow.transport == old.flow.transport
                 && self.flow.peer != old.flow.peer
-                && self.path().is_empty();
+                && self.path().is_empty()
+                && self.user().is_some_and(|user| old.user() == Some(user));
         }
         // Only `reg-id` gives one instance several flows (RFC 5626 §4.2).
         self.instance().eq_ignore_ascii_case(old.instance())
             && (self.reg_id == 0 || old.reg_id == 0)
+    }
+
+    /// The user of the contact, if it has one.
+    fn user(&self) -> Option<String> {
+        let uri = Uri::parse(self.uri().as_bytes()).ok()?;
+        Some(uri.user_decoded().into_owned()).filter(|user| !user.is_empty())
     }
 
     /// The next hop of requests to the phone.

@@ -166,5 +166,10 @@ fn call_id_identifies_a_phone_without_instance() {
     assert_eq!(node.presence().bindings.len(), 2);
     node.flow = udp("192.0.2.7:5071");
     node.register("m: <sip:ann@192.0.2.7:5071>").unwrap();
-    assert_eq!(node.presence().bindings.len(), 1);
+    let bindings = node.presence().bindings;
+    let uris: Vec<_> = bindings.iter().map(crate::Binding::uri).collect();
+    assert_eq!(
+        uris,
+        ["sip:ann@192.0.2.7:5071", "sip:second@192.0.2.7:5060"]
+    );
 }
