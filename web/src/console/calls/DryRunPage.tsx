@@ -10,6 +10,7 @@ import {Failure} from "../ui/feedback";
 import {Prose, capitalized} from "../ui/format";
 import {Page, Table, type Column} from "../ui/layout";
 import {ExplanationView} from "./ExplanationView";
+import {explainInvite} from "./InviteView";
 
 /** A form beside its result. With `isComplete`, as after a link from a call, it runs at once. */
 function DryRun({run, isComplete, children}: Parent & {run(): Promise<ComponentChild>; isComplete: boolean}) {
@@ -138,16 +139,27 @@ function PlacementView({found}: {found: Placement}) {
 }
 
 function Outbound() {
-  const {country, region, trunk} = route.value.parameters;
+  const {country, region, trunk, to, from, forwarded_from} = route.value.parameters;
+  const [is_withheld, setWithheld] = useState(false);
   const run = async () => {
     const found = await admin("ExplainPlacement", {country: country?.toUpperCase(), region, trunk_id: trunk});
-    return <PlacementView found={found} />;
+    const invite = trunk && to && (await explainInvite({trunk_id: trunk, to, from, forwarded_from, is_withheld}));
+    return (
+      <>
+        <PlacementView found={found} />
+        {invite}
+      </>
+    );
   };
   return (
     <DryRun run={run} isComplete={Boolean(country || trunk)}>
       <Field label="Destination country" placeholder="DE" maxLength={2} {...bindParameter("country")} />
       <Field label="Outbound trunk" hint="Its id, in place of the country." {...bindParameter("trunk")} />
       <Field label="Preferred region" placeholder="None" {...bindParameter("region")} />
+      <Field label="Called number" hint="With a trunk, shows the parties of its INVITE." {...bindParameter("to")} />
+      <Field label="Calling number" placeholder="The trunk's first" {...bindParameter("from")} />
+      <Field label="Forwarded caller" placeholder="None" {...bindParameter("forwarded_from")} />
+      <Checkbox label="Withhold the number" checked={is_withheld} onValue={setWithheld} />
     </DryRun>
   );
 }
