@@ -49,6 +49,7 @@ mod residency;
 mod restarts;
 mod ringback;
 mod ringing;
+mod route_attempts;
 mod routing;
 mod secure;
 mod silence;

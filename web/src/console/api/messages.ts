@@ -48,6 +48,7 @@ export interface Call {
   first_word_seconds?: number;
   beep_seconds?: number;
   q850_cause: number;
+  route_set_id: string;
   attempts: CallStep[];
   transfers: CallStep[];
   attributes: Record<string, string>;
@@ -58,6 +59,8 @@ export interface Call {
 
 /** A DialAttempt or a CallTransfer. */
 export interface CallStep {
+  /** Only attempts have a trunk. */
+  trunk_id?: string;
   start_time?: string;
   target: string;
   status: number;

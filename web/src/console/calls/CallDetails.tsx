@@ -1,6 +1,7 @@
 // The fields of a call's record.
 import {Badge, Card, type Tone} from "../../shared/components";
 import type {Call, CallStep} from "../api/messages";
+import {ObjectLink} from "../catalog/ObjectLink";
 import {capitalized, dateAndTime, ifSet, seconds, timeOfDay} from "../ui/format";
 import {Facts} from "../ui/layout";
 import {durationOf} from "./CallTable";
@@ -34,6 +35,7 @@ function factsOf(call: Call) {
     Number: call.number_is_hidden && "Hidden",
     Country: call.country,
     Region: call.region,
+    "Route set": call.route_set_id && <ObjectLink kind="route_set" id={call.route_set_id} />,
     "API key": call.api_key,
     Participant: call.participant_identity,
     Agent: call.agent_name,
@@ -56,10 +58,15 @@ function Steps({title, steps}: {title: string; steps: CallStep[]}) {
   return (
     <Card title={title} flush>
       <ol class="list-group list-group-flush">
-        {steps.map(({start_time, target, status}) => (
+        {steps.map(({start_time, trunk_id, target, status}) => (
           <li class="list-group-item hstack gap-2 justify-content-between">
             <div>
               <PeerText text={target} />
+              {trunk_id && (
+                <small>
+                  <ObjectLink kind="outbound_trunk" id={trunk_id} />
+                </small>
+              )}
               {start_time && <small>{timeOfDay(start_time)}</small>}
             </div>
             <Badge tone={toneOf(status)}>{status || "No status"}</Badge>
