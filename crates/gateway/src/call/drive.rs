@@ -303,6 +303,8 @@ impl LiveCall {
 
     /// Applies the negotiated stream to the media leg, the trace and the record.
     pub(super) fn apply_stream(&mut self, stream: AudioStream, services: &Services) {
+        // A route set may have changed the trunk since the leg was opened.
+        self.media.set_dtmf_method(self.profile().dtmf_method());
         if self
             .media
             .update_stream(stream, &self.id, self.peer.flow(), services)

@@ -492,7 +492,7 @@ impl CallMedia {
         }
     }
 
-    /// Chooses how keys are sent. Must precede the opening of the leg.
+    /// Chooses how keys are sent. It applies from the next stream that the leg gets.
     pub(super) fn set_dtmf_method(&mut self, method: DtmfMethod) {
         self.sends_tones = method == DtmfMethod::Tones;
     }

@@ -85,6 +85,9 @@ impl Intake<'_> {
             return self.remember_challenged(decision, cx);
         };
         tracing::debug!(call = %self.id, account = %account.id, "an INVITE has proved its account");
+        // Some phones withhold their number only by an anonymous From (RFC 3323 §4.1.1.3).
+        let is_anonymous = self.written_caller().eq_ignore_ascii_case("anonymous");
+        self.facts.is_private |= is_anonymous;
         // A phone can write anything into From.
         self.facts.caller = account.spec.caller_id().into();
         self.facts.called = self.written_called().into();
