@@ -45,6 +45,13 @@ impl Claims {
         self.forget_replaced();
     }
 
+    /// Adds a released claim that another node remembers, unless a claim of the same node is known.
+    pub(super) fn recall(&mut self, node: NodeId, claim: Claim) {
+        if self.of(node).is_none() {
+            self.set(node, claim);
+        }
+    }
+
     pub(super) fn release(&mut self, node: NodeId) {
         if let Some(claim) = self.0.get_mut(&node) {
             claim.stage = ClaimStage::Released;
@@ -86,13 +93,18 @@ impl Claims {
             .any(|(node, claim)| node != own && replaced.of(node) != Some(claim))
     }
 
-    /// Whether the take-over by `own` has failed, and the holder among the claims `replaced` has given the line up since.
-    /// Its Contact may have been the cause.
+    /// Whether the take-over by `own` has failed, and the holder among the claims `replaced` has given the line up since,
+    /// or a further Contact has become known. Either may have been the cause.
     pub(super) fn is_unblocked(&self, own: NodeId, replaced: &Self) -> bool {
         let has_failed = self
             .of(own)
             .is_some_and(|own| own.stage == ClaimStage::Failed);
-        has_failed && replaced.holder().is_some() && self.holder().is_none()
+        let has_holder_left = replaced.holder().is_some() && self.holder().is_none();
+        let removed = replaced.contacts();
+        let has_new_contact = self.iter().any(|(node, claim)| {
+            node != own && !claim.contact.is_empty() && !removed.contains(&claim.contact)
+        });
+        has_failed && (has_holder_left || has_new_contact)
     }
 
     fn registered(&self) -> impl Iterator<Item = (NodeId, &Claim)> {
@@ -152,6 +164,15 @@ mod tests {
         assert!(!claims.is_unblocked(1, &replaced));
         claims.release(2);
         assert!(claims.is_unblocked(1, &replaced));
+    }
+
+    #[test]
+    fn failed_take_over_is_repeated_with_recalled_contact() {
+        let mut claims = Claims::default();
+        claims.set(1, claim(1, ClaimStage::Failed));
+        assert!(!claims.is_unblocked(1, &Claims::default()));
+        claims.recall(2, claim(2, ClaimStage::Released));
+        assert!(claims.is_unblocked(1, &Claims::default()));
     }
 
     #[test]

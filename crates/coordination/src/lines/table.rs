@@ -51,6 +51,8 @@ pub(super) struct Report {
     pub(super) node: NodeId,
     pub(super) sender: Sender,
     pub(super) claims: BTreeMap<TrunkId, Claim>,
+    /// The released claims that it knows, of any node. The receiver may have been down when they were made.
+    pub(super) released: Vec<(TrunkId, NodeId, Claim)>,
 }
 
 /// The state of a node at the time of its report.
@@ -175,7 +177,14 @@ impl Table {
             let claim = self.lines.get(line)?.of(self.node)?;
             Some((line.clone(), claim.clone()))
         });
+        let released = self.lines.iter().flat_map(|(line, claims)| {
+            let released = claims
+                .iter()
+                .filter(|(_, claim)| claim.stage == ClaimStage::Released);
+            released.map(|(node, claim)| (line.clone(), node, claim.clone()))
+        });
         Report {
+            released: released.collect(),
             node: self.node,
             sender: self.own,
             claims: claims.collect(),
@@ -198,6 +207,9 @@ impl Table {
         }
         for (line, claim) in report.claims {
             self.lines.entry(line).or_default().set(report.node, claim);
+        }
+        for (line, node, claim) in report.released {
+            self.lines.entry(line).or_default().recall(node, claim);
         }
         true
     }

@@ -12,6 +12,7 @@ use crate::nodes::Incarnation;
 
 pub(super) fn encode_report(report: &Report) -> LineReport {
     let claims = report.claims.iter();
+    let released = report.released.iter();
     LineReport {
         node: report.node,
         incarnation: report.sender.incarnation.0,
@@ -19,11 +20,24 @@ pub(super) fn encode_report(report: &Report) -> LineReport {
         is_leaving: report.sender.is_leaving,
         claims: claims
             .map(|(line, claim)| encode_claim(line, report.node, claim))
+            .chain(released.map(|(line, node, claim)| encode_claim(line, *node, claim)))
             .collect(),
     }
 }
 
 pub(super) fn decode_report(report: LineReport) -> Report {
+    let mut claims = BTreeMap::new();
+    let mut released = Vec::new();
+    for claim in report.claims {
+        let node = claim.node;
+        match decode_claim(claim) {
+            Some((line, claim)) if claim.stage == ClaimStage::Released => {
+                released.push((line, node, claim))
+            }
+            Some((line, claim)) => drop(claims.insert(line, claim)),
+            None => {}
+        }
+    }
     Report {
         node: report.node,
         sender: Sender {
@@ -31,7 +45,8 @@ pub(super) fn decode_report(report: LineReport) -> Report {
             version: report.version,
             is_leaving: report.is_leaving,
         },
-        claims: report.claims.into_iter().filter_map(decode_claim).collect(),
+        claims,
+        released,
     }
 }
 

@@ -88,7 +88,7 @@ fn line_returns_after_pause_and_crashes() {
     let second = line.first_holder();
     let third = 3 - first - second;
     line.assert_calls_leave_from_holder(third);
-    let file = line.cluster.folder(third).join("lines");
+    let file = line.cluster.folder(third).join("log/lines");
     let contact = line.cluster.sip(second).to_string();
     wait_until("the Contact is saved", || {
         std::fs::read(&file).is_ok_and(|saved| String::from_utf8_lossy(&saved).contains(&contact))
