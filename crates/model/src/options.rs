@@ -1,8 +1,8 @@
 use std::time::Duration;
 
 use crate::{
-    AllowedAddress, CallerPattern, CountryCode, Habits, HeaderRules, Registration, Residency,
-    TrunkId, UsageLimits,
+    AllowedAddress, CallerPattern, CountryCode, Habits, HeaderRules, ReceivedFormat, Registration,
+    Residency, TrunkId, UsageLimits,
 };
 
 /// Settings of a dispatch rule that LiveKit's API does not have.
@@ -102,6 +102,17 @@ impl TrunkOptions {
     #[must_use]
     pub fn boxed(self) -> Option<Box<Self>> {
         (self != Self::default()).then(|| Box::new(self))
+    }
+}
+
+impl<'a> ReceivedFormat<'a> {
+    /// The format of a trunk with these options.
+    #[must_use]
+    pub fn of(options: Option<&'a TrunkOptions>) -> Self {
+        options.map_or_else(Self::default, |options| Self {
+            international_prefix: &options.international_prefix,
+            country: options.number_country,
+        })
     }
 }
 

@@ -2,8 +2,8 @@ use std::net::IpAddr;
 use std::time::Duration;
 
 use crate::{
-    AllowedAddress, CountryCode, HeaderRules, MediaConfig, MediaEncryption, PhoneNumber, Residency,
-    Sealed, Stamps, TrunkId, TrunkOptions,
+    AllowedAddress, CountryCode, Habits, HeaderRules, MediaConfig, MediaEncryption, PhoneNumber,
+    Residency, Sealed, Stamps, TrunkId, TrunkOptions,
 };
 
 /// A trunk that accepts incoming calls.
@@ -112,6 +112,40 @@ impl OutboundTrunkSpec {
     pub fn home_country(&self) -> Option<CountryCode> {
         let of_numbers = || self.numbers.iter().find_map(PhoneNumber::country);
         self.destination_country.or_else(of_numbers)
+    }
+
+    /// The trunk's habits, completed by those of their preset.
+    #[must_use]
+    pub fn habits(&self) -> Habits {
+        self.own_habits().map(Habits::completed).unwrap_or_default()
+    }
+
+    /// The host and optional port of the outbound proxy.
+    #[must_use]
+    pub fn outbound_proxy(&self) -> Option<&str> {
+        let proxy = &*self.own_habits()?.outbound_proxy;
+        Some(proxy).filter(|proxy| !proxy.is_empty())
+    }
+
+    /// The user in From; `None` if that is the calling number.
+    #[must_use]
+    pub fn fixed_from_user(&self) -> Option<&str> {
+        let options = self.options.as_deref()?;
+        let registration = options.registration.as_ref();
+        let account = registration
+            .map(|registration| &*registration.user)
+            .filter(|user| !user.is_empty())
+            .unwrap_or(&self.auth.username);
+        match self.own_habits().map_or("", |habits| &habits.from_user) {
+            "" => registration.and(Some(account)),
+            Habits::NUMBER => None,
+            Habits::ACCOUNT => Some(account),
+            user => Some(user),
+        }
+    }
+
+    fn own_habits(&self) -> Option<&Habits> {
+        self.options.as_ref()?.habits.as_deref()
     }
 }
 

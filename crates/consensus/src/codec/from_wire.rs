@@ -9,14 +9,14 @@ use tandem_model::{
     CountryRouteSpec, Destination, DispatchRule, DispatchRuleId, DispatchRuleSpec,
     EmergencyNumbers, EventId, HeaderRules, Headers, InboundTrunk, InboundTrunkSpec,
     IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunk, OutboundTrunkSpec, PhoneNumber,
-    PinTag, Quota, Region, Registration, Residency, Revision, RoomConfig, RoomName, RoomOptions,
-    RoutePolicy, RuleDirection, RuleKind, RuleOptions, RuleScope, Sealed, SealedPin, SipTransport,
-    Stamps, Timestamp, TrunkId, TrunkOptions, Webhook, WebhookEvent, WebhookId, WebhookKey,
-    WebhookSpec, WebhookUrl,
+    PinTag, PrefixRoute, Quota, Region, Registration, Residency, Revision, RoomConfig, RoomName,
+    RoomOptions, RoutePolicy, RouteSet, RouteSetSpec, RouteTarget, RuleDirection, RuleKind,
+    RuleOptions, RuleScope, Sealed, SealedPin, SipTransport, Stamps, Timestamp, TrunkId,
+    TrunkOptions, Webhook, WebhookEvent, WebhookId, WebhookKey, WebhookSpec, WebhookUrl,
 };
 use tandem_provisioning::{Actor, Envelope, Event, Origin};
 
-use super::{DecodeError, route_set};
+use super::DecodeError;
 use crate::generated::events::{self as wire, dispatch_rule, event};
 
 type Parsed<T> = Result<T, DecodeError>;
@@ -57,8 +57,8 @@ pub(super) fn event(event: wire::Event) -> Parsed<Event> {
         Kind::OutboundTrunkCreated(trunk) => Event::OutboundTrunkCreated(outbound_trunk(trunk)?),
         Kind::OutboundTrunkUpdated(trunk) => Event::OutboundTrunkUpdated(outbound_trunk(trunk)?),
         Kind::OutboundTrunkDeleted(id) => Event::OutboundTrunkDeleted(trunk_id(id)?),
-        Kind::RouteSetCreated(set) => Event::RouteSetCreated(route_set::decode(set)?),
-        Kind::RouteSetUpdated(set) => Event::RouteSetUpdated(route_set::decode(set)?),
+        Kind::RouteSetCreated(set) => Event::RouteSetCreated(route_set(set)?),
+        Kind::RouteSetUpdated(set) => Event::RouteSetUpdated(route_set(set)?),
         Kind::RouteSetDeleted(id) => Event::RouteSetDeleted(trunk_id(id)?),
         Kind::DispatchRuleCreated(rule) => Event::DispatchRuleCreated(dispatch_rule(rule)?),
         Kind::DispatchRuleUpdated(rule) => Event::DispatchRuleUpdated(dispatch_rule(rule)?),
@@ -502,4 +502,33 @@ pub(super) fn required<T>(field: Option<T>, name: &'static str) -> Parsed<T> {
 
 pub(super) fn invalid(field: &'static str) -> DecodeError {
     DecodeError::Invalid { field }
+}
+
+fn route_set(set: wire::RouteSet) -> Result<Arc<RouteSet>, DecodeError> {
+    let spec = RouteSetSpec {
+        name: set.name.into(),
+        metadata: set.metadata.into(),
+        routes: all(set.routes, prefix_route)?,
+        attempt_timeout: set.attempt_timeout.map(span).transpose()?,
+    };
+    Ok(Arc::new(RouteSet {
+        id: trunk_id(set.id)?,
+        stamps: stamps(required(set.stamps, "stamps")?),
+        spec,
+    }))
+}
+
+fn prefix_route(route: wire::PrefixRoute) -> Result<PrefixRoute, DecodeError> {
+    Ok(PrefixRoute {
+        prefix: route.prefix.into(),
+        targets: all(route.targets, route_target)?,
+    })
+}
+
+fn route_target(target: wire::RouteTarget) -> Result<RouteTarget, DecodeError> {
+    Ok(RouteTarget {
+        id: trunk_id(target.id)?,
+        priority: u16::try_from(target.priority).map_err(|_| invalid("priority"))?,
+        weight: u16::try_from(target.weight).map_err(|_| invalid("weight"))?,
+    })
 }

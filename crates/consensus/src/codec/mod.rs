@@ -4,7 +4,6 @@ mod from_wire;
 mod habits;
 mod outline;
 mod policy_tests;
-mod route_set;
 mod to_wire;
 mod usage_limits;
 

@@ -5,13 +5,12 @@ use std::time::Duration;
 use tandem_model::{
     Account, AgentDispatch, AllowedAddress, Auth, CallerPattern, CodecChoice, CountryRoute,
     DispatchRule, HeaderRules, Headers, InboundTrunk, IncludeHeaders, MediaConfig, MediaEncryption,
-    NumberBlock, OutboundTrunk, OutboundTrunkSpec, PhoneNumber, Region, Registration, RoomConfig,
-    RoutePolicy, RuleDirection, RuleKind, RuleOptions, SealedPin, SipTransport, Stamps, TrunkId,
-    TrunkOptions, Webhook, WebhookKey,
+    NumberBlock, OutboundTrunk, OutboundTrunkSpec, PhoneNumber, PrefixRoute, Region, Registration,
+    RoomConfig, RoutePolicy, RouteSet, RuleDirection, RuleKind, RuleOptions, SealedPin,
+    SipTransport, Stamps, TrunkId, TrunkOptions, Webhook, WebhookKey,
 };
 use tandem_provisioning::{Actor, Envelope, Event};
 
-use super::route_set;
 use crate::generated::events::{self as wire, dispatch_rule, event};
 
 pub(super) fn envelope(envelope: &Envelope) -> wire::Envelope {
@@ -43,8 +42,8 @@ pub(super) fn event(event: &Event) -> wire::Event {
         Event::OutboundTrunkCreated(trunk) => Kind::OutboundTrunkCreated(outbound_trunk(trunk)),
         Event::OutboundTrunkUpdated(trunk) => Kind::OutboundTrunkUpdated(outbound_trunk(trunk)),
         Event::OutboundTrunkDeleted(id) => Kind::OutboundTrunkDeleted(id.as_str().to_owned()),
-        Event::RouteSetCreated(set) => Kind::RouteSetCreated(route_set::encode(set)),
-        Event::RouteSetUpdated(set) => Kind::RouteSetUpdated(route_set::encode(set)),
+        Event::RouteSetCreated(set) => Kind::RouteSetCreated(route_set(set)),
+        Event::RouteSetUpdated(set) => Kind::RouteSetUpdated(route_set(set)),
         Event::RouteSetDeleted(id) => Kind::RouteSetDeleted(id.to_string()),
         Event::DispatchRuleCreated(rule) => Kind::DispatchRuleCreated(dispatch_rule(rule)),
         Event::DispatchRuleUpdated(rule) => Kind::DispatchRuleUpdated(dispatch_rule(rule)),
@@ -444,5 +443,28 @@ pub(super) fn span(duration: Duration) -> wire::Span {
     wire::Span {
         seconds: duration.as_secs(),
         nanos: duration.subsec_nanos(),
+    }
+}
+
+fn route_set(set: &RouteSet) -> wire::RouteSet {
+    wire::RouteSet {
+        id: set.id.to_string(),
+        stamps: Some(stamps(set.stamps)),
+        name: set.spec.name.to_string(),
+        metadata: set.spec.metadata.to_string(),
+        routes: set.spec.routes.iter().map(prefix_route).collect(),
+        attempt_timeout: set.spec.attempt_timeout.map(span),
+    }
+}
+
+fn prefix_route(route: &PrefixRoute) -> wire::PrefixRoute {
+    let targets = route.targets.iter().map(|target| wire::RouteTarget {
+        id: target.id.to_string(),
+        priority: target.priority.into(),
+        weight: target.weight.into(),
+    });
+    wire::PrefixRoute {
+        prefix: route.prefix.to_string(),
+        targets: targets.collect(),
     }
 }

@@ -8,7 +8,6 @@ pub use self::choices::{
     DtmfMethod, ForwardingStyle, IdentityHeader, NumberFormat, Preset, PrivacyStyle, UnknownChoice,
 };
 pub use self::origin::{CallOrigin, Forwarded, ForwardingReason};
-use crate::OutboundTrunkSpec;
 
 /// The conventions of an outbound trunk's carrier. `None` takes the value of the preset, or else the default.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
@@ -54,45 +53,14 @@ impl Habits {
             || self.user_phone
     }
 
+    /// These habits, completed by those of their preset.
+    pub(crate) fn completed(&self) -> Self {
+        presets::complete(self)
+    }
+
     /// Boxes the habits for a trunk's options; `None` when nothing is set.
     #[must_use]
     pub fn boxed(self) -> Option<Box<Self>> {
         (self != Self::default()).then(|| Box::new(self))
-    }
-}
-
-impl OutboundTrunkSpec {
-    /// The trunk's habits, completed by those of their preset.
-    #[must_use]
-    pub fn habits(&self) -> Habits {
-        self.own_habits().map(presets::complete).unwrap_or_default()
-    }
-
-    /// The host and optional port of the outbound proxy.
-    #[must_use]
-    pub fn outbound_proxy(&self) -> Option<&str> {
-        let proxy = &*self.own_habits()?.outbound_proxy;
-        Some(proxy).filter(|proxy| !proxy.is_empty())
-    }
-
-    /// The user in From; `None` if that is the calling number.
-    #[must_use]
-    pub fn fixed_from_user(&self) -> Option<&str> {
-        let options = self.options.as_deref()?;
-        let registration = options.registration.as_ref();
-        let account = registration
-            .map(|registration| &*registration.user)
-            .filter(|user| !user.is_empty())
-            .unwrap_or(&self.auth.username);
-        match self.own_habits().map_or("", |habits| &habits.from_user) {
-            "" => registration.and(Some(account)),
-            Habits::NUMBER => None,
-            Habits::ACCOUNT => Some(account),
-            user => Some(user),
-        }
-    }
-
-    fn own_habits(&self) -> Option<&Habits> {
-        self.options.as_ref()?.habits.as_deref()
     }
 }

@@ -3,7 +3,7 @@
 use super::dialled::{EXTENSION_DIGITS, likely_reading};
 use super::plan::Plan;
 use crate::number::cleaned;
-use crate::{CountryCode, PhoneNumber, TrunkOptions, international};
+use crate::{CountryCode, PhoneNumber, international};
 
 /// North American numbers have this many digits with their area code. Without it, they have no international form.
 const NANP_DIGITS: usize = 10;
@@ -17,16 +17,7 @@ pub struct ReceivedFormat<'a> {
     pub country: Option<CountryCode>,
 }
 
-impl<'a> ReceivedFormat<'a> {
-    /// The format of a trunk with these options.
-    #[must_use]
-    pub fn of(options: Option<&'a TrunkOptions>) -> Self {
-        options.map_or_else(Self::default, |options| Self {
-            international_prefix: &options.international_prefix,
-            country: options.number_country,
-        })
-    }
-
+impl ReceivedFormat<'_> {
     /// A number in E.164, with `+`. `None` if it has that form already, or has none: extensions, short codes, SIP users,
     /// and digits that fit no numbering plan.
     #[must_use]
