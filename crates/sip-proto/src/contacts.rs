@@ -38,8 +38,9 @@ impl Contacts {
         let contacts = message.list(HeaderName::Contact);
         let mut uris = contacts.filter_map(|value| Some(NameAddr::parse(value).ok()?.uri()));
         let uri = uris.find(|uri| *uri.as_target() == *contact);
-        let fields = uri.map_or(&[][..], |uri| uri.headers());
+        let fields = uri.and_then(|uri| uri.headers().strip_prefix(b"?"));
         let in_uri: Vec<Vec<u8>> = fields
+            .unwrap_or_default()
             .split(|octet| *octet == b'&')
             .filter_map(identity_in_uri)
             .take(MAX_IDENTITIES)
@@ -55,7 +56,10 @@ impl Contacts {
 
 fn identity_in_uri(field: &[u8]) -> Option<Vec<u8>> {
     let equals = memchr::memchr(b'=', field)?;
-    is_identity(&field[..equals]).then(|| percent_octets(&field[equals + 1..]))
+    let value = percent_octets(&field[equals + 1..]);
+    // An escaped line break would begin another header field in the INVITE.
+    let is_one_line = !value.iter().any(u8::is_ascii_control);
+    (is_identity(&field[..equals]) && is_one_line).then_some(value)
 }
 
 /// Whether a field has the name Identity, or its compact form.
@@ -86,5 +90,16 @@ mod tests {
             "sip:low@x",
         ];
         assert_eq!(contacts.0, expected.map(str::as_bytes));
+    }
+
+    #[test]
+    fn identities_in_the_uri_are_single_lines() {
+        let text = "SIP/2.0 302 Moved\r\nVia: SIP/2.0/UDP a;branch=z9hG4bK1\r\nFrom: <sip:a@b>;tag=1\r\n\
+                    To: <sip:b@b>;tag=2\r\nCall-ID: 1\r\nCSeq: 1 INVITE\r\n\
+                    Contact: <sip:b@x?Identity=a.b%3Bppt&Subject=s&y=c%0Ad>\r\n\
+                    Content-Length: 0\r\n\r\n";
+        let message = Message::parse(Bytes::from_static(text.as_bytes()), &Limits::default());
+        let identities = Contacts::identities(&message.expect("a response"), b"sip:b@x");
+        assert_eq!(identities, [b"a.b;ppt"]);
     }
 }

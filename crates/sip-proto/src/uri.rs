@@ -209,7 +209,7 @@ impl<'a> Uri<'a> {
         Params(self.parts.params.of(self.raw)).get(name)
     }
 
-    /// The header fields after `?`, which have no meaning in a Request-URI (RFC 3261 §19.1.1).
+    /// The header fields with their leading `?`, which have no meaning in a Request-URI (RFC 3261 §19.1.1).
     #[must_use]
     pub fn headers(&self) -> &'a [u8] {
         self.parts.headers.of(self.raw)
