@@ -383,6 +383,30 @@ fn number_blocks_and_country_are_stored() {
     assert_eq!(decode(encode(&stored).to_vec().into()), Ok(stored));
 }
 
+#[test]
+fn settings_for_carriers_are_stored() {
+    let mut trunk = outbound_trunk();
+    trunk.spec.media = Some(MediaConfig {
+        dtls_srtp: Some(true),
+        beep_detection: Some(false),
+        prefer_wideband: Some(true),
+        ..media()
+    });
+    let habits = tandem_model::Habits {
+        number_format: Some(tandem_model::NumberFormat::National),
+        tech_prefix: "77".into(),
+        user_phone: true,
+        ..tandem_model::Habits::default()
+    };
+    trunk.spec.options = Some(Box::new(TrunkOptions {
+        habits: habits.boxed(),
+        max_queue_time: Some(Duration::ZERO),
+        ..TrunkOptions::default()
+    }));
+    let stored = envelope(vec![Event::OutboundTrunkCreated(Arc::new(trunk))]);
+    assert_eq!(decode(encode(&stored).to_vec().into()), Ok(stored));
+}
+
 fn envelope(events: Vec<Event>) -> Envelope {
     Envelope {
         event_id: EventId::try_new("EV_abcDEF234567").expect("an id"),
@@ -557,9 +581,7 @@ fn media() -> MediaConfig {
         media_timeout: Some(Duration::from_millis(1_500)),
         inband_dtmf: None,
         drop_audio_during_dtmf: false,
-        dtls_srtp: Some(true),
-        beep_detection: Some(false),
-        prefer_wideband: Some(true),
+        ..MediaConfig::default()
     }
 }
 

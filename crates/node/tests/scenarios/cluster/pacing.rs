@@ -23,7 +23,9 @@ fn dial_at_once(
         };
         let requests: Vec<_> = (0..calls).map(request).collect();
         meanwhile();
-        let responses = requests.into_iter().map(|request| request.join());
+        let responses = requests
+            .into_iter()
+            .map(std::thread::ScopedJoinHandle::join);
         responses.map(|one| one.expect("no panic")).collect()
     })
 }
