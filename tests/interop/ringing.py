@@ -689,6 +689,34 @@ def test_route_set_takes_emergency_and_forwarded_calls():
     call.ends_with(486)
 
 
+def test_emergency_call_tries_the_next_trunk_with_its_number():
+    (first, first_id), (second, second_id) = provider(), provider(numbers=["+49301001"])
+    targets = [{"trunk_id": first_id, "priority": 1}, {"trunk_id": second_id, "priority": 2}]
+    made = write("CreateRouteSet", {"route_set": {"name": "emergency", "routes": [{"targets": targets}]}}, ADMIN)
+    ann = account(outbound_trunk_id=made["id"], number="+49301000")
+    call = ann.call("110")
+    first.rings().answer(403)
+    assert "<sip:+49301000@" in second.rings().answer(486).invite["From"]
+    call.ends_with(486)
+    write("DeleteSIPAccount", {"sip_account_id": ann.user}, ADMIN)
+
+
+def test_number_of_a_rule_is_no_emergency_number_with_a_calling_code():
+    write("CreateSIPDispatchRule", {"dispatch_rule": {"numbers": ["49110"], "rule": {"dispatchRuleDirect": {"roomName": "desk"}}}})
+    ann = account(outbound_trunk_id=provider()[1])
+    assert api("Explain", {"account": ann.user, "to": "49110", "source": "127.0.0.1"}, ADMIN)["room_name"] == "desk"
+
+
+def test_forwarded_member_does_not_ring_again():
+    ann, bob, cat = phones(3)
+    call = outside_call(group([bob, ann, cat], strategy="in-order", timeout="30s"))
+    bob.rings().forward(ann.number)
+    ann.rings().answer(486)
+    # A second call to Ann would ring for longer than this waits.
+    cat.rings().answer(486)
+    call.ends_with(486)
+
+
 def test_one_binding_across_gateways():
     first = account()
     for gateway in gateways + gateways[:1]:

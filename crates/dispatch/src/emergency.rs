@@ -17,10 +17,16 @@ pub fn number<'a>(catalog: &Catalog, account: &'a Account, dialled: &str) -> Opt
     if options.outbound_trunk.is_none() || digits > MAX_DIALLED_DIGITS {
         return None;
     }
-    let is_extension = catalog.accounts().dialled(dialled).is_some();
+    let is_extension = catalog.accounts().dialled(dialled).is_some() || has_rule(catalog, dialled);
     options
         .emergency_numbers
         .find(dialled, &homes(catalog, account), is_extension)
+}
+
+/// Whether a rule names these digits, as the extension of a room or a group.
+fn has_rule(catalog: &Catalog, dialled: &str) -> bool {
+    let number = PhoneNumber::new(dialled);
+    !dialled.starts_with('+') && catalog.rules_of_number(&number).next().is_some()
 }
 
 /// The countries of the account's own number and of its trunk, in this order.

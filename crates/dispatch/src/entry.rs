@@ -142,7 +142,7 @@ pub fn room_name(
 }
 
 /// Whether the user in From is missing, or is a word that carriers write in place of a withheld number (RFC 3323 §4.1.1.3).
-fn is_anonymous(caller: &str) -> bool {
+pub(crate) fn is_anonymous(caller: &str) -> bool {
     const PLACEHOLDERS: [&str; 6] = [
         "",
         "anonymous",

@@ -112,23 +112,35 @@ fn has_number(value: &str, number: &str) -> bool {
     })
 }
 
-/// Whether the header fields of an INVITE, as names and values, ask to hide the caller (RFC 3323 §4.2).
+/// Whether the header fields of an INVITE, as names and values, ask to hide the caller (RFC 3323 §4.2). Older
+/// peers say so in Remote-Party-ID.
 pub fn asks_for_privacy<'a>(mut fields: impl Iterator<Item = (&'a [u8], &'a [u8])>) -> bool {
     fields.any(|(name, value)| {
         let values = || value.split(|octet| matches!(octet, b';' | b','));
         let mut priv_values = values().map(<[u8]>::trim_ascii);
-        let hides_identity = |priv_value: &[u8]| {
-            [&b"id"[..], b"user", b"header"]
-                .iter()
-                .any(|known| priv_value.eq_ignore_ascii_case(known))
+        let hiding: &[&[u8]] = if name.eq_ignore_ascii_case(b"Privacy") {
+            &[b"id", b"user", b"header"]
+        } else if name.eq_ignore_ascii_case(b"Remote-Party-ID") {
+            &[b"privacy=full", b"privacy=uri"]
+        } else {
+            return false;
         };
-        name.eq_ignore_ascii_case(b"Privacy") && priv_values.any(hides_identity)
+        priv_values.any(|value| hiding.iter().any(|known| value.eq_ignore_ascii_case(known)))
     })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn remote_party_id_asks_for_privacy() {
+        let asks = |value: &str| {
+            asks_for_privacy([(&b"Remote-Party-ID"[..], value.as_bytes())].into_iter())
+        };
+        assert!(asks("<sip:1@a>;party=calling;privacy=full"));
+        assert!(!asks("<sip:1@a>;party=calling;privacy=off"));
+    }
 
     #[test]
     fn pseudonym_depends_on_key_and_number() {

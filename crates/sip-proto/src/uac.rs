@@ -445,7 +445,8 @@ impl Uac {
                     attempt.early.len() - 1
                 }),
         };
-        if let Some(rseq) = required_rseq(&message) {
+        // Without a tag it cannot be acknowledged, but it still shows that the callee rings.
+        if let Some(rseq) = required_rseq(&message).filter(|_| !tag.is_empty()) {
             let Some(early) = index.and_then(|index| attempt.early.get_mut(index)) else {
                 return;
             };

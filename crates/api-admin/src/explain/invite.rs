@@ -90,6 +90,7 @@ fn parties(
         to_user: None,
         origin: &origin,
         is_emergency: false,
+        home: trunk.home_country(),
         gateway_host: GATEWAY_HOST,
     };
     Ok(Parties::of(call, trunk))

@@ -67,6 +67,17 @@ impl Departures {
         turn.map(Some).map_err(unplaced)
     }
 
+    /// The gateway of the first registered line among the trunks that the call may try later.
+    pub(super) fn gateway_of_reserve(&self, request: &OutboundRequest) -> Option<NodeId> {
+        let untried = &request.dial.route.as_ref()?.untried;
+        untried
+            .iter()
+            .find_map(|trunk| match self.lines.gateway_of(trunk) {
+                LineGateway::At(node) => Some(node),
+                LineGateway::Any | LineGateway::Moving { .. } => None,
+            })
+    }
+
     /// The only gateway that may place a call; `None` for any. Waits while the line changes its gateway, or must do so
     /// because of a `refusal` of this call. At last any gateway is tried, because many providers admit calls by password.
     pub(super) async fn gateway(

@@ -20,6 +20,8 @@ pub(super) struct Forwardings {
     placed: HashMap<CallId, OutboundRequest>,
     /// No account rings twice because of a forwarding, so a loop ends.
     rung: HashSet<AccountId>,
+    /// The accounts that a forwarding has reached. They do not ring again in their own turn.
+    reached: HashSet<AccountId>,
     /// Several phones of an account may forward the same call.
     forwarders: HashSet<AccountId>,
 }
@@ -52,7 +54,19 @@ impl Forwardings {
         // Derived, so that a repeated request finds the same call.
         request.call = CallId::try_new(format!("{branch}-f")).ok()?;
         let is_first = self.forwarders.insert(original.dial.phones?.account);
-        is_first.then_some(request)
+        if !is_first {
+            return None;
+        }
+        let phones = request.dial.phones.as_ref();
+        self.reached
+            .extend(phones.map(|phones| phones.account.clone()));
+        Some(request)
+    }
+
+    /// Whether a forwarding has already rung the account of this call.
+    pub(super) fn has_reached(&self, request: &OutboundRequest) -> bool {
+        let phones = request.dial.phones.as_ref();
+        phones.is_some_and(|phones| self.reached.contains(&phones.account))
     }
 }
 

@@ -188,7 +188,12 @@ impl Outbound {
         loop {
             let refusal = |node| tried.get(&node).copied();
             let line = self.departures.gateway(request, refusal, began).await;
-            let mut placed = self.decide_placement(&wanted, &tried, line);
+            // All attempts leave from one gateway, so that of a later line is preferred.
+            let reserve = self.departures.gateway_of_reserve(request);
+            let mut placed = self.decide_placement(&wanted, &tried, line.or(reserve));
+            if line.is_none() && reserve.is_some() && placed.outcome.is_err() {
+                placed = self.decide_placement(&wanted, &tried, None);
+            }
             let outcome = placed.outcome.as_ref();
             if preferred.is_none() && outcome.is_err_and(|why| may_try_another_gateway(why.reason))
             {

@@ -8,6 +8,7 @@ use tandem_model::{
     DispatchRuleId, MediaConfig, OutboundTrunk, OutboundTrunkSpec, ParticipantSid, PhoneNumber,
     ReasonCode, Region, Residency, Revision, RoomName, TrunkId,
 };
+use tandem_provisioning::Catalog;
 
 use super::{NamedTrunk, TrunkRoute};
 use crate::usage::{CallOwner, Denied};
@@ -200,6 +201,10 @@ impl Dial {
             |own: &&PhoneNumber| own.as_str().starts_with('+') || self.trunk.numbers.contains(own);
         if let Some(own) = account.spec.number.as_ref().filter(is_public) {
             self.from_number = own.clone();
+            // The number now belongs to the account, and stays when the call changes its trunk.
+            if let Some(route) = &mut self.route {
+                route.trunk_number = None;
+            }
         }
     }
 }
@@ -273,9 +278,18 @@ impl OutboundRequest {
         {
             dial.trunk_id = Some(trunk.id.clone());
             dial.trunk = route.spec_of(trunk);
-            dial.from_number = route.number_at(trunk, &dial.from_number);
+            dial.from_number = route.number_at(trunk, &dial.from_number, self.is_emergency);
         }
         request
+    }
+
+    /// The country of the trunk's national numbers. The request cannot change that of a stored trunk.
+    #[must_use]
+    pub fn home_country(&self, catalog: &Catalog) -> Option<CountryCode> {
+        let id = self.dial.trunk_id.as_ref();
+        let stored = id.and_then(|id| catalog.outbound_trunk(id));
+        let trunk = stored.map_or(&self.dial.trunk, |stored| &stored.spec);
+        trunk.home_country()
     }
 
     /// The destination country, if the request or the trunk names it.

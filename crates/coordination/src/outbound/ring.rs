@@ -85,7 +85,8 @@ impl<'a> Ring<'a> {
     ) {
         let mut failure = CallFailed::unavailable(ReasonCode::NotRegistered).into();
         for step in steps {
-            let calls = step.calls(self.phones).await;
+            let mut calls = step.calls(self.phones).await;
+            calls.retain(|call| !self.forwardings.has_reached(call));
             self.place(calls);
             if let Some(winner) = self.first_answer(&mut failure).await {
                 tracing::debug!(call = %winner.id, node = winner.node, "branch answered first");

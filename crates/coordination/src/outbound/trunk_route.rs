@@ -174,13 +174,24 @@ impl TrunkRoute {
         spec
     }
 
-    /// The calling number over a trunk. A number that the requester has chosen stays.
-    pub(super) fn number_at(&mut self, trunk: &OutboundTrunk, shown: &PhoneNumber) -> PhoneNumber {
+    /// The calling number over a trunk. A number that the requester has chosen stays. An emergency call shows the trunk's
+    /// first number, because that has the operator's address.
+    pub(super) fn number_at(
+        &mut self,
+        trunk: &OutboundTrunk,
+        shown: &PhoneNumber,
+        is_emergency: bool,
+    ) -> PhoneNumber {
         let numbers = &trunk.spec.numbers;
         if self.trunk_number.as_ref() != Some(shown) || numbers.contains(shown) {
             return shown.clone();
         }
-        let number = numbers.choose(&mut rand::rng()).unwrap_or(shown);
+        let number = if is_emergency {
+            numbers.first()
+        } else {
+            numbers.choose(&mut rand::rng())
+        };
+        let number = number.unwrap_or(shown);
         self.trunk_number = Some(number.clone());
         number.clone()
     }

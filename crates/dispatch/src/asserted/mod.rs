@@ -9,6 +9,7 @@ use tandem_sip_proto::{NameAddr, Uri};
 
 use self::forwarding::Forwarding;
 use crate::Attempt;
+use crate::entry::is_anonymous;
 use crate::formats::format_of;
 
 /// The most characters of a value. Longer ones are cut.
@@ -33,6 +34,8 @@ pub fn asserted_attributes<'a>(
         return Attributes::new();
     };
     let statements = Statements::of(fields).values(format_of(trunk));
+    // Some carriers withhold a number only by an anonymous From.
+    let is_hidden = is_hidden || is_anonymous(call.caller);
     let is_shown = |attribute| !is_hidden || !AssertedAttribute::PERSONAL.contains(&attribute);
     let shown = statements
         .into_iter()

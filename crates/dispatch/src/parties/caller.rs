@@ -93,6 +93,10 @@ impl<'a> Caller<'a> {
         let caller = self.forwarded().and_then(|call| call.caller.as_ref());
         let number = uris.calling_number(caller.unwrap_or(self.call.calling));
         let is_only_place = caller.is_some() && self.style == ForwardingStyle::DisplayName;
+        // The name of a forwarded call is that of its first caller.
+        if self.style == ForwardingStyle::Off && self.call.origin.forwarded.is_some() {
+            return number;
+        }
         match self.call.display_name {
             Some(name) if is_only_place && !name.contains(&number) => {
                 format!("{name} {number}").trim_start().to_owned()

@@ -9,7 +9,8 @@ mod tests;
 mod uris;
 
 use tandem_model::{
-    CallOrigin, Forwarded, ForwardingReason, ForwardingStyle, OutboundTrunkSpec, PhoneNumber,
+    CallOrigin, CountryCode, Forwarded, ForwardingReason, ForwardingStyle, OutboundTrunkSpec,
+    PhoneNumber,
 };
 
 use self::caller::Caller;
@@ -31,6 +32,9 @@ pub struct OutboundCall<'a> {
     pub origin: &'a CallOrigin,
     /// An emergency call always shows its own number, so that it can be located and called back.
     pub is_emergency: bool,
+    /// The country of the stored trunk. The request's own country must not count, because the checks against toll fraud
+    /// read the number without it.
+    pub home: Option<CountryCode>,
     /// The host in From of a trunk without `from_host`.
     pub gateway_host: &'a str,
 }
@@ -53,7 +57,7 @@ impl Parties {
     #[must_use]
     pub fn of(call: OutboundCall<'_>, trunk: &OutboundTrunkSpec) -> Self {
         let habits = trunk.habits();
-        let uris = Uris::new(trunk, &habits, call.gateway_host);
+        let uris = Uris::new(trunk, &habits, call);
         let caller = Caller::new(call, trunk, &habits);
         let request_uri = uris.called(call.called);
         let to = match call.to_user {
@@ -90,10 +94,11 @@ impl Parties {
         }
     }
 
-    /// Whether a custom field must be left out. A custom `Privacy: none` would reveal a withheld number.
+    /// Whether a custom field must be left out. `Privacy: none` and `Referred-By` would reveal a withheld number.
     #[must_use]
     pub fn overrides(&self, custom_name: &str) -> bool {
-        custom_name.eq_ignore_ascii_case("Privacy")
+        let mut revealing = ["Privacy", "Referred-By", "b"].into_iter();
+        revealing.any(|name| name.eq_ignore_ascii_case(custom_name))
             && self.fields.iter().any(|(name, _)| *name == "Privacy")
     }
 }

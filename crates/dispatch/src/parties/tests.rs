@@ -67,6 +67,7 @@ fn parties(
         to_user: None,
         origin,
         is_emergency: false,
+        home: trunk.home_country(),
         gateway_host: "g.test",
     };
     change(&mut call);
@@ -262,4 +263,46 @@ fn names_and_numbers_are_escaped() {
         r#""a\"b\\c +12125550111" <sip:+15105550100@g.test>"#
     );
     assert_eq!(escaped("+49 30>@#"), "+49%2030%3E%40%23");
+}
+
+fn with_format(format: NumberFormat) -> OutboundTrunkSpec {
+    trunk(Habits {
+        number_format: Some(format),
+        ..Habits::default()
+    })
+}
+
+#[test]
+fn country_of_the_request_does_not_change_the_number() {
+    let mut requested = with_format(NumberFormat::E164);
+    let stored = requested.home_country();
+    requested.destination_country = CountryCode::try_new("MX").ok();
+    let parties = parties(&requested, &CallOrigin::default(), "2125550123", |call| {
+        call.home = stored
+    });
+    assert_eq!(parties.request_uri, "sip:+12125550123@c.test");
+}
+
+#[test]
+fn country_of_the_caller_reads_numbers_but_does_not_write_them() {
+    let national = with_format(NumberFormat::National);
+    let parties = parties(&national, &CallOrigin::default(), "2072345678", |call| {
+        call.home = None
+    });
+    assert_eq!(parties.request_uri, "sip:0012072345678@c.test");
+}
+
+#[test]
+fn withheld_call_has_no_referrer() {
+    let trunk = trunk(Habits::default());
+    assert!(parties(&trunk, &withheld(), "1", |_| {}).overrides("Referred-By"));
+}
+
+#[test]
+fn forwarding_off_hides_the_first_callers_name() {
+    let trunk = trunk(forwarding(ForwardingStyle::Off));
+    let parties = parties(&trunk, &forwarded(Some(CALLER)), "1", |call| {
+        call.display_name = Some(CALLER)
+    });
+    assert_eq!(parties.from, "\"+15105550100\" <sip:+15105550100@g.test>");
 }

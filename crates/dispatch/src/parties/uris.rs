@@ -3,8 +3,11 @@
 use std::fmt::Write as _;
 
 use tandem_model::{
-    Habits, NumberFormat, OutboundTrunkSpec, PhoneNumber, SipTransport, international_prefix,
+    CountryCode, Habits, NumberFormat, OutboundTrunkSpec, PhoneNumber, SipTransport,
+    international_prefix,
 };
+
+use super::OutboundCall;
 
 /// Octets that need no escaping in the user part of a URI, besides letters and digits (RFC 3261 §25.1).
 const UNESCAPED: &[u8] = b"-_.!~*'()&=+$,";
@@ -13,18 +16,26 @@ pub(super) struct Uris<'a> {
     trunk: &'a OutboundTrunkSpec,
     habits: &'a Habits,
     own_host: &'a str,
+    home: Option<CountryCode>,
+    caller_country: Option<CountryCode>,
 }
 
 impl<'a> Uris<'a> {
-    pub(super) fn new(trunk: &'a OutboundTrunkSpec, habits: &'a Habits, gateway: &'a str) -> Self {
+    pub(super) fn new(
+        trunk: &'a OutboundTrunkSpec,
+        habits: &'a Habits,
+        call: OutboundCall<'a>,
+    ) -> Self {
         let own_host = match &*trunk.from_host {
-            "" => gateway,
+            "" => call.gateway_host,
             host => host,
         };
         Self {
             trunk,
             habits,
             own_host,
+            home: call.home,
+            caller_country: call.calling.country(),
         }
     }
 
@@ -65,11 +76,17 @@ impl<'a> Uris<'a> {
     }
 
     fn formatted(&self, number: &PhoneNumber, format: Option<NumberFormat>) -> String {
-        let Some(format) = format else {
+        let Some(format) = format.filter(|format| *format != NumberFormat::Unchanged) else {
             return number.as_str().to_owned();
         };
+        // Read as the checks against toll fraud do. But the requester chooses the caller, so only the trunk's country
+        // decides how the number is written.
+        let read = number.formatted(NumberFormat::E164, self.home.or(self.caller_country), "");
+        if !read.starts_with('+') {
+            return read;
+        }
         let prefix = international_prefix(self.trunk.options.as_deref());
-        number.formatted(format, self.trunk.home_country(), prefix)
+        PhoneNumber::new(&read).formatted(format, self.home, prefix)
     }
 
     fn user_parameter(&self, user: &str) -> &'static str {

@@ -96,7 +96,8 @@ impl LiveCall {
             None => {}
             Some(InfoStep::Done) => self.handle_input(Input::DtmfSent, cx.now),
             Some(InfoStep::Send(info)) => {
-                if !self.ask(info, cx.endpoint, cx.now) {
+                let is_sent = self.ask(info, cx.endpoint, cx.now);
+                if !is_sent {
                     tracing::debug!(call = %self.id, "a key is lost, because the peer answers no requests");
                 }
             }

@@ -1,27 +1,26 @@
 //! Builds the INVITE of an outbound call and the participant of its callee.
 
-use std::net::IpAddr;
 use std::time::Duration;
 
 use tandem_coordination::outbound::OutboundRequest;
 use tandem_dispatch::Entry;
 use tandem_dispatch::parties::{OutboundCall, Parties, with_plus_for_twilio};
 use tandem_model::{CallId, RECORDING_ATTRIBUTE, is_private_attribute};
+use tandem_provisioning::Catalog;
 use tandem_sip_proto::session_timer::{MIN_SE_S, Refresher, SessionExpires};
 use tandem_sip_proto::{HostName, Invitation};
 
-/// The INVITE of a request. `name` and `ip` are this node's host name and address as seen by the callee.
+/// The INVITE of a request. `name` is this node's host name as seen by the callee.
 pub(crate) fn invitation(
     request: &OutboundRequest,
     name: HostName,
-    ip: IpAddr,
+    parties: Parties,
     call_id: String,
     local_tag: String,
     offer: String,
     session: Option<Duration>,
 ) -> Invitation {
     let own = &request.dial.own;
-    let parties = parties(request, &name.or_ip(ip));
     let (custom_to, mut custom) = custom_headers(request);
     custom.retain(|(name, _)| !parties.overrides(name));
     let to = match (&own.to, custom_to) {
@@ -58,7 +57,8 @@ pub(crate) fn invitation(
     }
 }
 
-fn parties(request: &OutboundRequest, gateway_host: &str) -> Parties {
+/// The parties of a request, as its trunk writes them.
+pub(crate) fn parties(request: &OutboundRequest, catalog: &Catalog, gateway_host: &str) -> Parties {
     let dial = &request.dial;
     let call = OutboundCall {
         called: &dial.number,
@@ -67,6 +67,7 @@ fn parties(request: &OutboundRequest, gateway_host: &str) -> Parties {
         to_user: dial.own.to_user.as_deref(),
         origin: &dial.origin,
         is_emergency: request.is_emergency,
+        home: request.home_country(catalog),
         gateway_host,
     };
     Parties::of(call, &dial.trunk)

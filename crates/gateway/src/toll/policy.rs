@@ -32,14 +32,7 @@ pub(crate) struct TollPolicy<'a> {
 impl<'a> TollPolicy<'a> {
     pub(crate) fn of_request(request: &'a OutboundRequest, catalog: &Catalog) -> Self {
         let dial = &request.dial;
-        // The request can change the country in its copy of the trunk.
-        let stored = dial
-            .trunk_id
-            .as_ref()
-            .and_then(|id| catalog.outbound_trunk(id));
-        let home = stored
-            .map_or(&dial.trunk, |trunk| &trunk.spec)
-            .home_country();
+        let home = request.home_country(catalog);
         let caller_country = dial.from_number.country();
         Self {
             trunk: dial.trunk_id.as_ref(),

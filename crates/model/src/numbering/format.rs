@@ -29,8 +29,9 @@ impl PhoneNumber {
         let international = || format!("{prefix}{}", number.digits());
         match format {
             NumberFormat::Unchanged => self.as_str().to_owned(),
-            NumberFormat::E164 => format!("+{}", number.digits()),
-            NumberFormat::Plain => number.digits(),
+            NumberFormat::Plain if number.has_possible_length() => number.digits(),
+            // Without its plus, a carrier would take a number of an impossible length for a national one or a short code.
+            NumberFormat::E164 | NumberFormat::Plain => format!("+{}", number.digits()),
             NumberFormat::International => international(),
             NumberFormat::National => national(number, home, prefix).unwrap_or_else(international),
         }
@@ -97,6 +98,7 @@ mod tests {
             // The national forms would be a call to Jamaica, and an emergency call.
             ("+49018765550100", National, "DE", "0049018765550100"),
             ("+1911", National, "US", "0111911"),
+            ("+911", Plain, "US", "+911"),
         ] {
             let country = CountryCode::try_new(home).ok();
             let found = PhoneNumber::new(number).formatted(format, country, "");

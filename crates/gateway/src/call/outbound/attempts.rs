@@ -62,6 +62,12 @@ impl TrunkAttempt {
             UacEvent::Refused(refused) if is_trunk_failure(refused) => {
                 return self.note_failure(request, now);
             }
+            // Many trunks refuse emergency numbers. They have not failed, but the call must try the others.
+            UacEvent::Refused(refused) if request.is_emergency && is_from_trunk(refused) => {
+                let has_not_rung = matches!(self.state, State::Pending | State::Overdue);
+                return has_not_rung
+                    .then(|| failure_after(now.saturating_duration_since(self.began)));
+            }
             UacEvent::Progress(_) | UacEvent::Answered(_) | UacEvent::Refused(_) => {
                 self.note_served(request);
             }
@@ -121,6 +127,10 @@ impl TrunkAttempt {
             State::Pending | State::Overdue | State::Served => None,
         }
     }
+}
+
+fn is_from_trunk(refused: &Refused) -> bool {
+    matches!(refused.cause, RefusedBy::Peer | RefusedBy::Digest(_))
 }
 
 /// Whether the way to the callee has failed. Any other refusal would be the same over the next trunk, or would ring a

@@ -160,15 +160,10 @@ pub(super) fn invite(
     let session = cx.config.session_interval;
     let host = cx.config.host_name(trunk.options.as_deref(), flow);
     let tag = cx.services.tags().of(request.call.as_str());
-    let mut invitation = invitation::invitation(
-        request,
-        host,
-        flow.advertised.ip(),
-        call_id,
-        tag,
-        offer,
-        session,
-    );
+    let own_host = host.or_ip(flow.advertised.ip());
+    let parties = invitation::parties(request, &cx.services.plane.catalog(), &own_host);
+    let mut invitation =
+        invitation::invitation(request, host, parties, call_id, tag, offer, session);
     if let Some(referral) = referral {
         referral.complete(&mut invitation, &request.dial.own);
     }

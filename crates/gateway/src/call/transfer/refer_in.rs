@@ -8,6 +8,7 @@ use tandem_call_log::TransferStep;
 use tandem_coordination::outbound::{Dial, NamedTrunk, OutboundRequest, OwnAddresses};
 use tandem_dispatch::route_sets::first_trunk;
 use tandem_model::{BRIDGE_ATTRIBUTE, BranchRole, CallId, CallOrigin, PhoneNumber, ReasonCode};
+use tandem_provisioning::Catalog;
 use tandem_sip_io::{LookupError, Resolver};
 use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{
@@ -216,7 +217,7 @@ pub(super) fn referred_request(
             toll::check_destination(&node.services.plane, &request)
                 .map_err(|denied| Refused::new(toll::status_of(&denied), denied.reason))?;
         }
-        let branch = as_branch(request, &refer_request);
+        let branch = as_branch(request, &refer_request, &catalog);
         return Ok((refer_request, branch, resolver));
     }
     toll::admit_outbound(node.services, &request, replaces_own_call)
@@ -225,13 +226,16 @@ pub(super) fn referred_request(
 }
 
 /// Makes a call complete without its REFER, so that any gateway can place it. That gateway counts it for its quota.
-fn as_branch(mut request: OutboundRequest, refer: &ReferRequest) -> OutboundRequest {
+fn as_branch(
+    mut request: OutboundRequest,
+    refer: &ReferRequest,
+    catalog: &Catalog,
+) -> OutboundRequest {
     request.role = Some(BranchRole::Lead);
     let dial = &mut request.dial;
     for (name, value) in &refer.to.headers {
         // The trunk's own fields take precedence.
-        let mut own = dial.trunk.headers.literal.keys();
-        if !own.any(|own| own.eq_ignore_ascii_case(name)) {
+        if !is_field_of_a_trunk(name, dial, catalog) {
             dial.set_header(name, &headers::text(value));
         }
     }
@@ -243,6 +247,16 @@ fn as_branch(mut request: OutboundRequest, refer: &ReferRequest) -> OutboundRequ
         }
     }
     request
+}
+
+/// Whether the call's trunk, or another one of its route set, sets this header field.
+fn is_field_of_a_trunk(name: &str, dial: &Dial, catalog: &Catalog) -> bool {
+    let untried = dial.route.iter().flat_map(|route| &route.untried);
+    let others = untried.filter_map(|id| Some(&catalog.outbound_trunk(id)?.spec));
+    let mut fields = others
+        .chain([&dial.trunk])
+        .flat_map(|trunk| trunk.headers.literal.keys());
+    fields.any(|own| own.eq_ignore_ascii_case(name))
 }
 
 /// The transfers that have led to a call.
