@@ -695,7 +695,7 @@ def test_emergency_call_tries_the_next_trunk_with_its_number():
     made = write("CreateRouteSet", {"route_set": {"name": "emergency", "routes": [{"targets": targets}]}}, ADMIN)
     ann = account(outbound_trunk_id=made["id"], number="+49301000")
     call = ann.call("110")
-    first.rings().answer(403)
+    first.respond(first.expect(lambda message: message.method == "INVITE"), 403)
     assert "<sip:+49301000@" in second.rings().answer(486).invite["From"]
     call.ends_with(486)
     write("DeleteSIPAccount", {"sip_account_id": ann.user}, ADMIN)
