@@ -1,4 +1,6 @@
 """SIPp, and the tunnel that gives it TLS."""
+import errno
+import random
 import re
 import shlex
 import shutil
@@ -19,6 +21,10 @@ TONE = bytes.fromhex("1e0b0b1e9e8b8b9e") * 1000
 # Timer B of RFC 3261.
 RESPONSE_SECONDS = 32
 START_SECONDS = 20
+# Above Tandem's RTP ports, and below those that the kernel gives to any program that asks for port 0 or connects.
+PORTS = range(22002, 32768)
+
+_claims = []
 
 
 def assemble(path):
@@ -27,15 +33,22 @@ def assemble(path):
 
 
 def free_port(ip):
-    """A port that is free for both UDP and TCP."""
-    for _ in range(100):
+    """A port that is free for both UDP and TCP, and that no other run of the kit takes until this process ends."""
+    for port in random.sample(PORTS, 100):
+        # A name in Linux's abstract namespace is a lock that ends with its process.
+        claim = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
         with socket.socket() as tcp, socket.socket(type=socket.SOCK_DGRAM) as udp:
-            tcp.bind((ip, 0))
             try:
-                udp.bind(tcp.getsockname())
-            except OSError:
+                claim.bind(f"\0tandem-sipp/port/{port}")
+                tcp.bind((ip, port))
+                udp.bind((ip, port))
+            except OSError as error:
+                claim.close()
+                if error.errno != errno.EADDRINUSE:
+                    raise
                 continue
-            return tcp.getsockname()[1]
+        _claims.append(claim)
+        return port
     raise KitError(f"{ip} has no free port: end other load tests")
 
 
