@@ -40,6 +40,9 @@ const WEBHOOK_URL: &[u8] = b"tandem webhook url";
 /// The associated data of a room's egress settings.
 const ROOM_EGRESS: &[u8] = b"tandem room egress";
 
+/// The associated data of the secret of an API key.
+const API_SECRET: &[u8] = b"tandem api secret";
+
 /// Seals and opens secrets with one key. Clones share the key.
 ///
 /// Passwords and PINs are sealed by AES-256-GCM-SIV with a random nonce. Equal PINs also have equal tags: HMAC-SHA-256,
@@ -51,6 +54,7 @@ pub struct Vault {
 }
 
 struct Keys {
+    key: [u8; 32],
     sealing: Aes256GcmSiv,
     tagging: Hmac<Sha256>,
     nonces: Hmac<Sha256>,
@@ -82,6 +86,7 @@ impl Vault {
         let nonces = derived(&key, b"tandem vault nonces 1");
         Self {
             keys: Arc::new(Keys {
+                key,
                 sealing: Aes256GcmSiv::new(&sealing.into()),
                 tagging: mac(&tagging),
                 nonces: mac(&nonces),
@@ -259,6 +264,45 @@ impl Vault {
     /// [`Unopened`] if it was sealed with another key or has changed.
     pub fn open_signing_key(&self, sealed: &Sealed) -> Result<String, Unopened> {
         self.open_for(SIGNING_KEY, sealed)
+    }
+
+    /// Seals the secret of an API key.
+    #[must_use]
+    pub fn seal_api_secret(&self, secret: &str) -> Sealed {
+        self.seal_for(API_SECRET, secret)
+    }
+
+    /// Opens the secret of an API key.
+    ///
+    /// # Errors
+    /// [`Unopened`] if it was sealed with another key or has changed.
+    pub fn open_api_secret(&self, sealed: &Sealed) -> Result<String, Unopened> {
+        self.open_for(API_SECRET, sealed)
+    }
+
+    /// The key in use, as 64 hexadecimal digits.
+    #[must_use]
+    pub fn export(&self) -> String {
+        let octets = self.keys.key.iter();
+        octets.map(|octet| format!("{octet:02x}")).collect()
+    }
+
+    /// Writes the output of [`Self::export`] to a key file that only its owner can read. Replaces an existing file.
+    ///
+    /// # Errors
+    /// Errors of the system, and `InvalidData` if the text is no key.
+    pub fn install(path: &Path, key: &str) -> io::Result<()> {
+        let vault = Self::from_hex(key)
+            .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))?;
+        let next = path.with_added_extension("new");
+        let mut options = OpenOptions::new();
+        let options = options.write(true).create(true).truncate(true).mode(0o600);
+        let mut file = options.open(&next)?;
+        writeln!(file, "{}", vault.export())?;
+        file.sync_all()?;
+        fs::rename(&next, path)?;
+        let path = std::path::absolute(path)?;
+        File::open(path.parent().unwrap_or(&path))?.sync_all()
     }
 
     /// The tag of a PIN. Equal PINs have equal tags.
