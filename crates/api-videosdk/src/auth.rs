@@ -7,6 +7,7 @@ use jsonwebtoken::DecodingKey;
 use serde::Deserialize;
 use tandem_api_base::auth::{Caller, is_signed_by, unverified, verified};
 use tandem_api_base::{ApiError, Code};
+use tandem_model::Role;
 
 /// The version of management tokens; the claim may be absent.
 const VERSION: u64 = 2;
@@ -81,7 +82,7 @@ impl VideoSdkKeys {
         let key = key.ok_or_else(|| refused("invalid API key".to_owned()))?;
         let claims: Claims = verified(token, key).map_err(refused)?;
         claims.check()?;
-        Ok(Caller::of_video_sdk(issuer.apikey))
+        Ok(Caller::of_video_sdk(issuer.apikey, Role::Admin))
     }
 }
 

@@ -26,6 +26,7 @@ mod reason;
 mod registration;
 mod residency;
 mod revision;
+mod role;
 mod room;
 mod route;
 mod route_set;
@@ -76,6 +77,7 @@ pub use reason::ReasonCode;
 pub use registration::Registration;
 pub use residency::Residency;
 pub use revision::{Revision, Stamps, Timestamp};
+pub use role::{Role, UnknownRole};
 pub use room::{
     AGENT_DIALLED_ATTRIBUTE, ANNOUNCEMENT_ATTRIBUTE, AgentDispatch, BRIDGE_ATTRIBUTE,
     InvalidRoomName, OUTLASTS_BRIDGE_ATTRIBUTE, RECORDING_ATTRIBUTE, REFERRER_ATTRIBUTE,

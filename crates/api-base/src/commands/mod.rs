@@ -11,7 +11,7 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use tandem_control_plane::{ControlPlane, ExecuteError, Leader, Receipt, Request};
-use tandem_provisioning::{Actor, Command, Event};
+use tandem_provisioning::{Command, Event};
 use tandem_sip_proto::RefusedNetworks;
 use tandem_telemetry::instruments;
 
@@ -55,12 +55,13 @@ impl Commands {
         }
     }
 
-    /// Checks that a caller may change the catalog or the cluster, or take a copy of them.
+    /// Checks that a caller may change the cluster, its keys and its records, or take a copy of them.
     ///
     /// # Errors
-    /// `unauthenticated` without `sip.admin`, and `permission_denied` for a key with `deny_changes`.
+    /// `unauthenticated` without `sip.admin`. `permission_denied` without the role admin, and for a key with
+    /// `deny_changes`.
     pub fn check_operator(&self, caller: &Caller) -> Result<(), ApiError> {
-        caller.check(Grant::SipAdmin)?;
+        caller.check(Grant::Operate)?;
         self.check_key_may_change(caller)
     }
 
@@ -87,10 +88,7 @@ impl Commands {
             .check_command(&command, &self.plane.catalog())?;
         let begun = Instant::now();
         let request = Request {
-            actor: Actor {
-                key: context.caller.key().into(),
-                origin: context.origin.clone(),
-            },
+            actor: context.actor(),
             command,
             comment: context.comment.clone(),
             expected_revision: context.expected_revision,
@@ -156,7 +154,11 @@ impl Commands {
         if is_repeat || context.is_trial || !matches!(self.plane.leader(), Leader::At { .. }) {
             return Ok(());
         }
-        context.caller.check(Grant::SipAdmin)?;
+        context.caller.check_claim(Grant::SipAdmin)?;
+        // The method refuses such a role by itself, and knows which one it needs.
+        if context.caller.role() < Grant::SipAdmin.least_role() {
+            return Ok(());
+        }
         self.wait_for_revision(context).await?;
         Err(ApiError::not_applied("another node leads"))
     }

@@ -1226,6 +1226,15 @@ pub struct Claims {
     pub sip_trunks: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(string, repeated, tag = "12")]
     pub sip_destinations: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The role that bounds all grants. Empty from a release without roles, whose keys are all admin.
+    #[prost(string, tag = "110")]
+    pub role: ::prost::alloc::string::String,
+    /// Replaces sip_admin for roles below admin, because a release without roles would not bound it.
+    #[prost(bool, tag = "111")]
+    pub bounded_sip_admin: bool,
+    /// Extends room_admin to every room.
+    #[prost(bool, tag = "112")]
+    pub all_rooms: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CallResponse {

@@ -1,6 +1,7 @@
 use serde_json::json;
 
 use super::*;
+use crate::auth::Grant;
 
 const NOW: u64 = 4_000_000_000;
 

@@ -1,0 +1,12 @@
+//! Authentication by token, and the grants of a caller.
+//!
+//! [`Keys`] verifies a token and returns its [`Caller`]. Each method asks the caller for a [`Grant`], which the token must
+//! have and the role of its key must allow.
+
+mod caller;
+mod grant;
+mod keys;
+
+pub use caller::Caller;
+pub use grant::{Grant, MISSING_GRANT, check_role};
+pub use keys::{Keys, is_signed_by, unverified, verified};
