@@ -19,6 +19,7 @@ pub mod error;
 pub mod events;
 pub mod forward;
 mod handles;
+pub mod hidden_numbers;
 pub mod key_limits;
 pub mod listen;
 pub mod messages;

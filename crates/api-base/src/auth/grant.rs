@@ -7,6 +7,8 @@ use crate::{ApiError, Code};
 
 /// LiveKit's text for a request without the grant that its method needs.
 pub const MISSING_GRANT: &str = "permissions denied";
+/// The entry of [`ApiError::meta`] that names the role which a refused request needs.
+pub const REQUIRED_ROLE: &str = "required_role";
 
 /// The grant that a method requires.
 #[derive(Clone, Copy, Debug)]
@@ -70,7 +72,7 @@ pub fn check_role(role: Role, required: Role) -> Result<(), ApiError> {
         "this needs the role {required}, and yours is {role}: ask an admin for a key or group with that role"
     );
     Err(ApiError::new(Code::PermissionDenied, text)
-        .with("required_role", required.name())
+        .with(REQUIRED_ROLE, required.name())
         .with("role", role.name()))
 }
 

@@ -8,5 +8,5 @@ mod grant;
 mod keys;
 
 pub use caller::Caller;
-pub use grant::{Grant, MISSING_GRANT, check_role};
+pub use grant::{Grant, MISSING_GRANT, REQUIRED_ROLE, check_role};
 pub use keys::{Keys, is_signed_by, unverified, verified};
