@@ -7,6 +7,7 @@ use tandem_provisioning::{Envelope, Event};
 use tandem_wire::admin as wire;
 use tandem_wire::admin::change_event::Kind;
 
+use crate::join_tokens::to_wire::join_change;
 use crate::regions::country_route;
 use crate::route_sets::to_wire::route_set;
 
@@ -53,6 +54,7 @@ fn kind(writer: &Writer<'_>, event: &Event) -> Kind {
         Event::WebhookCreated(one) => Kind::WebhookCreated(webhook(one)),
         Event::WebhookUpdated(one) => Kind::WebhookUpdated(webhook(one)),
         Event::WebhookDeleted(id) => Kind::WebhookDeleted(id.to_string()),
+        Event::Joining(event) => Kind::Joining(join_change(event)),
         Event::AccountCreated(one) => Kind::AccountCreated(writer.account(one)),
         Event::AccountUpdated(one) => Kind::AccountUpdated(writer.account(one)),
         Event::AccountDeleted(id) => Kind::AccountDeleted(id.to_string()),

@@ -13,6 +13,7 @@ mod explain;
 mod export;
 mod hidden_numbers;
 mod history;
+mod join_tokens;
 mod media_streams;
 mod methods;
 mod objects;

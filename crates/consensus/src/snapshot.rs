@@ -266,6 +266,7 @@ fn objects(catalog: &Catalog) -> impl Iterator<Item = Event> {
         .chain(routes.map(Event::CountryRouteSet))
         .chain(key.map(Event::WebhookKeySet))
         .chain(webhooks.map(Event::WebhookCreated))
+        .chain(catalog.joining().events().map(Event::Joining))
         .chain(
             catalog
                 .accounts()

@@ -91,6 +91,9 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
         Command::DeleteRouteSet(id) => matches!(event, Event::RouteSetDeleted(gone) if gone == id),
         Command::CreateWebhook(spec, _) => is_webhook(recorded, None, spec),
         Command::ReplaceWebhook(id, spec) => is_webhook(recorded, Some(id), spec),
+        Command::Joining(command) => {
+            matches!(event, Event::Joining(event) if command.may_have_led_to(event))
+        }
         Command::DeleteWebhook(id) => matches!(event, Event::WebhookDeleted(gone) if gone == id),
         Command::CreateAccount(spec) => event
             .account()

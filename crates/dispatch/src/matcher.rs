@@ -131,6 +131,7 @@ impl Matcher {
                 | Event::WebhookCreated(_)
                 | Event::WebhookUpdated(_)
                 | Event::WebhookDeleted(_)
+                | Event::Joining(_)
                 | Event::AccountCreated(_)
                 | Event::AccountUpdated(_)
                 | Event::AccountDeleted(_)

@@ -142,6 +142,11 @@ identifier!(
     "WH_"
 );
 identifier!(
+    /// Identifies a join token.
+    JoinTokenId,
+    "JT_"
+);
+identifier!(
     /// Identifies a call; also its local SIP tag. Not the SIP `Call-ID` header.
     CallId,
     "SCL_"

@@ -53,7 +53,7 @@ pub use header_rules::{HeaderRules, IncludeHeaders};
 pub use hold::Hold;
 pub use id::{
     AccountId, CallId, DispatchId, DispatchRuleId, EventId, IdSuffix, InvalidId, JobId,
-    ParticipantSid, RoomSid, TrackId, TrunkId, WebhookId, WorkerId,
+    JoinTokenId, ParticipantSid, RoomSid, TrackId, TrunkId, WebhookId, WorkerId,
 };
 pub use media::{CodecChoice, MediaConfig, MediaEncryption};
 pub use number::{InvalidNumber, PhoneNumber, international, normalize};

@@ -9,6 +9,7 @@ use tandem_model::{
 };
 
 use crate::claims::{Claim, ClaimIndex, Scope};
+use crate::joining::Joining;
 use crate::numbers::{NumberIndex, contains_number};
 use crate::{Accounts, Change, Envelope, Event, Object, ObjectId};
 
@@ -22,6 +23,7 @@ pub struct Catalog {
     dispatch_rules: OrdMap<DispatchRuleId, Arc<DispatchRule>>,
     country_routes: OrdMap<Destination, Arc<CountryRoute>>,
     webhooks: OrdMap<WebhookId, Arc<Webhook>>,
+    joining: Joining,
     accounts: Accounts,
     webhook_key: Option<Arc<WebhookKey>>,
     policy_tests: Arc<[PolicyTest]>,
@@ -152,6 +154,12 @@ impl Catalog {
     #[must_use]
     pub fn webhook_key(&self) -> Option<&Arc<WebhookKey>> {
         self.webhook_key.as_ref()
+    }
+
+    /// The join tokens, and the nodes that have joined with them.
+    #[must_use]
+    pub fn joining(&self) -> &Joining {
+        &self.joining
     }
 
     /// The SIP accounts.
@@ -340,6 +348,7 @@ impl Catalog {
             Event::WebhookDeleted(id) => {
                 self.webhooks.remove(id);
             }
+            Event::Joining(event) => self.joining.fold(event),
             Event::AccountCreated(account) | Event::AccountUpdated(account) => {
                 self.accounts.insert(account);
             }

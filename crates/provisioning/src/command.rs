@@ -13,6 +13,7 @@ use tandem_model::{
     TrunkId, TrunkOptions, UsageLimits, WebhookId, WebhookKey, WebhookSpec,
 };
 
+use crate::joining::JoinCommand;
 use crate::list_change::change_regions;
 use crate::merge::set;
 use crate::{AccountUpdate, Draft, ListChange, Rollback};
@@ -70,6 +71,8 @@ pub enum Command {
     ReplaceWebhook(WebhookId, Box<WebhookSpec>),
     /// Removes a webhook.
     DeleteWebhook(WebhookId),
+    /// Changes a join token or the enrolment of a node.
+    Joining(JoinCommand),
     /// Adds an account.
     CreateAccount(Box<AccountSpec>),
     /// Replaces an account. Without a password, the stored one is kept.

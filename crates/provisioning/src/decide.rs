@@ -135,6 +135,10 @@ fn events_of(catalog: &Catalog, command: &Command, facts: &Facts) -> Result<Vec<
         }
         Command::ReplaceWebhook(id, spec) => webhook::replace(catalog, id, spec, recorded_at),
         Command::DeleteWebhook(id) => webhook::delete(catalog, id),
+        Command::Joining(command) => {
+            let events = command.decide(catalog.joining(), random, recorded_at)?;
+            Ok(events.into_iter().map(Event::Joining).collect())
+        }
         Command::CreateAccount(spec) => account::create(catalog, spec, random, recorded_at),
         Command::ReplaceAccount(id, spec) => account::replace(catalog, id, spec, recorded_at),
         Command::UpdateAccount(id, update) => account::update(catalog, id, update, recorded_at),

@@ -6,6 +6,7 @@ use tandem_model::{
     WebhookId, WebhookKey,
 };
 
+use crate::joining::JoinEvent;
 use crate::{Actor, Object, ObjectId};
 
 /// A change of the catalog. An event contains the complete new object, so that applying it needs no history.
@@ -45,6 +46,8 @@ pub enum Event {
     WebhookUpdated(Arc<Webhook>),
     /// A webhook was deleted.
     WebhookDeleted(WebhookId),
+    /// A join token or the enrolment of a node has changed.
+    Joining(JoinEvent),
     /// The key pair that signs webhook requests was set.
     WebhookKeySet(Arc<WebhookKey>),
     /// The tests that every change must pass were replaced.
@@ -224,6 +227,7 @@ impl Event {
             | Self::DispatchRuleDeleted(_)
             | Self::CountryRouteDeleted(_)
             | Self::WebhookDeleted(_)
+            | Self::Joining(_)
             | Self::AccountDeleted(_)
             | Self::PolicyTestsSet(_)
             | Self::WebhookKeySet(_) => return None,

@@ -14,6 +14,7 @@ mod command;
 mod decide;
 mod draft;
 mod event;
+pub mod joining;
 mod list_change;
 mod merge;
 mod numbers;

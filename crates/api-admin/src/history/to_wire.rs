@@ -8,6 +8,7 @@ use tandem_model::Revision;
 use tandem_provisioning::{Change, Event, Origin};
 use tandem_wire::admin as wire;
 
+use crate::join_tokens::to_wire::join_change;
 use crate::objects;
 
 pub(super) fn entry(vault: &Vault, revision: Revision, entry: &Entry) -> wire::HistoryEntry {
@@ -45,6 +46,9 @@ fn rewritten(change: &Change) -> wire::ObjectChange {
 
 /// A setting of the whole cluster. The key for webhooks is omitted, because no user sets it.
 pub(crate) fn setting(event: &Event) -> Option<wire::ObjectChange> {
+    if let Event::Joining(event) = event {
+        return Some(join_change(event));
+    }
     let Event::PolicyTestsSet(tests) = event else {
         return None;
     };

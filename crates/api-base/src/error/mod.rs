@@ -252,6 +252,7 @@ impl From<MembershipError> for ApiError {
             MembershipError::NoMember(_) => Self::new(Code::NotFound, text),
             MembershipError::LastVoter(_)
             | MembershipError::NoVoter(_)
+            | MembershipError::GatewayOnly(_)
             | MembershipError::NotAdmitted { .. }
             | MembershipError::NothingToRepair
             | MembershipError::CannotKeep { .. }

@@ -2,6 +2,7 @@
 
 mod from_wire;
 mod habits;
+mod joining;
 mod outline;
 mod policy_tests;
 mod to_wire;

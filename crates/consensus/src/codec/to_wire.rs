@@ -55,6 +55,7 @@ pub(super) fn event(event: &Event) -> wire::Event {
         Event::WebhookCreated(one) => Kind::WebhookCreated(webhook(one)),
         Event::WebhookUpdated(one) => Kind::WebhookUpdated(webhook(one)),
         Event::WebhookDeleted(id) => Kind::WebhookDeleted(id.as_str().to_owned()),
+        Event::Joining(event) => Kind::Joining(super::joining::to_wire(event)),
         Event::WebhookKeySet(key) => Kind::WebhookKeySet(webhook_key(key)),
         Event::AccountCreated(one) => Kind::AccountCreated(account(one)),
         Event::AccountUpdated(one) => Kind::AccountUpdated(account(one)),

@@ -19,7 +19,7 @@ use openraft::async_runtime::watch::WatchReceiver;
 use tandem_model::{EventId, Revision};
 use tandem_provisioning::{Catalog, Envelope};
 use tandem_telemetry::spans;
-use tokio::sync::{mpsc, watch};
+use tokio::sync::{Mutex, mpsc, watch};
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
@@ -57,6 +57,8 @@ pub struct Consensus {
     published: Arc<Published>,
     context: Arc<NodeContext>,
     index: Arc<Index>,
+    /// Raft allows one change of the membership at a time. The others wait here, in the order of their arrival.
+    membership_turn: Arc<Mutex<()>>,
 }
 
 /// Owns the log's tasks and threads.
@@ -134,6 +136,7 @@ impl Consensus {
             published: Arc::clone(&context.published),
             context: Arc::clone(&context),
             index: Arc::default(),
+            membership_turn: Arc::default(),
         };
         let journal = || Arc::clone(&context.journal);
         let mut tasks = vec![
@@ -354,9 +357,10 @@ impl Consensus {
     /// # Errors
     /// [`NotApplied::UpgradeNeeded`].
     pub fn check_readable(&self, node: NodeId, envelope: &Envelope) -> Result<(), NotApplied> {
-        self.context
-            .levels
-            .check(std::iter::once(node), &codec::encode(envelope))
+        let catalog = self.catalog();
+        let bytes = codec::encode(envelope);
+        let levels = &self.context.levels;
+        levels.check(std::iter::once(node), catalog.joining(), &bytes)
     }
 
     /// Watches the applied revision.

@@ -676,6 +676,107 @@ pub struct Account {
     #[prost(string, repeated, tag = "105")]
     pub emergency_numbers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct JoinEvent {
+    #[prost(oneof = "join_event::Kind", tags = "1, 2, 3, 4, 5, 6")]
+    pub kind: ::core::option::Option<join_event::Kind>,
+}
+/// Nested message and enum types in `JoinEvent`.
+pub mod join_event {
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Kind {
+        #[prost(message, tag = "1")]
+        TokenCreated(super::JoinToken),
+        #[prost(message, tag = "2")]
+        TokenUpdated(super::JoinToken),
+        #[prost(string, tag = "3")]
+        TokenDeleted(::prost::alloc::string::String),
+        #[prost(message, tag = "4")]
+        EnrolmentSet(super::Enrolment),
+        #[prost(uint64, tag = "5")]
+        EnrolmentDeleted(u64),
+        /// The highest id that a member has had.
+        #[prost(uint64, tag = "6")]
+        NodeIdsTaken(u64),
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct JoinToken {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// SHA-256.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub secret_hash: ::prost::bytes::Bytes,
+    /// The fingerprint of the authority that the token pins.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub authority: ::prost::bytes::Bytes,
+    #[prost(bool, tag = "4")]
+    pub allows_vote: bool,
+    #[prost(fixed64, tag = "5")]
+    pub created_at_unix_nanos: u64,
+    #[prost(uint64, tag = "6")]
+    pub ttl_nanos: u64,
+    #[prost(uint32, tag = "7")]
+    pub uses: u32,
+    #[prost(uint32, tag = "8")]
+    pub used: u32,
+    #[prost(bool, tag = "9")]
+    pub is_revoked: bool,
+    #[prost(string, tag = "10")]
+    pub description: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Enrolment {
+    #[prost(uint64, tag = "1")]
+    pub node: u64,
+    /// SHA-256.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub secret_hash: ::prost::bytes::Bytes,
+    /// Empty for the node that has founded the cluster.
+    #[prost(string, tag = "3")]
+    pub token_id: ::prost::alloc::string::String,
+    #[prost(bool, tag = "4")]
+    pub allows_vote: bool,
+    #[prost(enumeration = "Standing", tag = "5")]
+    pub standing: i32,
+    #[prost(uint32, tag = "6")]
+    pub schema_level: u32,
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum Standing {
+    Unspecified = 0,
+    Admitted = 1,
+    AwaitsVote = 2,
+    Joined = 3,
+    Absent = 4,
+}
+impl Standing {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "STANDING_UNSPECIFIED",
+            Self::Admitted => "STANDING_ADMITTED",
+            Self::AwaitsVote => "STANDING_AWAITS_VOTE",
+            Self::Joined => "STANDING_JOINED",
+            Self::Absent => "STANDING_ABSENT",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "STANDING_UNSPECIFIED" => Some(Self::Unspecified),
+            "STANDING_ADMITTED" => Some(Self::Admitted),
+            "STANDING_AWAITS_VOTE" => Some(Self::AwaitsVote),
+            "STANDING_JOINED" => Some(Self::Joined),
+            "STANDING_ABSENT" => Some(Self::Absent),
+            _ => None,
+        }
+    }
+}
 /// Chooses the outbound trunks of a call.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RouteSet {
@@ -736,7 +837,7 @@ pub struct Envelope {
 pub struct Event {
     #[prost(
         oneof = "event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 90, 91, 92"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 90, 91, 92, 150"
     )]
     pub kind: ::core::option::Option<event::Kind>,
 }
@@ -789,5 +890,7 @@ pub mod event {
         RouteSetUpdated(super::RouteSet),
         #[prost(string, tag = "92")]
         RouteSetDeleted(::prost::alloc::string::String),
+        #[prost(message, tag = "150")]
+        Joining(super::JoinEvent),
     }
 }

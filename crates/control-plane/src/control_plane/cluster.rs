@@ -122,6 +122,14 @@ impl ControlPlane {
         self.consensus().add_learner(node, member).await
     }
 
+    /// Checks that a node answers at the address in `member`.
+    ///
+    /// # Errors
+    /// [`PeerError`]
+    pub async fn reach(&self, node: NodeId, member: &Member) -> Result<(), PeerError> {
+        self.consensus().reach(node, member).await
+    }
+
     /// Gives a learner a vote.
     ///
     /// # Errors

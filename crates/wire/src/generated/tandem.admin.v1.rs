@@ -1239,6 +1239,75 @@ pub struct RollbackResponse {
     #[prost(bool, tag = "3")]
     pub applied: bool,
 }
+/// A join token without its secret.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct JoinTokenInfo {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// "gateway" or "voter".
+    #[prost(string, tag = "2")]
+    pub role: ::prost::alloc::string::String,
+    /// "valid", "used-up", "expired", "revoked", or "superseded" if the authority that it pins was replaced.
+    #[prost(string, tag = "3")]
+    pub state: ::prost::alloc::string::String,
+    /// How many nodes may join with it, and how many have.
+    #[prost(uint32, tag = "4")]
+    pub uses: u32,
+    #[prost(uint32, tag = "5")]
+    pub used: u32,
+    #[prost(message, optional, tag = "6")]
+    pub created_at: ::core::option::Option<crate::well_known::Timestamp>,
+    #[prost(message, optional, tag = "7")]
+    pub expires_at: ::core::option::Option<crate::well_known::Timestamp>,
+    #[prost(string, tag = "8")]
+    pub description: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CreateJoinTokenRequest {
+    /// "gateway", the default, allows calls and rooms. "voter" also allows a vote.
+    #[prost(string, tag = "1")]
+    pub role: ::prost::alloc::string::String,
+    /// 1 s to 365 days; 24 hours by default.
+    #[prost(message, optional, tag = "2")]
+    pub ttl: ::core::option::Option<crate::well_known::Duration>,
+    /// How many nodes may join: 1 to 1,000,000, and 1 by default.
+    #[prost(uint32, optional, tag = "3")]
+    pub uses: ::core::option::Option<u32>,
+    /// One line of at most 256 bytes.
+    #[prost(string, tag = "4")]
+    pub description: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CreateJoinTokenResponse {
+    /// For `tandem serve --token`. It is not stored, and cannot be shown again.
+    #[prost(string, tag = "1")]
+    pub token: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "2")]
+    pub info: ::core::option::Option<JoinTokenInfo>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListJoinTokensRequest {
+    /// The most tokens of the page; all by default.
+    #[prost(uint32, tag = "1")]
+    pub limit: u32,
+    /// From the previous page.
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListJoinTokensResponse {
+    /// By id.
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<JoinTokenInfo>,
+    /// Empty on the last page.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RevokeJoinTokenRequest {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+}
 /// One server that an outbound call has tried.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DialAttempt {
@@ -2196,7 +2265,7 @@ pub struct Change {
 pub struct ChangeEvent {
     #[prost(
         oneof = "change_event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 90, 91, 92"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 90, 91, 92, 150"
     )]
     pub kind: ::core::option::Option<change_event::Kind>,
 }
@@ -2249,6 +2318,9 @@ pub mod change_event {
         RouteSetUpdated(super::RouteSet),
         #[prost(string, tag = "92")]
         RouteSetDeleted(::prost::alloc::string::String),
+        /// A change of a join token, or of a node that has joined with one.
+        #[prost(message, tag = "150")]
+        Joining(super::ObjectChange),
     }
 }
 /// The key pair that signs webhook events.
@@ -4081,6 +4153,78 @@ pub mod admin_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ClusterRepair"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Creates a token with which nodes join. Only this answer has its secret, so a repeated request fails.
+        pub async fn create_join_token(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CreateJoinTokenRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CreateJoinTokenResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/CreateJoinToken",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "CreateJoinToken"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists a page of join tokens, without their secrets.
+        pub async fn list_join_tokens(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListJoinTokensRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListJoinTokensResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/ListJoinTokens",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ListJoinTokens"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Ends a join token, and returns it. The nodes that have joined with it stay.
+        pub async fn revoke_join_token(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RevokeJoinTokenRequest>,
+        ) -> std::result::Result<tonic::Response<super::JoinTokenInfo>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/RevokeJoinToken",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "RevokeJoinToken"));
             self.inner.unary(req, path, codec).await
         }
         /// Makes a node refuse new calls and rooms until Undrain or a restart. Its current calls and rooms continue,

@@ -56,6 +56,7 @@ pub(super) fn kind_of(command: &Command) -> &'static str {
         Command::CreateWebhook(..) => "create-webhook",
         Command::ReplaceWebhook(..) => "replace-webhook",
         Command::DeleteWebhook(..) => "delete-webhook",
+        Command::Joining(..) => "joining",
         Command::CreateAccount(..) => "create-account",
         Command::ReplaceAccount(..) => "replace-account",
         Command::UpdateAccount(..) => "update-account",

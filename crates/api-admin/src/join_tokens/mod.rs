@@ -1,0 +1,3 @@
+//! Tokens with which nodes join the cluster.
+
+pub(crate) mod to_wire;
