@@ -7,6 +7,7 @@ use tandem_provisioning::{Envelope, Event};
 use tandem_wire::admin as wire;
 use tandem_wire::admin::change_event::Kind;
 
+use crate::audit_to_wire::audit_entry;
 use crate::join_tokens::to_wire::join_change;
 use crate::regions::country_route;
 use crate::route_sets::to_wire::route_set;
@@ -58,6 +59,7 @@ fn kind(writer: &Writer<'_>, event: &Event) -> Kind {
         Event::AccountCreated(one) => Kind::AccountCreated(writer.account(one)),
         Event::AccountUpdated(one) => Kind::AccountUpdated(writer.account(one)),
         Event::AccountDeleted(id) => Kind::AccountDeleted(id.to_string()),
+        Event::Audited(entry) => Kind::Audited(audit_entry(entry)),
         Event::PolicyTestsSet(tests) => Kind::PolicyTestsSet(wire::PolicyTests {
             tests: tests.iter().map(policy_test).collect(),
         }),

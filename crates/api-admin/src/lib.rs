@@ -4,6 +4,7 @@
 //! several of them use. Read `methods.rs` first.
 
 mod apply;
+mod audit_to_wire;
 mod call_stream;
 mod call_to_wire;
 mod calls;

@@ -9,6 +9,7 @@ use tandem_rooms::Cluster;
 use tandem_sip_proto::RefusedNetworks;
 use tandem_streams::Streams;
 
+use crate::audit::Audit;
 use crate::commands::Commands;
 use crate::endpoints::Endpoints;
 use crate::forward::Forwarder;
@@ -29,6 +30,8 @@ pub struct Handles {
     pub streams: Streams,
     /// Writes to the catalog.
     pub commands: Commands,
+    /// Records downloads and erasures.
+    pub audit: Audit,
     /// Requests to other nodes.
     pub forwarder: Forwarder,
     /// Conversions of objects with secrets.

@@ -9,6 +9,7 @@
 //! little. Read [`methods`] and [`commands`] first.
 
 mod answer;
+pub mod audit;
 pub mod auth;
 pub mod blocking;
 pub mod call;

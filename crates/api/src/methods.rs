@@ -5,6 +5,7 @@ use std::sync::{Arc, LazyLock};
 use tandem_api_accounts::AccountMethods;
 use tandem_api_admin::{AdminMethods, CallStreams};
 use tandem_api_base::ApiError;
+use tandem_api_base::audit::AuditMethods;
 use tandem_api_base::call::{Call, MethodName, Reply};
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::forward::answer::{EventStream, LocalMethods};
@@ -26,6 +27,7 @@ pub static METHODS: LazyLock<Vec<MethodName<'static>>> = LazyLock::new(|| {
         AccountMethods::METHODS,
         AdminMethods::METHODS,
         CallStreams::METHODS,
+        AuditMethods::METHODS,
     ];
     parts
         .into_iter()

@@ -9,6 +9,7 @@ use futures::future::BoxFuture;
 use tandem_api_accounts::{AccountMethods, SipServers};
 use tandem_api_admin::{AdminMethods, CallStreams, RecordsOwner, RecordsService, Watchers};
 use tandem_api_base::Handles;
+use tandem_api_base::audit::{Audit, AuditMethods, Outbox as AuditOutbox};
 use tandem_api_base::commands::Commands;
 use tandem_api_base::endpoints::Endpoints;
 use tandem_api_base::forward::Forwarder;
@@ -128,6 +129,7 @@ async fn start(
     let http = listeners.http.address();
     let grpc = listeners.grpc.address();
     let metrics_address = listeners.metrics.as_ref().map(FairListener::address);
+    let outbox = AuditOutbox::open(config.audit_dir.clone()).map_err(ServeError::Audit)?;
     let (stop, stopped) = watch::channel(false);
     let mut tasks = JoinSet::new();
 
@@ -146,6 +148,13 @@ async fn start(
         options.forward_timeout,
     );
     tasks.spawn(leader_connection);
+    let (audit, audit_sender) = Audit::new(
+        outbox,
+        coordination.plane().clone(),
+        forwarder.clone(),
+        stopped.clone(),
+    );
+    tasks.spawn(audit_sender);
     let agents = Agents::new(
         coordination.clone(),
         rooms.here().clone(),
@@ -159,7 +168,7 @@ async fn start(
         [http, grpc],
         coordination,
         rooms,
-        forwarder,
+        Writers { forwarder, audit },
         &agents,
     );
 
@@ -194,6 +203,7 @@ async fn start(
             Box::new(LiveKitMethods::new(&handles, egress.clone())),
             Box::new(DispatchService::new(&handles, agents)),
             Box::new(call_streams.clone()),
+            Box::new(AuditMethods::new(handles.plane.clone())),
             Box::new(AccountMethods::new(&handles, sip_servers.clone())),
             Box::new(AdminMethods::new(
                 &handles,
@@ -212,6 +222,7 @@ async fn start(
     let state = Http {
         plane: handles.plane.clone(),
         commands: handles.commands,
+        audit: handles.audit,
         dispatcher: Arc::clone(&dispatcher),
         egress,
         videosdk: videosdk.clone(),
@@ -263,6 +274,12 @@ async fn start(
     })
 }
 
+/// The handles that send to the leader. Each has a task that is already running.
+struct Writers {
+    forwarder: Forwarder,
+    audit: Audit,
+}
+
 /// `own_addresses` are those of the servers, which no trunk may have.
 fn handles(
     config: &ApiConfig,
@@ -270,7 +287,7 @@ fn handles(
     own_addresses: [SocketAddr; 2],
     coordination: Coordination,
     rooms: Cluster,
-    forwarder: Forwarder,
+    writers: Writers,
     agents: &Agents,
 ) -> Handles {
     let plane = coordination.plane().clone();
@@ -300,7 +317,8 @@ fn handles(
         plane,
         coordination,
         rooms,
-        forwarder,
+        forwarder: writers.forwarder,
+        audit: writers.audit,
         endpoints,
         key_limits,
         refused,

@@ -233,7 +233,8 @@ impl SnapshotFile {
                 None
             })
         });
-        let catalog = Catalog::restored(Revision(head.revision), objects);
+        let catalog = Catalog::restored(Revision(head.revision), objects)
+            .with_trailing_audit_entries(head.trailing_audit_entries);
         if let Some(error) = failure {
             return Err(error);
         }
@@ -288,6 +289,7 @@ fn head_to_wire(
         membership_log_id: membership.log_id().as_ref().map(entry::log_id_to_wire),
         membership: Some(entry::membership_to_wire(membership.membership())),
         revision: catalog.revision().0,
+        trailing_audit_entries: catalog.trailing_audit_entries(),
         event_ids,
     }
 }

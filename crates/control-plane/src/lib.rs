@@ -23,6 +23,7 @@ pub use tandem_consensus::{
     Member, MemberStatus, MembershipError, NodeId, NotApplied, RestoreError, Role, Roles, Status,
     Summary, Timing, Undecided, Unknown, verify,
 };
+pub use tandem_consensus::{decode as decode_envelope, encode as encode_envelope};
 pub use tandem_dispatch::CallsWithoutTrunk;
 pub use vault::{InvalidKey, Unopened, Vault};
 pub use view::Metrics;

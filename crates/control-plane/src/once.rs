@@ -83,6 +83,7 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
         Command::SetPolicyTests(tests) => recorded
             .events
             .contains(&Event::PolicyTestsSet(tests[..].into())),
+        Command::Audit(_) => recorded.audit_entry().is_some(),
         Command::ReleaseNumber(_) => true,
         Command::CreateRouteSet(spec) => event.route_set().is_some_and(|set| set.spec == **spec),
         Command::ReplaceRouteSet(id, spec) => event

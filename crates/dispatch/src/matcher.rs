@@ -135,6 +135,7 @@ impl Matcher {
                 | Event::AccountCreated(_)
                 | Event::AccountUpdated(_)
                 | Event::AccountDeleted(_)
+                | Event::Audited(_)
                 | Event::PolicyTestsSet(_)
                 | Event::WebhookKeySet(_) => {}
             }

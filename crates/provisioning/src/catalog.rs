@@ -17,6 +17,7 @@ use crate::{Accounts, Change, Envelope, Event, Object, ObjectId};
 #[derive(Clone, Default, Debug)]
 pub struct Catalog {
     revision: Revision,
+    trailing_audit_entries: u64,
     inbound_trunks: OrdMap<TrunkId, Arc<InboundTrunk>>,
     outbound_trunks: OrdMap<TrunkId, Arc<OutboundTrunk>>,
     route_sets: OrdMap<TrunkId, Arc<RouteSet>>,
@@ -39,6 +40,12 @@ impl Catalog {
     #[must_use]
     pub fn revision(&self) -> Revision {
         self.revision
+    }
+
+    /// How many of the latest revisions are audit entries, which change no setting.
+    #[must_use]
+    pub fn trailing_audit_entries(&self) -> u64 {
+        self.trailing_audit_entries
     }
 
     /// The inbound trunk of this id.
@@ -224,6 +231,10 @@ impl Catalog {
             self.fold(event);
         }
         self.revision = self.revision.next();
+        self.trailing_audit_entries = match envelope.audit_entry() {
+            Some(_) => self.trailing_audit_entries + 1,
+            None => 0,
+        };
     }
 
     /// Applies events without advancing the revision, to decide the next command of the same envelope.
@@ -245,6 +256,13 @@ impl Catalog {
         catalog
     }
 
+    /// Completes [`Self::restored`] with the [`Self::trailing_audit_entries`] of the snapshot.
+    #[must_use]
+    pub fn with_trailing_audit_entries(mut self, count: u64) -> Self {
+        self.trailing_audit_entries = count;
+        self
+    }
+
     /// A copy with the objects of another revision, to which `changes` lead. Other settings stay as they are.
     #[must_use]
     pub fn rewound(&self, revision: Revision, changes: &[Change]) -> Self {
@@ -253,6 +271,7 @@ impl Catalog {
             catalog.fold(&change.event());
         }
         catalog.revision = revision;
+        catalog.trailing_audit_entries = 0;
         catalog
     }
 
@@ -353,6 +372,7 @@ impl Catalog {
                 self.accounts.insert(account);
             }
             Event::AccountDeleted(id) => self.accounts.remove(id),
+            Event::Audited(_) => {}
             Event::WebhookKeySet(key) => self.webhook_key = Some(Arc::clone(key)),
             Event::PolicyTestsSet(tests) => self.policy_tests = Arc::clone(tests),
         }

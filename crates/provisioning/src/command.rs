@@ -16,7 +16,7 @@ use tandem_model::{
 use crate::joining::JoinCommand;
 use crate::list_change::change_regions;
 use crate::merge::set;
-use crate::{AccountUpdate, Draft, ListChange, Rollback};
+use crate::{AccountUpdate, AuditEntry, Draft, ListChange, Rollback};
 
 /// A requested change, which [`crate::decide`] may refuse.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -81,6 +81,8 @@ pub enum Command {
     UpdateAccount(AccountId, Box<AccountUpdate>),
     /// Removes an account.
     DeleteAccount(AccountId),
+    /// Records a download or an erasure; never refused.
+    Audit(AuditEntry),
     /// Stores and deletes many objects; refused with the first problem that [`crate::plan()`] finds.
     Apply(Box<Draft>),
     /// Restores earlier states of objects.

@@ -27,7 +27,7 @@ pub struct Facts {
     pub actor: Actor,
     /// The reason for the change; may be empty.
     pub comment: Box<str>,
-    /// Refuses the command unless the catalog is at this revision.
+    /// Refuses the command unless the catalog has the settings of this revision; see [`check_expected`].
     pub expected_revision: Option<Revision>,
 }
 
@@ -36,15 +36,7 @@ pub struct Facts {
 /// # Errors
 /// [`Refusal`] when a field is invalid, an object is missing, or another object claims the same calls.
 pub fn decide(catalog: &Catalog, command: &Command, facts: Facts) -> Result<Envelope, Refusal> {
-    if let Some(expected) = facts
-        .expected_revision
-        .filter(|expected| *expected != catalog.revision())
-    {
-        return Err(Refusal::RevisionMismatch {
-            expected,
-            actual: catalog.revision(),
-        });
-    }
+    check_expected(catalog, facts.expected_revision)?;
     let events = all_events_of(catalog, command, &facts)?;
     Ok(Envelope {
         event_id: facts.event_id,
@@ -54,6 +46,22 @@ pub fn decide(catalog: &Catalog, command: &Command, facts: Facts) -> Result<Enve
         expected_revision: facts.expected_revision,
         events,
     })
+}
+
+/// Checks that no setting has changed since the `expected` revision. Audit entries after it do not count.
+///
+/// # Errors
+/// [`Refusal::RevisionMismatch`], also for a revision that the catalog has not reached.
+pub fn check_expected(catalog: &Catalog, expected: Option<Revision>) -> Result<(), Refusal> {
+    let Some(expected) = expected else {
+        return Ok(());
+    };
+    let actual = catalog.revision();
+    let distance = actual.0.checked_sub(expected.0);
+    if distance.is_some_and(|distance| distance <= catalog.trailing_audit_entries()) {
+        return Ok(());
+    }
+    Err(Refusal::RevisionMismatch { expected, actual })
 }
 
 /// The events of a command, and those of the routing rules that change with it.
@@ -143,6 +151,7 @@ fn events_of(catalog: &Catalog, command: &Command, facts: &Facts) -> Result<Vec<
         Command::ReplaceAccount(id, spec) => account::replace(catalog, id, spec, recorded_at),
         Command::UpdateAccount(id, update) => account::update(catalog, id, update, recorded_at),
         Command::DeleteAccount(id) => account::delete(catalog, id),
+        Command::Audit(entry) => Ok(vec![Event::Audited(entry.clone())]),
         Command::Apply(draft) => plan::events(catalog, draft, recorded_at),
         Command::Rollback(rollback) => Ok(rollback.plan(catalog, recorded_at)?.events),
         Command::All(_) => all_events_of(catalog, command, facts),

@@ -7,7 +7,7 @@ use tandem_model::{
 };
 
 use crate::joining::JoinEvent;
-use crate::{Actor, Object, ObjectId};
+use crate::{Actor, AuditEntry, Object, ObjectId};
 
 /// A change of the catalog. An event contains the complete new object, so that applying it needs no history.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -58,6 +58,8 @@ pub enum Event {
     AccountUpdated(Arc<Account>),
     /// An account was deleted; rules that name it are kept.
     AccountDeleted(AccountId),
+    /// Data was downloaded or erased.
+    Audited(AuditEntry),
 }
 
 /// The object that an event creates or changes, in its new state.
@@ -229,6 +231,7 @@ impl Event {
             | Self::WebhookDeleted(_)
             | Self::Joining(_)
             | Self::AccountDeleted(_)
+            | Self::Audited(_)
             | Self::PolicyTestsSet(_)
             | Self::WebhookKeySet(_) => return None,
         })
@@ -252,4 +255,15 @@ pub struct Envelope {
     pub expected_revision: Option<Revision>,
     /// The changes, in order.
     pub events: Vec<Event>,
+}
+
+impl Envelope {
+    /// The audit entry, if the envelope has one. It then has no other event.
+    #[must_use]
+    pub fn audit_entry(&self) -> Option<&AuditEntry> {
+        let [Event::Audited(entry)] = &self.events[..] else {
+            return None;
+        };
+        Some(entry)
+    }
 }

@@ -7,6 +7,7 @@
 mod account_update;
 mod accounts;
 mod actor;
+mod audit;
 mod catalog;
 mod change;
 mod claims;
@@ -29,13 +30,14 @@ mod validate;
 pub use account_update::{AccountUpdate, QuotaUpdate};
 pub use accounts::Accounts;
 pub use actor::{Actor, Origin};
+pub use audit::{AuditEntry, AuditedAction};
 pub use catalog::Catalog;
 pub use change::Change;
 pub use command::{
     Command, DispatchRuleUpdate, InboundTrunkUpdate, OutboundTrunkUpdate, RoutingRuleUpdate,
     RuleSwitches, TrunkOptionsUpdate,
 };
-pub use decide::{Facts, decide};
+pub use decide::{Facts, check_expected, decide};
 pub use draft::Draft;
 pub use event::{Envelope, Event};
 pub use list_change::ListChange;

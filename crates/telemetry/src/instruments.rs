@@ -9,6 +9,7 @@ macro_rules! cached {
 }
 
 mod api;
+mod audit;
 mod authentication;
 mod cluster;
 mod disk;
@@ -34,6 +35,7 @@ use metrics::{
 use metrics_exporter_prometheus::{BuildError, Matcher, PrometheusBuilder, PrometheusHandle};
 
 pub use api::ApiRequest;
+pub use audit::audit_entries_waiting;
 pub use authentication::{auth_failed, locked_out};
 pub use cluster::{ClusterGauges, cluster};
 pub use disk::disk_free;
@@ -172,6 +174,7 @@ fn describe() {
     phones::describe();
     cluster::describe();
     disk::describe();
+    audit::describe();
     recordings::describe();
     records::describe();
     routing::describe();

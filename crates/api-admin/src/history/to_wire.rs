@@ -8,6 +8,7 @@ use tandem_model::Revision;
 use tandem_provisioning::{Change, Event, Origin};
 use tandem_wire::admin as wire;
 
+use crate::audit_to_wire::audit_entry;
 use crate::join_tokens::to_wire::join_change;
 use crate::objects;
 
@@ -17,6 +18,7 @@ pub(super) fn entry(vault: &Vault, revision: Revision, entry: &Entry) -> wire::H
     let changes = entry.changes.iter();
     let changes = changes.map(|one| change(vault, one).unwrap_or_else(|| rewritten(one)));
     let settings = envelope.events.iter().filter_map(setting);
+    let audited = envelope.audit_entry().map(audit_entry);
     wire::HistoryEntry {
         revision: revision.0,
         event_id: envelope.event_id.to_string(),
@@ -26,7 +28,7 @@ pub(super) fn entry(vault: &Vault, revision: Revision, entry: &Entry) -> wire::H
         source: origin.map_or_else(String::new, |origin| origin.address().to_string()),
         user_agent: origin.map_or("", Origin::user_agent).to_owned(),
         comment: envelope.comment.to_string(),
-        changes: changes.chain(settings).collect(),
+        changes: changes.chain(settings).chain(audited).collect(),
         changes_left_out: u32::try_from(entry.left_out).unwrap_or(u32::MAX),
     }
 }

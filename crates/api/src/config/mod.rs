@@ -5,6 +5,7 @@ pub(crate) mod webhooks;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -52,6 +53,8 @@ pub struct ApiConfig {
     pub recordings: RecordingsConfig,
     /// The databases of call records.
     pub records: StoreConfig,
+    /// The folder in which audit entries wait until the cluster has recorded them.
+    pub audit_dir: PathBuf,
     /// SIP traces of calls.
     pub capture: Capture,
     /// The media streams of this node.

@@ -13,8 +13,9 @@ use futures::stream::BoxStream;
 use http::StatusCode;
 use http::header::{CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_TYPE, HeaderName};
 use tandem_api_base::ApiError;
-use tandem_api_base::request::{access_token, header};
+use tandem_api_base::request::{access_token, actor, header};
 use tandem_control_plane::Backup;
+use tandem_provisioning::{Actor, AuditedAction};
 use tokio::task::{JoinHandle, spawn_blocking};
 use tokio_stream::Stream;
 
@@ -37,10 +38,15 @@ pub(crate) async fn backup(State(http): State<Http>, request: Request) -> Respon
     if let Err(error) = http.commands.check_operator(&caller) {
         return error.into_response();
     }
-    match http.plane.backup() {
-        Ok(backup) => file(http.egress.index().backup(), backup),
-        Err(error) => ApiError::from(error).into_response(),
-    }
+    let actor = actor(&caller, request.extensions(), request.headers());
+    audited_file(&http, actor).await.into_response()
+}
+
+async fn audited_file(http: &Http, actor: Actor) -> Result<Response, ApiError> {
+    let backup = http.plane.backup()?;
+    let action = AuditedAction::BackupDownloaded(backup.revision());
+    http.audit.record(actor, action).await?;
+    Ok(file(http.egress.index().backup(), backup))
 }
 
 fn file(recordings: BoxStream<'static, Vec<u8>>, backup: Backup) -> Response {

@@ -2,6 +2,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use tandem_api_admin::{CallStreams, Watchers};
+use tandem_api_base::audit::Audit;
 use tandem_api_base::auth::Keys;
 use tandem_api_base::commands::Commands;
 use tandem_api_base::methods::dispatcher::Dispatcher;
@@ -19,6 +20,7 @@ use crate::ready::Readiness;
 pub(crate) struct Http {
     pub(crate) plane: ControlPlane,
     pub(crate) commands: Commands,
+    pub(crate) audit: Audit,
     pub(crate) dispatcher: Arc<Dispatcher>,
     pub(crate) egress: EgressService,
     pub(crate) videosdk: VideoSdk,

@@ -161,6 +161,7 @@ const ROWS: [(Needs, &[&str]); 12] = [
             "ForgetRecordings",
             "FindDeletedOrphans",
             "ReadCallEvents",
+            "RecordAudit",
         ],
     ),
 ];

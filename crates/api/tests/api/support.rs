@@ -146,6 +146,7 @@ impl Servers {
             max_body: MAX_BODY,
             timeout: TIMEOUT,
             reveal_secrets,
+            audit_dir: dir.path().join("audit"),
             recordings: RecordingsConfig {
                 recorder: RecorderConfig {
                     dir: dir.path().join("recordings"),

@@ -56,6 +56,7 @@ pub(super) fn event(event: &Event) -> wire::Event {
         Event::WebhookUpdated(one) => Kind::WebhookUpdated(webhook(one)),
         Event::WebhookDeleted(id) => Kind::WebhookDeleted(id.as_str().to_owned()),
         Event::Joining(event) => Kind::Joining(super::joining::to_wire(event)),
+        Event::Audited(entry) => Kind::Audited(super::audit::to_wire(entry)),
         Event::WebhookKeySet(key) => Kind::WebhookKeySet(webhook_key(key)),
         Event::AccountCreated(one) => Kind::AccountCreated(account(one)),
         Event::AccountUpdated(one) => Kind::AccountUpdated(account(one)),

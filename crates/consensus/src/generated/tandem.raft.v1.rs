@@ -124,6 +124,9 @@ pub struct SnapshotHead {
     /// The ids of the latest envelopes, oldest first. The last id belongs to `revision`.
     #[prost(string, repeated, tag = "5")]
     pub event_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// How many of the latest revisions are audit entries, which change no setting.
+    #[prost(uint64, tag = "110")]
+    pub trailing_audit_entries: u64,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct AppendRequest {

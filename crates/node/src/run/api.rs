@@ -50,6 +50,7 @@ pub(super) fn api_config(
             .records
             .to_store(&config.storage, &config.limits, &config.failover)
             .context("records.postgres_url")?,
+        audit_dir: config.storage.dir.join("audit"),
         capture: capture.clone(),
         streams: streams.clone(),
         webhooks: config

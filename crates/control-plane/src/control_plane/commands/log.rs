@@ -61,6 +61,7 @@ pub(super) fn kind_of(command: &Command) -> &'static str {
         Command::ReplaceAccount(..) => "replace-account",
         Command::UpdateAccount(..) => "update-account",
         Command::DeleteAccount(..) => "delete-account",
+        Command::Audit(..) => "audit",
         Command::Apply(..) => "apply",
         Command::Rollback(..) => "rollback",
         Command::All(..) => "all",
