@@ -777,6 +777,37 @@ impl Standing {
         }
     }
 }
+/// A download or an erasure by the actor of the envelope. It contains no phone number.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AuditEntry {
+    /// When it happened. The envelope is later if the cluster could not write then.
+    #[prost(fixed64, tag = "1")]
+    pub at_unix_nanos: u64,
+    /// The node that served the request.
+    #[prost(uint64, tag = "2")]
+    pub node_id: u64,
+    #[prost(oneof = "audit_entry::Action", tags = "3, 4, 5, 6, 7")]
+    pub action: ::core::option::Option<audit_entry::Action>,
+}
+/// Nested message and enum types in `AuditEntry`.
+pub mod audit_entry {
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Action {
+        /// The id of the recording.
+        #[prost(string, tag = "3")]
+        RecordingDownloaded(::prost::alloc::string::String),
+        #[prost(string, tag = "4")]
+        RecordingDownloadedByLink(::prost::alloc::string::String),
+        #[prost(string, tag = "5")]
+        RecordingDeleted(::prost::alloc::string::String),
+        /// The revision of the backup.
+        #[prost(uint64, tag = "6")]
+        BackupDownloaded(u64),
+        /// The number of calls that were found.
+        #[prost(uint64, tag = "7")]
+        CallsErased(u64),
+    }
+}
 /// Chooses the outbound trunks of a call.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RouteSet {
@@ -837,7 +868,7 @@ pub struct Envelope {
 pub struct Event {
     #[prost(
         oneof = "event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 90, 91, 92, 150"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 90, 91, 92, 150, 110"
     )]
     pub kind: ::core::option::Option<event::Kind>,
 }
@@ -892,5 +923,7 @@ pub mod event {
         RouteSetDeleted(::prost::alloc::string::String),
         #[prost(message, tag = "150")]
         Joining(super::JoinEvent),
+        #[prost(message, tag = "110")]
+        Audited(super::AuditEntry),
     }
 }

@@ -572,7 +572,8 @@ pub struct Webhook {
 /// The difference between two states of one object.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ObjectChange {
-    /// "create", "update" or "delete".
+    /// "create", "update" or "delete". The history also has audit entries: "download" for the kinds "recording" and "backup", and
+    /// "erase" for "recording" and "calls".
     #[prost(string, tag = "1")]
     pub action: ::prost::alloc::string::String,
     /// "inbound_trunk", "outbound_trunk", "route_set", "dispatch_rule", "account", "country_route" or "webhook".
@@ -2265,7 +2266,7 @@ pub struct Change {
 pub struct ChangeEvent {
     #[prost(
         oneof = "change_event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 90, 91, 92, 150"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 90, 91, 92, 150, 110"
     )]
     pub kind: ::core::option::Option<change_event::Kind>,
 }
@@ -2321,6 +2322,9 @@ pub mod change_event {
         /// A change of a join token, or of a node that has joined with one.
         #[prost(message, tag = "150")]
         Joining(super::ObjectChange),
+        /// A download or an erasure, as in the history. It changes no setting.
+        #[prost(message, tag = "110")]
+        Audited(super::ObjectChange),
     }
 }
 /// The key pair that signs webhook events.

@@ -3978,6 +3978,9 @@ impl serde::Serialize for ChangeEvent {
                 change_event::Kind::Joining(v) => {
                     struct_ser.serialize_field("joining", v)?;
                 }
+                change_event::Kind::Audited(v) => {
+                    struct_ser.serialize_field("audited", v)?;
+                }
             }
         }
         struct_ser.end()
@@ -4035,6 +4038,7 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
             "route_set_deleted",
             "routeSetDeleted",
             "joining",
+            "audited",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -4062,6 +4066,7 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
             RouteSetUpdated,
             RouteSetDeleted,
             Joining,
+            Audited,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -4107,6 +4112,7 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
                             "routeSetUpdated" | "route_set_updated" => Ok(GeneratedField::RouteSetUpdated),
                             "routeSetDeleted" | "route_set_deleted" => Ok(GeneratedField::RouteSetDeleted),
                             "joining" => Ok(GeneratedField::Joining),
+                            "audited" => Ok(GeneratedField::Audited),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -4281,6 +4287,13 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
                                 return Err(serde::de::Error::duplicate_field("joining"));
                             }
                             kind__ = map_.next_value::<::std::option::Option<_>>()?.map(change_event::Kind::Joining)
+;
+                        }
+                        GeneratedField::Audited => {
+                            if kind__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("audited"));
+                            }
+                            kind__ = map_.next_value::<::std::option::Option<_>>()?.map(change_event::Kind::Audited)
 ;
                         }
                         GeneratedField::__SkipField__ => {

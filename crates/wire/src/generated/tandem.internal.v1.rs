@@ -2209,6 +2209,15 @@ pub struct FiguresRow {
     #[prost(btree_map = "uint64, uint32", tag = "5")]
     pub peaks: ::prost::alloc::collections::BTreeMap<u64, u32>,
 }
+/// The request of RecordAudit, which a node sends to the leader.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RecordAuditRequest {
+    /// A tandem.events.v1.Envelope with one audit entry.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub envelope: ::prost::bytes::Bytes,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RecordAuditReply {}
 /// The request of FindRecordings. It selects by `id`, or else by `calls` or `parties`, or else one page.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct FindRecordingsRequest {
