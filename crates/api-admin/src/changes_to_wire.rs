@@ -63,6 +63,7 @@ fn kind(writer: &Writer<'_>, event: &Event) -> Kind {
         Event::PolicyTestsSet(tests) => Kind::PolicyTestsSet(wire::PolicyTests {
             tests: tests.iter().map(policy_test).collect(),
         }),
+        Event::Vault(event) => Kind::Vault(crate::vault::change(event)),
         Event::WebhookKeySet(key) => Kind::WebhookKeySet(wire::WebhookKey {
             public_key: key.public.to_string(),
         }),

@@ -24,6 +24,7 @@ mod regions;
 mod route_sets;
 mod trunk_health;
 mod usage;
+mod vault;
 mod watch;
 mod webhooks;
 

@@ -19,6 +19,7 @@ use crate::regions::RegionService;
 use crate::route_sets::RouteSetService;
 use crate::trunk_health::TrunkHealthService;
 use crate::usage::UsageService;
+use crate::vault::VaultService;
 use crate::webhooks::WebhookService;
 
 /// The operator's services, which share the name `tandem.admin.v1.Admin`.
@@ -36,6 +37,7 @@ pub struct AdminMethods {
     stats: StatsService,
     trunk_health: TrunkHealthService,
     usage: UsageService,
+    vault: VaultService,
     webhooks: WebhookService,
 }
 
@@ -66,6 +68,7 @@ impl AdminMethods {
             stats: StatsService::new(handles, store),
             trunk_health: TrunkHealthService::new(handles),
             usage: UsageService::new(handles),
+            vault: VaultService::new(handles),
             webhooks: WebhookService::new(handles, webhooks),
         }
     }
@@ -105,6 +108,8 @@ method_table! {
         AnyNode "ListCountryRoutes" => regions.list_country_routes,
         AnyNode "ListTrunkHealth" => trunk_health.list_trunk_health,
         AnyNode "ListUsage" => usage.list_usage,
+        AnyNode "GetVaultStatus" => vault.get_vault_status,
+        Leader "RotateVaultKey" => vault.rotate_vault_key,
         Leader "DeleteCountryRoute" => regions.delete_country_route,
         AnyNode "ExplainPlacement" => regions.explain_placement,
         AnyNode "ListHistory" => history.list_history,

@@ -258,6 +258,7 @@ fn objects(catalog: &Catalog) -> impl Iterator<Item = Event> {
     let routes = catalog.country_routes().cloned();
     let key = catalog.webhook_key().cloned().into_iter();
     let webhooks = catalog.webhooks().cloned();
+    let rotations = catalog.rotations().events().map(Box::new);
     let tests = Some(catalog.policy_tests()).filter(|tests| !tests.is_empty());
     inbound
         .map(Event::InboundTrunkCreated)
@@ -266,6 +267,7 @@ fn objects(catalog: &Catalog) -> impl Iterator<Item = Event> {
         .chain(rules.map(Event::DispatchRuleCreated))
         .chain(routes.map(Event::CountryRouteSet))
         .chain(key.map(Event::WebhookKeySet))
+        .chain(rotations.map(Event::Vault))
         .chain(webhooks.map(Event::WebhookCreated))
         .chain(catalog.joining().events().map(Event::Joining))
         .chain(

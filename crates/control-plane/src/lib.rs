@@ -10,6 +10,7 @@ mod config;
 mod control_plane;
 pub mod history;
 pub mod once;
+mod sealed_decision;
 mod vault;
 mod view;
 
@@ -25,5 +26,5 @@ pub use tandem_consensus::{
 };
 pub use tandem_consensus::{decode as decode_envelope, encode as encode_envelope};
 pub use tandem_dispatch::CallsWithoutTrunk;
-pub use vault::{InvalidKey, Unopened, Vault};
+pub use vault::{InvalidKey, KeyFiles, KeyHolder, KeyRing, Lineage, Unopened, Vault, VaultKey};
 pub use view::Metrics;

@@ -104,6 +104,7 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
             .is_some_and(|one| one.id == *id && is_account(vault, one, spec)),
         Command::UpdateAccount(id, _) => event.account().is_some_and(|one| one.id == *id),
         Command::DeleteAccount(id) => matches!(event, Event::AccountDeleted(gone) if gone == id),
+        Command::Vault(_) => event.rotation().is_some(),
         Command::Apply(draft) => is_drafted(vault, draft, recorded),
         Command::Rollback(rollback) => rollback.may_have_led_to(&recorded.events),
         Command::All(commands) => {

@@ -3,12 +3,15 @@
 use std::sync::Arc;
 
 use arc_swap::{ArcSwap, Guard};
+use futures::future::BoxFuture;
 use tandem_call_log::CallLog;
 use tandem_consensus::Observer;
 use tandem_dispatch::{CallsWithoutTrunk, Matcher, Routing};
-use tandem_model::Revision;
-use tandem_provisioning::{Catalog, Envelope};
+use tandem_model::{Revision, VaultKeyId};
+use tandem_provisioning::{Catalog, Envelope, Event};
 use tokio::sync::watch;
+
+use crate::Vault;
 
 /// Receives counts for the node's metrics.
 pub trait Metrics: Send + Sync + 'static {
@@ -30,6 +33,7 @@ pub(crate) struct View {
     revision: watch::Sender<Revision>,
     metrics: Arc<dyn Metrics>,
     calls: CallLog,
+    vault: Vault,
 }
 
 impl View {
@@ -37,10 +41,12 @@ impl View {
         metrics: Arc<dyn Metrics>,
         calls: CallLog,
         calls_without_trunk: CallsWithoutTrunk,
+        vault: Vault,
     ) -> Self {
         let matcher = Arc::new(Matcher::new().with_calls_without_trunk(calls_without_trunk));
         Self {
             calls,
+            vault,
             routing: ArcSwap::from_pointee(Routing::new(Arc::default(), Arc::clone(&matcher))),
             matcher: ArcSwap::new(matcher),
             revision: watch::Sender::new(Revision::ZERO),
@@ -78,17 +84,34 @@ impl Observer for View {
     fn applied(&self, envelopes: &[(Revision, Arc<Envelope>)], catalog: &Arc<Catalog>) {
         // The copy is cheap, because the matcher's maps share their unchanged parts.
         let mut matcher = Matcher::clone(&self.matcher.load());
-        for (revision, envelope) in envelopes {
-            matcher.apply(*revision, &envelope.events);
+        let mut events = envelopes.iter().flat_map(|(_, envelope)| &envelope.events);
+        if events.any(|event| matches!(event, Event::Vault(_))) {
+            self.vault.holder().follow(catalog);
+            // Events of the vault have only secrets, so the changed trunks and rules come from the catalog.
+            let changes = self.routing.load().catalog().inbound_changes_to(catalog);
+            matcher.apply(catalog.revision(), &changes);
+        } else {
+            for (revision, envelope) in envelopes {
+                matcher.apply(*revision, &envelope.events);
+            }
         }
         matcher.share_accounts(catalog);
         self.publish(matcher, catalog);
     }
 
     fn installed(&self, catalog: &Arc<Catalog>) {
+        self.vault.holder().follow(catalog);
         // This setting comes from the node's configuration and not from the catalog, so it must be carried over.
         let setting = self.matcher.load().calls_without_trunk();
         let matcher = Matcher::from_catalog(catalog).with_calls_without_trunk(setting);
         self.publish(matcher, catalog);
+    }
+
+    fn vault_key(&self) -> VaultKeyId {
+        self.vault.key_id()
+    }
+
+    fn wait_for_key(&self, key: VaultKeyId) -> BoxFuture<'_, ()> {
+        Box::pin(self.vault.holder().wait_for(key))
     }
 }

@@ -17,6 +17,7 @@ use crate::pacing::Pacer;
 use crate::phones::{PhoneRegistry, PhoneWriter};
 use crate::sip_relay::SipRelay;
 use crate::usage::{Usage, UsageOwner};
+use crate::vault_keys::VaultKeys;
 
 /// The handles of one node. Clones share them.
 ///
@@ -39,6 +40,7 @@ struct Handles {
     lines: Arc<Lines>,
     pacer: Arc<Pacer>,
     trunk_chooser: Arc<TrunkChooser>,
+    vault_keys: Arc<VaultKeys>,
 }
 
 /// Owns the tasks that count usage, store and ring phones, and relay SIP.
@@ -48,6 +50,7 @@ pub struct CoordinationOwner {
     phone_writer: PhoneWriter,
     /// Those of lines and pacing.
     trunk_tasks: JoinSet<()>,
+    vault_tasks: JoinSet<()>,
     sip_relay: Arc<SipRelay>,
     ringer: Arc<Ringer>,
 }
@@ -59,6 +62,8 @@ impl Coordination {
         dir: &Path,
         metrics: Arc<dyn PlacementMetrics>,
     ) -> (Self, CoordinationOwner) {
+        let mut vault_tasks = JoinSet::new();
+        let vault_keys = VaultKeys::start(plane.clone(), &mut vault_tasks);
         let nodes = Arc::new(Nodes::new(plane.clone()));
         let usage = Arc::new(Usage::open(Arc::clone(&nodes), dir.join("usage")).await);
         let phones = Arc::new(PhoneRegistry::new(Arc::clone(&nodes)));
@@ -104,6 +109,7 @@ impl Coordination {
             sip_relay: Arc::clone(&sip_relay),
             ringer: Arc::clone(&ringer),
             trunk_tasks,
+            vault_tasks,
         };
         let handles = Handles {
             plane,
@@ -120,6 +126,7 @@ impl Coordination {
             trunk_chooser,
             lines,
             pacer,
+            vault_keys,
         };
         (Self(Arc::new(handles)), owner)
     }
@@ -208,6 +215,12 @@ impl Coordination {
         &self.0.trunk_chooser
     }
 
+    /// The vault keys of the members.
+    #[must_use]
+    pub fn vault_keys(&self) -> &Arc<VaultKeys> {
+        &self.0.vault_keys
+    }
+
     /// The state of the outbound trunks that this node monitors.
     #[must_use]
     pub fn trunk_states(&self) -> &TrunkStates {
@@ -219,6 +232,7 @@ impl CoordinationOwner {
     /// Saves the usage and the phones, and ends the tasks. Call it before the control plane is shut down.
     pub async fn shutdown(mut self) {
         self.trunk_tasks.shutdown().await;
+        self.vault_tasks.shutdown().await;
         self.usage.shutdown().await;
         self.phone_writer.shutdown().await;
         self.sip_relay.shutdown().await;

@@ -10,6 +10,7 @@
 //! | [`pacing`] | Calls that wait for the rate of their trunk |
 //! | [`outbound`] | Outbound calls on their way to a gateway |
 //! | [`failover`] | Copies of live calls, from which another process continues them |
+//! | [`vault_keys`] | The keys that seal secrets, which must not be in the log |
 //!
 //! Each module has its own gRPC service. [`Coordination`] builds them all; read it first.
 
@@ -22,6 +23,7 @@ pub mod pacing;
 pub mod phones;
 pub mod sip_relay;
 pub mod usage;
+pub mod vault_keys;
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 

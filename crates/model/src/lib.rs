@@ -38,6 +38,7 @@ mod socket_url;
 mod text;
 mod trunk;
 mod usage_limits;
+mod vault_key;
 mod webhook;
 
 pub use account::{Account, AccountOptions, AccountSpec};
@@ -96,6 +97,7 @@ pub use trunk::{
     SipTransport,
 };
 pub use usage_limits::{Quota, UsageLimits};
+pub use vault_key::{InvalidVaultKeyId, VaultKeyId};
 pub use webhook::{
     InvalidUrl, UnknownEvent, Webhook, WebhookEvent, WebhookKey, WebhookSpec, WebhookUrl,
 };

@@ -104,6 +104,8 @@ fn services(
     let lines = InterceptedService::new(coordination.lines().server(), require_cluster.clone());
     let pacing = coordination.pacer().queues().server();
     let pacing = InterceptedService::new(pacing, require_cluster.clone());
+    let vault_keys = coordination.vault_keys().server();
+    let vault_keys = InterceptedService::new(vault_keys, require_cluster.clone());
     // Raft and forwarding need no interceptor, because they check the cluster's name themselves.
     let mut services = Routes::new(coordination.plane().raft_server())
         .add_service(api.forward.clone())
@@ -114,6 +116,7 @@ fn services(
         .add_service(usage)
         .add_service(lines)
         .add_service(pacing)
+        .add_service(vault_keys)
         .add_service(standby)
         .add_service(successor)
         .add_service(nodes)

@@ -1,3 +1,5 @@
+pub(crate) mod secrets;
+
 use std::sync::Arc;
 
 use imbl::OrdMap;
@@ -11,6 +13,7 @@ use tandem_model::{
 use crate::claims::{Claim, ClaimIndex, Scope};
 use crate::joining::Joining;
 use crate::numbers::{NumberIndex, contains_number};
+use crate::vault::Rotations;
 use crate::{Accounts, Change, Envelope, Event, Object, ObjectId};
 
 /// All trunks, route sets, rules, country routes, webhooks and accounts at one revision. Cloning it is cheap: the maps share structure.
@@ -27,6 +30,7 @@ pub struct Catalog {
     joining: Joining,
     accounts: Accounts,
     webhook_key: Option<Arc<WebhookKey>>,
+    rotations: Rotations,
     policy_tests: Arc<[PolicyTest]>,
     trunk_claims: ClaimIndex<InboundTrunk>,
     rule_claims: ClaimIndex<DispatchRule>,
@@ -167,6 +171,21 @@ impl Catalog {
     #[must_use]
     pub fn joining(&self) -> &Joining {
         &self.joining
+    }
+
+    /// The vault keys that have been in use.
+    #[must_use]
+    pub fn rotations(&self) -> &Rotations {
+        &self.rotations
+    }
+
+    /// An empty catalog with the vault keys of this one.
+    #[must_use]
+    pub fn only_rotations(&self) -> Self {
+        Self {
+            rotations: self.rotations.clone(),
+            ..Self::default()
+        }
     }
 
     /// The SIP accounts.
@@ -373,6 +392,10 @@ impl Catalog {
             }
             Event::AccountDeleted(id) => self.accounts.remove(id),
             Event::Audited(_) => {}
+            Event::Vault(event) => {
+                self.rotations.fold(event);
+                self.replace_secrets(event);
+            }
             Event::WebhookKeySet(key) => self.webhook_key = Some(Arc::clone(key)),
             Event::PolicyTestsSet(tests) => self.policy_tests = Arc::clone(tests),
         }

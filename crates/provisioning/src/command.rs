@@ -16,6 +16,7 @@ use tandem_model::{
 use crate::joining::JoinCommand;
 use crate::list_change::change_regions;
 use crate::merge::set;
+use crate::vault::VaultCommand;
 use crate::{AccountUpdate, AuditEntry, Draft, ListChange, Rollback};
 
 /// A requested change, which [`crate::decide`] may refuse.
@@ -73,6 +74,8 @@ pub enum Command {
     DeleteWebhook(WebhookId),
     /// Changes a join token or the enrolment of a node.
     Joining(JoinCommand),
+    /// A step of a rotation of the vault key.
+    Vault(VaultCommand),
     /// Adds an account.
     CreateAccount(Box<AccountSpec>),
     /// Replaces an account. Without a password, the stored one is kept.

@@ -7,6 +7,7 @@ mod route;
 mod route_set;
 mod routing;
 mod rule;
+mod vault;
 mod webhook;
 
 use tandem_model::{EventId, Revision, Timestamp, TrunkId};
@@ -147,6 +148,7 @@ fn events_of(catalog: &Catalog, command: &Command, facts: &Facts) -> Result<Vec<
             let events = command.decide(catalog.joining(), random, recorded_at)?;
             Ok(events.into_iter().map(Event::Joining).collect())
         }
+        Command::Vault(command) => vault::events(catalog, command),
         Command::CreateAccount(spec) => account::create(catalog, spec, random, recorded_at),
         Command::ReplaceAccount(id, spec) => account::replace(catalog, id, spec, recorded_at),
         Command::UpdateAccount(id, update) => account::update(catalog, id, update, recorded_at),

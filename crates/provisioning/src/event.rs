@@ -7,6 +7,7 @@ use tandem_model::{
 };
 
 use crate::joining::JoinEvent;
+use crate::vault::{Rotation, VaultEvent};
 use crate::{Actor, AuditEntry, Object, ObjectId};
 
 /// A change of the catalog. An event contains the complete new object, so that applying it needs no history.
@@ -50,6 +51,8 @@ pub enum Event {
     Joining(JoinEvent),
     /// The key pair that signs webhook requests was set.
     WebhookKeySet(Arc<WebhookKey>),
+    /// The vault key was replaced, or secrets were sealed again.
+    Vault(Box<VaultEvent>),
     /// The tests that every change must pass were replaced.
     PolicyTestsSet(Arc<[PolicyTest]>),
     /// An account was created.
@@ -166,6 +169,18 @@ impl Event {
         Some(webhook)
     }
 
+    /// The rotation of the vault key that the event begins.
+    #[must_use]
+    pub fn rotation(&self) -> Option<&Rotation> {
+        let Self::Vault(event) = self else {
+            return None;
+        };
+        match &**event {
+            VaultEvent::KeyRotated { rotation, .. } => Some(rotation),
+            VaultEvent::SecretsResealed { .. } => None,
+        }
+    }
+
     /// The account that the event creates or changes.
     #[must_use]
     pub fn account(&self) -> Option<&Arc<Account>> {
@@ -230,6 +245,7 @@ impl Event {
             | Self::CountryRouteDeleted(_)
             | Self::WebhookDeleted(_)
             | Self::Joining(_)
+            | Self::Vault(_)
             | Self::AccountDeleted(_)
             | Self::Audited(_)
             | Self::PolicyTestsSet(_)

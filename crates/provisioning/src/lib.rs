@@ -22,10 +22,12 @@ mod numbers;
 mod object;
 mod plan;
 mod refusal;
+mod reseal;
 mod rollback;
 mod route_graph;
 pub mod texts;
 mod validate;
+mod vault;
 
 pub use account_update::{AccountUpdate, QuotaUpdate};
 pub use accounts::Accounts;
@@ -44,5 +46,9 @@ pub use list_change::ListChange;
 pub use object::{Object, ObjectId, TRUNK_ATTRIBUTES};
 pub use plan::{Plan, Problem, plan};
 pub use refusal::Refusal;
+pub use reseal::{Resealer, Resealing};
 pub use rollback::Rollback;
 pub use validate::{check_call, check_has_codec, check_inline_trunk};
+pub use vault::{
+    RESEALED_TOGETHER, Rotation, Rotations, SecretId, SecretKind, VaultCommand, VaultEvent,
+};

@@ -40,7 +40,7 @@ impl HistoryService {
             comment => format!("{comment} ({summary})").into(),
         };
         let outcome = if is_dry_run {
-            on_blocking_thread(self, move |this| this.plan_rollback(&rollback, expected)).await?
+            on_blocking_thread(self, move |this| this.plan_rollback(rollback, expected)).await?
         } else {
             self.record_rollback(&context, rollback).await
         };
@@ -52,11 +52,14 @@ impl HistoryService {
 
     fn plan_rollback(
         &self,
-        rollback: &Rollback,
+        mut rollback: Rollback,
         expected: Option<Revision>,
     ) -> Result<wire::RollbackResponse, ApiError> {
         let catalog = self.plane.catalog();
         check_expected(&catalog, expected)?;
+        self.plane
+            .vault()
+            .resealing(&catalog, |resealing| resealing.rollback(&mut rollback));
         let plan = rollback.plan(&catalog, tandem_telemetry::now())?;
         check_change(&self.plane.routing(), &catalog, &plan.events)?;
         let changes = plan.events.iter().filter_map(|event| {

@@ -51,6 +51,9 @@ pub(crate) fn setting(event: &Event) -> Option<wire::ObjectChange> {
     if let Event::Joining(event) = event {
         return Some(join_change(event));
     }
+    if let Event::Vault(event) = event {
+        return Some(crate::vault::history_change(event));
+    }
     let Event::PolicyTestsSet(tests) = event else {
         return None;
     };

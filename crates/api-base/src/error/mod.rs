@@ -132,7 +132,8 @@ pub(crate) enum Applied {
 
 impl ApiError {
     /// A write that was not applied, and may be retried.
-    pub(crate) fn not_applied(message: impl Into<String>) -> Self {
+    #[must_use]
+    pub fn not_applied(message: impl Into<String>) -> Self {
         Self::new(Code::Unavailable, message).with("applied", "no")
     }
 
@@ -217,6 +218,7 @@ impl From<ExecuteError> for ApiError {
                 NotApplied::NotLeader { .. }
                 | NotApplied::NoQuorum
                 | NotApplied::Stopped
+                | NotApplied::VaultKeyMissing { .. }
                 | NotApplied::DiskFull,
             ) => Self::not_applied(error.to_string()),
             ExecuteError::Unknown(_) => Self::unknown(error.to_string()),

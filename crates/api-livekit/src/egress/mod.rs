@@ -30,7 +30,9 @@ use tandem_api_base::{Answer, ApiError, Code, Handles};
 use tandem_call_store::CallStore;
 use tandem_control_plane::ControlPlane;
 use tandem_provisioning::AuditedAction;
-use tandem_recorder::{FilePart, Filter, Recorder, Recording, RecordingError, RecordingId, Status};
+use tandem_recorder::{
+    FilePart, Filter, Recorder, Recording, RecordingError, RecordingId, RecordingKeys, Status,
+};
 use tandem_rooms::Cluster;
 use tandem_wire::livekit as wire;
 use tokio::sync::watch;
@@ -75,10 +77,13 @@ impl EgressService {
     ) -> (Self, BoxFuture<'static, ()>) {
         let vault = handles.plane.vault();
         let rooms = handles.rooms.here();
-        let key = vault.recording_key();
+        let keys = RecordingKeys::new({
+            let vault = vault.clone();
+            move || vault.recording_keys()
+        });
         let links = Arc::new(Links::new(
             config.public_url.as_deref().unwrap_or(own_url),
-            &key,
+            vault.clone(),
         ));
         let events = Arc::new(EgressWebhooks {
             queue,
@@ -86,7 +91,7 @@ impl EgressService {
         });
         let shared = Arc::new(StoredIndex(store.clone()));
         let (recorder, owner) =
-            Recorder::new(config.recorder.clone(), key, rooms.clone(), events, shared);
+            Recorder::new(config.recorder.clone(), keys, rooms.clone(), events, shared);
         let index = ClusterIndex::new(handles, recorder.clone(), store);
         let orphans = Orphans::new(index.clone());
         let automatic = Automatic {

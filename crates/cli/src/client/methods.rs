@@ -33,6 +33,9 @@ use tandem_wire::admin::{
 use tandem_wire::admin::{
     EraseCallsRequest, EraseCallsResponse, GetCallStatsRequest, GetCallStatsResponse,
 };
+use tandem_wire::admin::{
+    GetVaultStatusRequest, GetVaultStatusResponse, RotateVaultKeyRequest, RotateVaultKeyResponse,
+};
 use tandem_wire::livekit::{
     CreateRoomRequest, CreateSipParticipantRequest, DeleteEgressRequest, DeleteRoomRequest,
     DeleteRoomResponse, EgressInfo, ListEgressRequest, ListEgressResponse, ListParticipantsRequest,
@@ -150,6 +153,10 @@ pub(crate) const EXPLAIN_PLACEMENT: Method<ExplainPlacementRequest, ExplainPlace
     Method::new(ADMIN, "ExplainPlacement");
 pub(crate) const LIST_TRUNK_HEALTH: Method<ListTrunkHealthRequest, ListTrunkHealthResponse> =
     Method::new(ADMIN, "ListTrunkHealth");
+pub(crate) const GET_VAULT_STATUS: Method<GetVaultStatusRequest, GetVaultStatusResponse> =
+    Method::new(ADMIN, "GetVaultStatus");
+pub(crate) const ROTATE_VAULT_KEY: Method<RotateVaultKeyRequest, RotateVaultKeyResponse> =
+    Method::new(ADMIN, "RotateVaultKey");
 pub(crate) const LIST_USAGE: Method<ListUsageRequest, ListUsageResponse> =
     Method::new(ADMIN, "ListUsage");
 pub(crate) const LIST_AGENTS: Method<ListAgentsRequest, ListAgentsResponse> =

@@ -23,6 +23,7 @@ mod stream;
 mod token;
 mod trunk;
 mod usage;
+mod vault;
 mod version;
 mod webhook;
 mod what_if;
@@ -31,6 +32,7 @@ use std::io::Write;
 
 pub use self::import::CheckObjects;
 pub use self::recording::{RecordingCommand, save_recording};
+pub use self::vault::VaultCommand;
 pub use self::version::VersionArgs;
 use crate::Fault;
 use crate::view::View;

@@ -8,6 +8,7 @@ mod outline;
 mod policy_tests;
 mod to_wire;
 mod usage_limits;
+mod vault;
 
 use bytes::Bytes;
 use prost::Message;

@@ -58,6 +58,7 @@ pub(super) fn event(event: &Event) -> wire::Event {
         Event::Joining(event) => Kind::Joining(super::joining::to_wire(event)),
         Event::Audited(entry) => Kind::Audited(super::audit::to_wire(entry)),
         Event::WebhookKeySet(key) => Kind::WebhookKeySet(webhook_key(key)),
+        Event::Vault(event) => Kind::Vault(super::vault::to_wire(event)),
         Event::AccountCreated(one) => Kind::AccountCreated(account(one)),
         Event::AccountUpdated(one) => Kind::AccountUpdated(account(one)),
         Event::AccountDeleted(id) => Kind::AccountDeleted(id.to_string()),

@@ -434,11 +434,15 @@ impl Consensus {
         let NodeContext {
             journal, cluster, ..
         } = &*self.context;
-        let revision = self.published.catalog.load().revision();
+        // Before the catalog, so that a rotation between the two reads cannot name its key for an earlier revision.
+        let own_key = self.context.observer.vault_key();
+        let catalog = self.published.catalog.load();
+        let revision = catalog.revision();
+        let key = catalog.rotations().key().unwrap_or(own_key);
         let gap = journal.gaps().borrow().first();
         match gap.filter(|gap| gap.first <= revision.0) {
             Some(gap) => Err(missing(gap)),
-            None => Ok(Backup::new(journal, revision, cluster)),
+            None => Ok(Backup::new(journal, revision, cluster, Some(key))),
         }
     }
 }

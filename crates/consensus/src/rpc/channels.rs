@@ -40,6 +40,12 @@ impl Channels {
         }
     }
 
+    /// Whether connections are encrypted.
+    #[must_use]
+    pub fn has_tls(&self) -> bool {
+        self.tls.is_some()
+    }
+
     /// The connection to an address, `host:port`. Other services between nodes may use it too. Ask for it anew for
     /// each request: a channel that is kept also keeps its connection from [`Self::close_idle`].
     ///

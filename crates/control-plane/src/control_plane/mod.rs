@@ -95,6 +95,7 @@ impl ControlPlane {
             config.metrics,
             calls.clone(),
             config.calls_without_trunk,
+            vault.clone(),
         ));
         let name = cluster.as_ref().map(|cluster| cluster.name.clone());
         let log = ConsensusConfig {
@@ -110,7 +111,6 @@ impl ControlPlane {
                 .map_or(Timing::ALONE, |cluster| cluster.timing),
             retention: Retention::default(),
             profile: Profile {
-                key_check: vault.key_check(),
                 routes_calls: cluster
                     .as_ref()
                     .is_none_or(|cluster| cluster.own.roles.gateway),

@@ -13,7 +13,7 @@ use tokio::runtime::Builder;
 use super::args::{BackupArgs, RestoreArgs, VerifyArgs};
 use super::backup_file::BackupFile;
 use crate::config::{Config, load};
-use crate::{member, private_data};
+use crate::{member, private_data, secrets};
 
 /// File extension of a backup until it is complete.
 const PARTIAL_EXTENSION: &str = "new";
@@ -58,6 +58,9 @@ pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(),
         runtime.block_on(restore(backup.log(), &dir, config.node.id, first))
     });
     let summary = restored.map_err(|error| file_error(&args.file, &error))?;
+    if let Some(key) = summary.vault_key {
+        secrets::note_restored_key(&config, key).map_err(|error| file_error(&dir, &error))?;
+    }
     // After the log, whose restore refuses the directory of an existing node.
     let left_out = Progress::during("restoring recordings", || {
         backup.restore_recordings(&config)
@@ -85,10 +88,20 @@ pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(),
 fn remarks(config: &Config, summary: &Summary, left_out: u64) -> Vec<String> {
     let mut remarks = Vec::new();
     let key = config.key_file();
+    let needed = summary.vault_key;
     if config.secrets.key_env.is_none() && !key.exists() {
+        let id = needed.map(|id| format!(" (id {id})")).unwrap_or_default();
         remarks.push(format!(
-            "before the first start: copy the vault key of the lost nodes to {}; without it, their passwords and PINs are lost",
+            "before the first start: copy the vault key of the lost nodes{id} to {}; without it, their passwords and PINs are lost",
             key.display()
+        ));
+    } else if let Some(needed) = needed
+        && let Ok(vault) = secrets::existing_vault(config)
+        && vault.ring().get(needed).is_none()
+    {
+        remarks.push(format!(
+            "before the first start: the backup needs the vault key {needed}, and this node has {}: give it that key",
+            vault.key_id()
         ));
     }
     let cluster = config.cluster.as_ref();
@@ -139,6 +152,7 @@ fn sync_folder(file: &Path) -> io::Result<()> {
 fn summary_json(backup: &BackupFile<'_>, summary: &Summary) -> Value {
     json!({
         "cluster": summary.cluster,
+        "vault_key_id": summary.vault_key.map(|key| key.to_string()),
         "revision": summary.revision.0,
         "envelopes": summary.revision.0,
         "recordings": backup.recordings(),

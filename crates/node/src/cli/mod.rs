@@ -13,6 +13,7 @@ mod help;
 mod invocation;
 mod public_ip;
 mod recording;
+mod vault;
 
 use std::io::{self, Write};
 
@@ -25,6 +26,7 @@ pub use self::dev::DevArgs;
 pub use self::invocation::invoke;
 use self::public_ip::PublicIpArgs;
 use self::recording::RecordingCommand;
+use self::vault::VaultCommand;
 pub use tandem_cli::Fault;
 
 /// A SIP platform in one binary: trunks, dispatch rules, rooms
@@ -63,6 +65,9 @@ pub enum ClientCommand {
     /// Commands from `history` to `import`.
     #[command(flatten)]
     Admin(AdminCommand),
+    /// Show, rotate and export the key that seals secrets
+    #[command(subcommand)]
+    Vault(VaultCommand),
     /// Back up everything that a running cluster has recorded
     Backup(BackupArgs),
     /// Verify that a backup is complete and that this release can restore it
@@ -92,6 +97,7 @@ pub fn run(command: ClientCommand) -> Result<(), Fault> {
         ClientCommand::Telephony(command) => command.run(out),
         ClientCommand::Recording(command) => recording::run(&command, out),
         ClientCommand::Admin(command) => command.run(tandem_api::check_objects, out),
+        ClientCommand::Vault(command) => vault::run(&command, out),
         ClientCommand::Backup(args) => backup::run_backup(&args, out),
         ClientCommand::BackupVerify(args) => backup::run_verify(&args, out),
         ClientCommand::Restore(args) => backup::run_restore(&args, out),

@@ -62,6 +62,7 @@ pub(super) fn kind_of(command: &Command) -> &'static str {
         Command::UpdateAccount(..) => "update-account",
         Command::DeleteAccount(..) => "delete-account",
         Command::Audit(..) => "audit",
+        Command::Vault(..) => "vault",
         Command::Apply(..) => "apply",
         Command::Rollback(..) => "rollback",
         Command::All(..) => "all",
