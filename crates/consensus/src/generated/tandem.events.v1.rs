@@ -843,6 +843,111 @@ pub struct RouteTarget {
     #[prost(uint32, tag = "3")]
     pub weight: u32,
 }
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct VaultEvent {
+    #[prost(oneof = "vault_event::Kind", tags = "1, 2")]
+    pub kind: ::core::option::Option<vault_event::Kind>,
+}
+/// Nested message and enum types in `VaultEvent`.
+pub mod vault_event {
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Kind {
+        #[prost(message, tag = "1")]
+        KeyRotated(super::VaultKeyRotated),
+        #[prost(message, tag = "2")]
+        SecretsResealed(super::SecretsResealed),
+    }
+}
+/// Another key seals from now on.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct VaultKeyRotated {
+    #[prost(fixed64, tag = "1")]
+    pub key_id: u64,
+    #[prost(fixed64, tag = "2")]
+    pub former_key_id: u64,
+    /// The former key, sealed by the new one. Absent if it is lost.
+    #[prost(bytes = "bytes", optional, tag = "3")]
+    pub sealed_former_key: ::core::option::Option<::prost::bytes::Bytes>,
+    #[prost(fixed64, tag = "4")]
+    pub at_unix_nanos: u64,
+    #[prost(message, repeated, tag = "5")]
+    pub rule_tags: ::prost::alloc::vec::Vec<RulePinTag>,
+    /// For the required policy tests that enter a PIN, in their order.
+    #[prost(bytes = "bytes", repeated, tag = "6")]
+    pub test_tags: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RulePinTag {
+    #[prost(string, tag = "1")]
+    pub rule_id: ::prost::alloc::string::String,
+    #[prost(bytes = "bytes", tag = "2")]
+    pub tag: ::prost::bytes::Bytes,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SecretsResealed {
+    #[prost(message, repeated, tag = "1")]
+    pub secrets: ::prost::alloc::vec::Vec<ResealedSecret>,
+    /// Whether this completes the rotation.
+    #[prost(bool, tag = "2")]
+    pub is_last: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ResealedSecret {
+    #[prost(enumeration = "SecretKind", tag = "1")]
+    pub kind: i32,
+    /// The id of the trunk, rule, account, webhook or API key. Empty for the signing key.
+    #[prost(string, tag = "2")]
+    pub owner_id: ::prost::alloc::string::String,
+    #[prost(bytes = "bytes", tag = "3")]
+    pub sealed: ::prost::bytes::Bytes,
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum SecretKind {
+    Unspecified = 0,
+    InboundPassword = 1,
+    OutboundPassword = 2,
+    AccountPassword = 3,
+    Pin = 4,
+    RoomEgress = 5,
+    WebhookUrl = 6,
+    SigningKey = 7,
+    ApiSecret = 8,
+}
+impl SecretKind {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "SECRET_KIND_UNSPECIFIED",
+            Self::InboundPassword => "SECRET_KIND_INBOUND_PASSWORD",
+            Self::OutboundPassword => "SECRET_KIND_OUTBOUND_PASSWORD",
+            Self::AccountPassword => "SECRET_KIND_ACCOUNT_PASSWORD",
+            Self::Pin => "SECRET_KIND_PIN",
+            Self::RoomEgress => "SECRET_KIND_ROOM_EGRESS",
+            Self::WebhookUrl => "SECRET_KIND_WEBHOOK_URL",
+            Self::SigningKey => "SECRET_KIND_SIGNING_KEY",
+            Self::ApiSecret => "SECRET_KIND_API_SECRET",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "SECRET_KIND_UNSPECIFIED" => Some(Self::Unspecified),
+            "SECRET_KIND_INBOUND_PASSWORD" => Some(Self::InboundPassword),
+            "SECRET_KIND_OUTBOUND_PASSWORD" => Some(Self::OutboundPassword),
+            "SECRET_KIND_ACCOUNT_PASSWORD" => Some(Self::AccountPassword),
+            "SECRET_KIND_PIN" => Some(Self::Pin),
+            "SECRET_KIND_ROOM_EGRESS" => Some(Self::RoomEgress),
+            "SECRET_KIND_WEBHOOK_URL" => Some(Self::WebhookUrl),
+            "SECRET_KIND_SIGNING_KEY" => Some(Self::SigningKey),
+            "SECRET_KIND_API_SECRET" => Some(Self::ApiSecret),
+            _ => None,
+        }
+    }
+}
 /// The events of one command. They are recorded together or not at all, as one revision.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Envelope {
@@ -868,7 +973,7 @@ pub struct Envelope {
 pub struct Event {
     #[prost(
         oneof = "event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 90, 91, 92, 150, 110"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110"
     )]
     pub kind: ::core::option::Option<event::Kind>,
 }
@@ -907,6 +1012,8 @@ pub mod event {
         WebhookDeleted(::prost::alloc::string::String),
         #[prost(message, tag = "15")]
         WebhookKeySet(super::WebhookKey),
+        #[prost(message, tag = "130")]
+        Vault(super::VaultEvent),
         #[prost(message, tag = "16")]
         PolicyTestsSet(super::PolicyTests),
         #[prost(message, tag = "17")]

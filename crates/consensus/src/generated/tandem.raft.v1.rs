@@ -288,6 +288,9 @@ pub struct LeaderReport {
     /// The members that need an operator.
     #[prost(message, repeated, tag = "6")]
     pub findings: ::prost::alloc::vec::Vec<Finding>,
+    /// The ids of all vault keys that have been in use, if the key was ever rotated.
+    #[prost(fixed64, repeated, tag = "130")]
+    pub rotated_key_checks: ::prost::alloc::vec::Vec<u64>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Finding {

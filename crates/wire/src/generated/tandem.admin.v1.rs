@@ -1625,6 +1625,97 @@ pub struct Usage {
     #[prost(string, repeated, tag = "7")]
     pub known_destinations: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetVaultStatusRequest {
+    /// Also tries to open each secret, which takes about a second for a million.
+    #[prost(bool, tag = "1")]
+    pub count_secrets: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct GetVaultStatusResponse {
+    /// The id of the key that seals new secrets.
+    #[prost(string, tag = "1")]
+    pub key_id: ::prost::alloc::string::String,
+    /// Whether the leader is still sealing stored secrets with that key.
+    #[prost(bool, tag = "2")]
+    pub resealing: bool,
+    /// All keys that have been in use, the newest first.
+    #[prost(message, repeated, tag = "3")]
+    pub keys: ::prost::alloc::vec::Vec<VaultKey>,
+    #[prost(message, repeated, tag = "4")]
+    pub nodes: ::prost::alloc::vec::Vec<VaultNode>,
+    /// Only with count_secrets.
+    #[prost(message, optional, tag = "5")]
+    pub secrets: ::core::option::Option<SecretCounts>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct VaultKey {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// Absent for the cluster's first key.
+    #[prost(message, optional, tag = "2")]
+    pub used_since: ::core::option::Option<crate::well_known::Timestamp>,
+    /// "in-use"; "replaced" if the key in use opens it; otherwise "lost".
+    #[prost(string, tag = "3")]
+    pub state: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct VaultNode {
+    #[prost(uint64, tag = "1")]
+    pub node_id: u64,
+    /// The key that the node seals with. Empty if the node does not answer.
+    #[prost(string, tag = "2")]
+    pub key_id: ::prost::alloc::string::String,
+    /// The key in the node's key file or environment.
+    #[prost(string, tag = "3")]
+    pub configured_key_id: ::prost::alloc::string::String,
+    /// All keys that the node has.
+    #[prost(string, repeated, tag = "4")]
+    pub key_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Why the node does not answer.
+    #[prost(string, tag = "5")]
+    pub error: ::prost::alloc::string::String,
+}
+/// The secrets of the present catalog, by the key that opens them.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SecretCounts {
+    /// The key in use.
+    #[prost(uint32, tag = "1")]
+    pub current: u32,
+    /// An earlier key.
+    #[prost(uint32, tag = "2")]
+    pub earlier: u32,
+    /// No key of this node. These secrets must be set again.
+    #[prost(uint32, tag = "3")]
+    pub unopened: u32,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RotateVaultKeyRequest {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RotateVaultKeyResponse {
+    #[prost(string, tag = "1")]
+    pub key_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub former_key_id: ::prost::alloc::string::String,
+    /// From this revision on, the former key opens nothing.
+    #[prost(uint64, tag = "3")]
+    pub revision: u64,
+    /// Whether the leader is still sealing stored secrets with the new key. GetVaultStatus shows the end.
+    #[prost(bool, tag = "4")]
+    pub resealing: bool,
+    /// Members that have not received the key, and links without TLS.
+    #[prost(string, repeated, tag = "5")]
+    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// A step of a rotation. It changes no object's settings.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct VaultChange {
+    /// The new key. Empty in the steps that only seal secrets again.
+    #[prost(string, tag = "1")]
+    pub key_id: ::prost::alloc::string::String,
+    #[prost(uint32, tag = "2")]
+    pub resealed_secrets: u32,
+}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListCallsRequest {
     /// "live", "ringing", "active", "ended" or "all".
@@ -2266,7 +2357,7 @@ pub struct Change {
 pub struct ChangeEvent {
     #[prost(
         oneof = "change_event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 90, 91, 92, 150, 110"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110"
     )]
     pub kind: ::core::option::Option<change_event::Kind>,
 }
@@ -2305,6 +2396,8 @@ pub mod change_event {
         WebhookDeleted(::prost::alloc::string::String),
         #[prost(message, tag = "15")]
         WebhookKeySet(super::WebhookKey),
+        #[prost(message, tag = "130")]
+        Vault(super::VaultChange),
         #[prost(message, tag = "16")]
         PolicyTestsSet(super::PolicyTests),
         #[prost(message, tag = "17")]
@@ -4229,6 +4322,56 @@ pub mod admin_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "RevokeJoinToken"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Shows the ids of the vault keys, and which node has which.
+        pub async fn get_vault_status(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetVaultStatusRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetVaultStatusResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/GetVaultStatus",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "GetVaultStatus"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Replaces the vault key on all nodes, and seals all secrets again.
+        pub async fn rotate_vault_key(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RotateVaultKeyRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RotateVaultKeyResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/RotateVaultKey",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "RotateVaultKey"));
             self.inner.unary(req, path, codec).await
         }
         /// Makes a node refuse new calls and rooms until Undrain or a restart. Its current calls and rooms continue,
