@@ -14,9 +14,17 @@ enum Needs {
     Admin,
     /// `sip.admin` of a key without `deny_changes`.
     Change,
+    /// As `Admin`, for lower roles too.
+    HangUp,
+    /// As `Change`, for the role admin.
+    Operate,
+    /// As `Admin`, for the role admin.
+    OperatorRead,
     Call,
     Transfer,
     RoomAdmin,
+    /// As `RoomAdmin`, for viewers too.
+    RoomRead,
     ReadOrRoomAdmin,
     Move,
     RoomCreate,
@@ -27,7 +35,7 @@ enum Needs {
 }
 
 /// A method without a row fails the test.
-const ROWS: [(Needs, &[&str]); 12] = [
+const ROWS: &[(Needs, &[&str])] = &[
     (
         Needs::Read,
         &[
@@ -70,7 +78,6 @@ const ROWS: [(Needs, &[&str]); 12] = [
             "ResendWebhookEvents",
             "WhatIf",
             "RunPolicyTests",
-            "HangUpCall",
             "SetMessageWaiting",
         ],
     ),
@@ -97,6 +104,12 @@ const ROWS: [(Needs, &[&str]); 12] = [
             "SetCountryRoute",
             "DeleteCountryRoute",
             "Rollback",
+        ],
+    ),
+    (Needs::HangUp, &["HangUpCall"]),
+    (
+        Needs::Operate,
+        &[
             "ClusterInit",
             "ClusterAddLearner",
             "ClusterPromote",
@@ -110,13 +123,12 @@ const ROWS: [(Needs, &[&str]); 12] = [
             "EraseCalls",
         ],
     ),
+    (Needs::OperatorRead, &[]),
     (Needs::Call, &["CreateSIPParticipant"]),
     (Needs::Transfer, &["TransferSIPParticipant"]),
     (
         Needs::RoomAdmin,
         &[
-            "ListParticipants",
-            "GetParticipant",
             "RemoveParticipant",
             "MutePublishedTrack",
             "UpdateParticipant",
@@ -126,10 +138,13 @@ const ROWS: [(Needs, &[&str]); 12] = [
             "PerformRpc",
             "CreateDispatch",
             "DeleteDispatch",
-            "ListDispatch",
             "AddStream",
             "RemoveStream",
         ],
+    ),
+    (
+        Needs::RoomRead,
+        &["ListParticipants", "GetParticipant", "ListDispatch"],
     ),
     (Needs::ReadOrRoomAdmin, &["ListStreams"]),
     (Needs::Move, &["ForwardParticipant", "MoveParticipant"]),
@@ -173,11 +188,11 @@ impl Needs {
     fn tokens(self) -> &'static [&'static str] {
         match self {
             Self::Read => &["read", "admin", "limited admin"],
-            Self::Admin => &["admin", "limited admin"],
-            Self::Change => &["admin"],
+            Self::Admin | Self::HangUp | Self::OperatorRead => &["admin", "limited admin"],
+            Self::Change | Self::Operate => &["admin"],
             Self::Call => &["call", "call in room", "call in other room"],
             Self::Transfer => &["call in room"],
-            Self::RoomAdmin => &["room admin", "mover", "call in room"],
+            Self::RoomAdmin | Self::RoomRead => &["room admin", "mover", "call in room"],
             Self::ReadOrRoomAdmin => &[
                 "read",
                 "admin",
@@ -279,7 +294,7 @@ async fn every_method_against_every_kind_of_token() {
 async fn every_download_against_every_kind_of_token() {
     let servers = Servers::start().await;
     for (path, needs) in [
-        ("/v1/backup", Needs::Change),
+        ("/v1/backup", Needs::Operate),
         // The unreadable token ends the response, and is checked after the grant.
         ("/v1/watch/calls?resume_token=x", Needs::Read),
         ("/v1/recordings/EG_unknown", Needs::Record),

@@ -1,5 +1,6 @@
 //! Tests of the servers over sockets, with tokens.
 
+mod audit;
 mod auth;
 mod backup;
 mod call_stream;

@@ -6,6 +6,7 @@ mod addresses;
 mod agents;
 mod api_limits;
 mod apply;
+mod audit;
 mod backup;
 mod baresip;
 mod buckets;

@@ -205,7 +205,8 @@ export type Settings = Record<string, any>;
 export type CatalogObject = Record<string, Settings>;
 
 export interface ObjectChange {
-  action: "create" | "update" | "delete";
+  /** Only the history has "download" and "erase", for its audit entries. */
+  action: "create" | "update" | "delete" | "download" | "erase";
   kind: string;
   id: string;
   name: string;
