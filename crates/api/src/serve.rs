@@ -26,6 +26,7 @@ use tandem_api_livekit::{CallRecordings, EgressService, LiveKitMethods};
 use tandem_api_twilio::Twilio;
 use tandem_api_videosdk::VideoSdk;
 use tandem_coordination::Coordination;
+use tandem_oidc::Provider;
 use tandem_rooms::Cluster;
 use tandem_signalling::{Agents, DispatchService, Signalling};
 use tandem_sip_proto::OwnPort;
@@ -42,10 +43,11 @@ use tonic::transport::Server;
 use tonic::transport::server::Router as GrpcRouter;
 use tonic_health::pb::health_server::HealthServer;
 
+use crate::access::callers::Callers;
 use crate::access::limiter::Limiter;
 use crate::access::middleware::limit;
 use crate::access::sites;
-use crate::config::{ApiConfig, Options};
+use crate::config::{ApiConfig, OidcConfig, Options};
 use crate::error::ServeError;
 use crate::grpc::health::HealthService;
 use crate::grpc::services::{self, Grpc};
@@ -118,7 +120,7 @@ pub fn serve_with(
 }
 
 async fn start(
-    config: ApiConfig,
+    mut config: ApiConfig,
     coordination: Coordination,
     rooms: Cluster,
     metrics: MetricsPage,
@@ -218,6 +220,9 @@ async fn start(
     let videosdk = VideoSdk::new(&handles, egress.clone(), config.videosdk_keys.clone());
     let twilio = Twilio::new(&handles, config.keys.clone());
 
+    let provider = config.oidc.take();
+    let provider = provider.map(|oidc| start_provider(oidc, &mut tasks, stopped.clone()));
+
     let is_draining = Arc::new(AtomicBool::new(false));
     let state = Http {
         plane: handles.plane.clone(),
@@ -229,7 +234,7 @@ async fn start(
         twilio: twilio.clone(),
         watchers: Watchers::new(handles.plane.clone(), options.watch, stopped.clone()),
         call_streams,
-        keys: config.keys.clone(),
+        callers: Callers::new(config.keys.clone(), provider),
         metrics,
         limits: RequestLimits {
             max_body: config.max_body,
@@ -278,6 +283,22 @@ async fn start(
 struct Writers {
     forwarder: Forwarder,
     audit: Audit,
+}
+
+/// Nothing waits for the provider, so a node also starts while that is away.
+fn start_provider(
+    config: OidcConfig,
+    tasks: &mut JoinSet<()>,
+    mut stopped: watch::Receiver<bool>,
+) -> Provider {
+    let (provider, fetching) = Provider::new(config.settings, config.client);
+    tasks.spawn(async move {
+        tokio::select! {
+            () = fetching => {}
+            _ = stopped.wait_for(|is_stopped| *is_stopped) => {}
+        }
+    });
+    provider
 }
 
 /// `own_addresses` are those of the servers, which no trunk may have.
@@ -370,17 +391,15 @@ impl Running {
 
 fn grpc_services(
     config: &ApiConfig,
-    dispatcher: Arc<Dispatcher>,
-    watchers: Watchers,
-    call_streams: CallStreams,
+    state: &Http,
     health: HealthService,
     limiter: Arc<Limiter>,
 ) -> Result<GrpcRouter, ServeError> {
     let service = Grpc {
-        dispatcher,
-        watchers,
-        call_streams,
-        keys: config.keys.clone(),
+        dispatcher: Arc::clone(&state.dispatcher),
+        watchers: state.watchers.clone(),
+        call_streams: state.call_streams.clone(),
+        callers: state.callers.clone(),
         timeout: config.timeout,
         max_message: config.max_body,
     };
@@ -448,16 +467,9 @@ impl Listeners {
         tasks: &mut JoinSet<()>,
         stopped: watch::Receiver<bool>,
     ) -> Result<(), ServeError> {
-        let limiter = Limiter::new(config, notifier.events.clone());
+        let limiter = Limiter::new(config, state.callers.clone(), notifier.events.clone());
         let health = HealthService::new(state.readiness.clone(), stopped.clone());
-        let grpc = grpc_services(
-            config,
-            Arc::clone(&state.dispatcher),
-            state.watchers.clone(),
-            state.call_streams.clone(),
-            health,
-            Arc::clone(&limiter),
-        )?;
+        let grpc = grpc_services(config, &state, health, Arc::clone(&limiter))?;
         let app = router(
             state.clone(),
             signalling,

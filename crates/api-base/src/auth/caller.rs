@@ -13,6 +13,9 @@ use crate::{ApiError, Code};
 /// The tolerated clock difference between nodes and clients, in seconds.
 pub(super) const LEEWAY_S: u64 = 60;
 
+/// Begins the key of a person, in forwarded requests and in the history. No API key may have it.
+pub const PERSON_PREFIX: &str = "oidc:";
+
 /// The claims of a LiveKit token that the methods of the API read.
 #[derive(Deserialize)]
 pub(super) struct TokenClaims {
@@ -81,6 +84,13 @@ impl Caller {
         caller
     }
 
+    /// A person whose ID token is verified. `expires` is in Unix seconds.
+    pub fn of_person(name: &str, subject: String, role: Role, expires: u64) -> Self {
+        let mut caller = Self::with_all_grants(format!("{PERSON_PREFIX}{name}"), role, expires);
+        caller.identity = subject;
+        caller
+    }
+
     /// The holder of a verified link to a recording.
     pub fn of_recording_link() -> Self {
         let mut caller = Self {
@@ -118,18 +128,29 @@ impl Caller {
         self.key.is_some()
     }
 
+    /// The name of a person who has signed in; `None` for an API key.
+    pub fn person(&self) -> Option<&str> {
+        self.key().strip_prefix(PERSON_PREFIX)
+    }
+
+    /// Whether the caller has signed in at the identity provider, and so has no API key.
+    pub fn is_person(&self) -> bool {
+        self.person().is_some()
+    }
+
     /// The time until the token ends; `None` if that is unknown. A token that only the tolerance for clocks has let in
     /// keeps the rest of that tolerance.
     pub fn time_left(&self) -> Option<Duration> {
         let now = get_current_timestamp();
         let expires = self.expires?;
-        let leeway = if expires > now { 0 } else { LEEWAY_S };
+        let is_tolerated = expires <= now && !self.is_person();
+        let leeway = if is_tolerated { LEEWAY_S } else { 0 };
         Some(Duration::from_secs(
             expires.saturating_add(leeway).saturating_sub(now),
         ))
     }
 
-    /// The API key; empty for an anonymous caller.
+    /// The API key, or [`PERSON_PREFIX`] and the name of a person; empty for an anonymous caller.
     #[must_use]
     pub fn key(&self) -> &str {
         self.key.as_deref().unwrap_or_default()

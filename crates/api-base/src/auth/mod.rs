@@ -7,6 +7,6 @@ mod caller;
 mod grant;
 mod keys;
 
-pub use caller::Caller;
+pub use caller::{Caller, PERSON_PREFIX};
 pub use grant::{Grant, MISSING_GRANT, REQUIRED_ROLE, check_role};
 pub use keys::{Keys, is_signed_by, unverified, verified};

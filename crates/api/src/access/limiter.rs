@@ -11,6 +11,7 @@ use tandem_tcp_io::Connection;
 use tandem_telemetry::instruments;
 use tokio::sync::Semaphore;
 
+use super::callers::Callers;
 use super::credentials::{Credentials, Verifier};
 use crate::config::ApiConfig;
 use crate::config::access::ClientLimits;
@@ -53,7 +54,7 @@ struct KeyShare {
 }
 
 impl Limiter {
-    pub(crate) fn new(config: &ApiConfig, events: EventQueue) -> Arc<Self> {
+    pub(crate) fn new(config: &ApiConfig, callers: Callers, events: EventQueue) -> Arc<Self> {
         let keys = config.access.keys.iter().map(|(key, limits)| {
             let share = KeyShare {
                 requests_per_second: limits.requests_per_second,
@@ -64,7 +65,7 @@ impl Limiter {
             (key.clone(), share)
         });
         Arc::new(Self {
-            verifier: Verifier::new(config),
+            verifier: Verifier::new(config, callers),
             limits: config.access.clients,
             keys: keys.collect(),
             authenticated: RecentMap::new(MAX_SOURCES).into(),

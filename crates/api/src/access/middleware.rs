@@ -22,6 +22,8 @@ use super::limiter::{Limited, Limiter};
 const REFUSAL_DELAY: Duration = Duration::from_millis(200);
 /// The time for a request without a valid token to send its body.
 const ANONYMOUS_TIMEOUT: Duration = Duration::from_secs(5);
+/// The same for a step of a sign-in, which also waits for the identity provider.
+const SIGN_IN_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Marks a request with a valid token, as its extension.
 #[derive(Clone, Copy)]
@@ -39,7 +41,7 @@ pub(crate) async fn limit(
     request
         .extensions_mut()
         .insert(ClientAddress(connection.peer().ip().to_canonical()));
-    let credentials = limiter.verifier.credentials(&request);
+    let credentials = limiter.verifier.current_credentials(&mut request).await;
     let is_valid = matches!(credentials, Credentials::Valid(_));
     match limiter.admit(&credentials, &connection) {
         Ok(Duration::ZERO) => {}
@@ -73,10 +75,15 @@ async fn serve_anonymous(request: Request, next: Next, connection: &Connection) 
     // A signed link has no token, and its file may take longer than a stranger is given.
     let is_download =
         request.method() == Method::GET && request.uri().path().starts_with("/v1/recordings/");
+    let limit = if request.uri().path().starts_with("/v1/sign-in/") {
+        SIGN_IN_TIMEOUT
+    } else {
+        ANONYMOUS_TIMEOUT
+    };
     let response = if is_download {
         next.run(request).await
     } else {
-        timeout(ANONYMOUS_TIMEOUT, next.run(request))
+        timeout(limit, next.run(request))
             .await
             .unwrap_or_else(|_| StatusCode::REQUEST_TIMEOUT.into_response())
     };

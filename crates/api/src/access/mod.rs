@@ -1,5 +1,6 @@
 //! Fair shares of the HTTP and gRPC ports: rates by source and API key, and the lock-out of guessed tokens.
 
+pub(crate) mod callers;
 mod credentials;
 pub(crate) mod limiter;
 pub(crate) mod middleware;

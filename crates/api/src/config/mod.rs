@@ -18,6 +18,7 @@ use tandem_api_base::key_limits::KeyLimits;
 use tandem_api_livekit::RecordingsConfig;
 use tandem_api_videosdk::VideoSdkKeys;
 use tandem_call_store::StoreConfig;
+use tandem_http_client::HttpClient;
 use tandem_rooms::Rtc;
 use tandem_signalling::{IceServers, RelayedParticipants, SignallingConfig};
 use tandem_sip_proto::RefusedNetworks;
@@ -42,6 +43,8 @@ pub struct ApiConfig {
     pub keys: Keys,
     /// API keys for VideoSDK's API.
     pub videosdk_keys: VideoSdkKeys,
+    /// The identity provider of people; `None` without one.
+    pub oidc: Option<OidcConfig>,
     /// Limits of clients and keys.
     pub access: AccessConfig,
     /// The longest request body, in octets; usually 10 MiB.
@@ -77,6 +80,12 @@ pub struct ApiConfig {
     pub refused: RefusedNetworks,
     /// The names of this node's sounds. A rule with another one gets a warning.
     pub sounds: BTreeSet<String>,
+}
+
+/// The identity provider, and the client that reaches it.
+pub struct OidcConfig {
+    pub settings: tandem_oidc::Settings,
+    pub client: HttpClient,
 }
 
 impl ApiConfig {

@@ -27,7 +27,7 @@ const REVISION: HeaderName = HeaderName::from_static("tandem-revision");
 ///
 /// A truncated file is recognisable: it lacks the checksum at its end.
 pub(crate) async fn backup(State(http): State<Http>, request: Request) -> Response {
-    let caller = http.keys.caller(
+    let caller = http.callers.caller(
         header(request.headers(), "authorization"),
         &access_token(request.uri()),
     );

@@ -100,7 +100,7 @@ impl Requester {
     fn of_token(http: &Http, id: &str, request: &Parts) -> Result<Self, String> {
         let authorization = header(&request.headers, "authorization");
         let caller = http
-            .keys
+            .callers
             .caller(authorization, &access_token(&request.uri))?;
         Ok(Self {
             actor: actor(&caller, &request.extensions, &request.headers),

@@ -13,7 +13,7 @@ use tandem_telemetry::instruments::{self, ClusterGauges};
 use tower_http::cors::{AllowHeaders, Any, CorsLayer};
 
 use super::state::Http;
-use super::{backup, console, events, page, recording, twirp};
+use super::{backup, console, events, page, recording, sign_in, twirp, whoami};
 use crate::access::limiter::Limiter;
 use crate::access::middleware::limit;
 
@@ -56,6 +56,8 @@ pub(crate) fn router(
         .route("/console/", get(console::index))
         .route("/assets/{name}", get(console::asset))
         .merge(signalling.with_state(()))
+        .merge(sign_in::routes(http.callers.provider().cloned()).with_state(()))
+        .route("/v1/whoami", get(whoami::whoami))
         .route("/v1/watch", get(events::watch))
         .route("/v1/watch/calls", get(events::watch_calls))
         .route("/v1/backup", get(backup::backup))

@@ -3,7 +3,6 @@ use std::sync::Arc;
 
 use tandem_api_admin::{CallStreams, Watchers};
 use tandem_api_base::audit::Audit;
-use tandem_api_base::auth::Keys;
 use tandem_api_base::commands::Commands;
 use tandem_api_base::methods::dispatcher::Dispatcher;
 use tandem_api_base::request::RequestLimits;
@@ -13,6 +12,7 @@ use tandem_api_videosdk::VideoSdk;
 use tandem_control_plane::ControlPlane;
 use tandem_telemetry::instruments::MetricsPage;
 
+use crate::access::callers::Callers;
 use crate::ready::Readiness;
 
 /// The state of the HTTP server.
@@ -27,7 +27,7 @@ pub(crate) struct Http {
     pub(crate) twilio: Twilio,
     pub(crate) watchers: Watchers,
     pub(crate) call_streams: CallStreams,
-    pub(crate) keys: Keys,
+    pub(crate) callers: Callers,
     pub(crate) metrics: MetricsPage,
     pub(crate) limits: RequestLimits,
     pub(crate) readiness: Readiness,

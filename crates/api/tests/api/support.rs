@@ -126,6 +126,7 @@ impl Servers {
             media,
         );
         let config = ApiConfig {
+            oidc: None,
             http: any,
             grpc: any,
             access: tandem_api::AccessConfig {

@@ -2,6 +2,8 @@
 
 use std::net::SocketAddr;
 
+use tandem_api::PERSON_PREFIX;
+
 use super::Config;
 use super::duration::format_duration;
 use super::mistakes::Mistakes;
@@ -27,6 +29,29 @@ pub(super) fn check(config: &Config, mistakes: &mut Mistakes<'_>) {
     check_key_source(&config.secrets, mistakes);
     check_bucket(&config.recordings, mistakes);
     check_postgres(&config.records, mistakes);
+    check_people(config, mistakes);
+}
+
+fn check_people(config: &Config, mistakes: &mut Mistakes<'_>) {
+    let api = &config.api;
+    let keys = api.keys.keys().chain(api.videosdk_keys.keys());
+    for key in keys.filter(|key| key.starts_with(PERSON_PREFIX)) {
+        let text = format!(
+            "the API key {key:?} begins with {PERSON_PREFIX:?}, which marks people in the history: rename the key"
+        );
+        mistakes.at_key("api", text);
+    }
+    let Some(oidc) = &config.oidc else {
+        return;
+    };
+    if oidc.role_by_group().is_empty() {
+        let text = "oidc.roles has no group, so nobody could sign in: add one, as in roles.admin = [\"staff\"]";
+        mistakes.at_key("oidc", text.to_owned());
+    }
+    for name in oidc.reserved_parameters() {
+        let text = format!("oidc.parameters has {name:?}, which a node sets itself: remove it");
+        mistakes.at_key("oidc.parameters", text);
+    }
 }
 
 fn check_roles(config: &Config, mistakes: &mut Mistakes<'_>) {

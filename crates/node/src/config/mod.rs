@@ -30,8 +30,8 @@ use self::mistakes::Mistakes;
 pub use self::mistakes::{ConfigError, Mistake, Position};
 use self::schema::Schema;
 use self::sections::{
-    Api, Capture, Cluster, Failover, Grpc, Http, Limits, Metrics, Node, Recordings, Records, Rooms,
-    Rtp, Secrets, Sip, Siprec, Storage, Streams, Telemetry, WebRtc, Webhooks,
+    Api, Capture, Cluster, Failover, Grpc, Http, Limits, Metrics, Node, Oidc, Recordings, Records,
+    Rooms, Rtp, Secrets, Sip, Siprec, Storage, Streams, Telemetry, WebRtc, Webhooks,
 };
 pub use self::threads::Threads;
 
@@ -125,6 +125,8 @@ pub struct Config {
     pub streams: Streams,
     /// Access to the API.
     pub api: Api,
+    /// The OpenID Connect provider at which people sign in; without it, only API keys have access.
+    pub oidc: Option<Oidc>,
 }
 
 impl Config {

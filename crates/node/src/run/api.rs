@@ -3,7 +3,7 @@
 use std::convert::Infallible;
 
 use anyhow::{Context as _, Result};
-use tandem_api::{ApiConfig, Keys, VideoSdkKeys};
+use tandem_api::{ApiConfig, Keys, OidcConfig, VideoSdkKeys};
 use tandem_gateway::TestPhone;
 use tandem_node::config::values::Secret;
 use tandem_node::config::{Config, DEV_KEY};
@@ -37,6 +37,7 @@ pub(super) fn api_config(
         grpc_tls: server(config.grpc.tls, &[b"h2"])?,
         keys: Keys::new(config.api.keys.iter().map(revealed)),
         videosdk_keys: VideoSdkKeys::new(config.api.videosdk_keys.iter().map(revealed)),
+        oidc: oidc_config(config)?,
         access: config.api.access(&config.http, &config.metrics),
         max_body: config.http.max_body_bytes,
         timeout: config.http.request_timeout,
@@ -70,6 +71,18 @@ pub(super) fn api_config(
         sounds: config.sounds.keys().cloned().collect(),
         refused: refused_networks(config),
     })
+}
+
+fn oidc_config(config: &Config) -> Result<Option<OidcConfig>> {
+    let Some(oidc) = &config.oidc else {
+        return Ok(None);
+    };
+    let settings = oidc.settings(&config.storage).map_err(anyhow::Error::msg);
+    let client = tandem_webhooks::http_client(config.webhooks.networks(), oidc.ca.as_deref());
+    Ok(Some(OidcConfig {
+        settings: settings.context("oidc.issuer")?,
+        client: client.context("oidc.ca")?,
+    }))
 }
 
 /// Starts the phone behind the page for test calls. The page has the API key of `tandem dev` built in, so a node
