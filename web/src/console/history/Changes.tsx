@@ -18,7 +18,13 @@ const kindOf = (change: ObjectChange) => change.kind.replaceAll("_", " ");
 /** Whether a change is a download or an erasure, which changes no setting and cannot be undone. */
 export const isAuditEntry = ({action}: ObjectChange) => action === "download" || action === "erase";
 
-export const authorOf = ({actor, identity}: HistoryEntry) => (identity ? `${identity} (${actor})` : actor);
+/** Only the actor of a person has this prefix. Any token can claim an identity, so its API key is shown too. */
+const PERSON_PREFIX = "oidc:";
+
+export function authorOf({actor, identity}: HistoryEntry) {
+  if (actor.startsWith(PERSON_PREFIX)) return actor.slice(PERSON_PREFIX.length);
+  return identity ? `${identity} (${actor})` : actor;
+}
 
 /** One line, such as "Updated inbound trunk Berlin". */
 export function summarize({changes, changes_left_out}: HistoryEntry) {
