@@ -53,6 +53,7 @@ mod ringing;
 mod route_attempts;
 mod routing;
 mod secure;
+mod sign_in;
 mod silence;
 mod sip_threads;
 mod siprec;
