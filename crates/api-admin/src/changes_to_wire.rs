@@ -52,6 +52,7 @@ fn kind(writer: &Writer<'_>, event: &Event) -> Kind {
         Event::CountryRouteDeleted(destination) => {
             Kind::CountryRouteDeleted(destination.to_string())
         }
+        Event::Trust(event) => Kind::TrustChanged(crate::trust_to_wire::change(event)),
         Event::WebhookCreated(one) => Kind::WebhookCreated(webhook(one)),
         Event::WebhookUpdated(one) => Kind::WebhookUpdated(webhook(one)),
         Event::WebhookDeleted(id) => Kind::WebhookDeleted(id.to_string()),

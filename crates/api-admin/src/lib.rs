@@ -23,6 +23,7 @@ mod records;
 mod regions;
 mod route_sets;
 mod trunk_health;
+mod trust_to_wire;
 mod usage;
 mod vault;
 mod watch;

@@ -9,7 +9,7 @@ use tandem_webhooks::Webhooks;
 use crate::CallStreams;
 use crate::apply::DraftService;
 use crate::calls::CallLogService;
-use crate::cluster::ClusterService;
+use crate::cluster::{AuthorityService, ClusterService};
 use crate::explain::ExplainService;
 use crate::export::ExportService;
 use crate::history::HistoryService;
@@ -26,6 +26,7 @@ use crate::webhooks::WebhookService;
 pub struct AdminMethods {
     calls: CallLogService,
     cluster: ClusterService,
+    authority: AuthorityService,
     drafts: DraftService,
     erasure: ErasureService,
     explain: ExplainService,
@@ -57,6 +58,7 @@ impl AdminMethods {
         Self {
             calls: CallLogService::new(handles, records.clone(), explain.clone()),
             cluster: ClusterService::new(handles),
+            authority: AuthorityService::new(handles),
             drafts: DraftService::new(handles),
             erasure: ErasureService::new(handles, records, call_streams),
             explain,
@@ -124,6 +126,7 @@ method_table! {
         Leader "ClusterRemove" => cluster.cluster_remove,
         Leader "ClusterTransferLeader" => cluster.cluster_transfer_leader,
         AnyNode "ClusterRepair" => cluster.cluster_repair,
+        Leader "RotateAuthority" => authority.rotate_authority,
         AnyNode "Drain" => cluster.drain,
         AnyNode "Undrain" => cluster.undrain,
     }

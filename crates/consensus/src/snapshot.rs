@@ -266,6 +266,7 @@ fn objects(catalog: &Catalog) -> impl Iterator<Item = Event> {
         .chain(catalog.route_sets().cloned().map(Event::RouteSetCreated))
         .chain(rules.map(Event::DispatchRuleCreated))
         .chain(routes.map(Event::CountryRouteSet))
+        .chain(catalog.trust().events().map(Event::Trust))
         .chain(key.map(Event::WebhookKeySet))
         .chain(rotations.map(Event::Vault))
         .chain(webhooks.map(Event::WebhookCreated))

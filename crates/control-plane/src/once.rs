@@ -90,6 +90,7 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
             .route_set()
             .is_some_and(|set| set.id == *id && set.spec == **spec),
         Command::DeleteRouteSet(id) => matches!(event, Event::RouteSetDeleted(gone) if gone == id),
+        Command::Trust(_) => matches!(event, Event::Trust(_)),
         Command::CreateWebhook(spec, _) => is_webhook(recorded, None, spec),
         Command::ReplaceWebhook(id, spec) => is_webhook(recorded, Some(id), spec),
         Command::Joining(command) => {

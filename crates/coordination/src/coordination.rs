@@ -7,6 +7,7 @@ use tandem_call_log::trunks::TrunkStates;
 use tandem_control_plane::ControlPlane;
 use tokio::task::JoinSet;
 
+use crate::certificates::Certificates;
 use crate::failover::{CallCopies, HandOver, Replication};
 use crate::lines::Lines;
 use crate::nodes::Nodes;
@@ -28,6 +29,7 @@ pub struct Coordination(Arc<Handles>);
 struct Handles {
     plane: ControlPlane,
     nodes: Arc<Nodes>,
+    certificates: Option<Certificates>,
     usage: Arc<Usage>,
     phones: Arc<PhoneRegistry>,
     sip_relay: Arc<SipRelay>,
@@ -51,6 +53,7 @@ pub struct CoordinationOwner {
     /// Those of lines and pacing.
     trunk_tasks: JoinSet<()>,
     vault_tasks: JoinSet<()>,
+    certificate_tasks: JoinSet<()>,
     sip_relay: Arc<SipRelay>,
     ringer: Arc<Ringer>,
 }
@@ -65,6 +68,8 @@ impl Coordination {
         let mut vault_tasks = JoinSet::new();
         let vault_keys = VaultKeys::start(plane.clone(), &mut vault_tasks);
         let nodes = Arc::new(Nodes::new(plane.clone()));
+        let mut certificate_tasks = JoinSet::new();
+        let certificates = Certificates::start(&nodes, &mut certificate_tasks);
         let usage = Arc::new(Usage::open(Arc::clone(&nodes), dir.join("usage")).await);
         let phones = Arc::new(PhoneRegistry::new(Arc::clone(&nodes)));
         let sip_relay = Arc::new(SipRelay::new(Arc::clone(&nodes)));
@@ -110,10 +115,12 @@ impl Coordination {
             ringer: Arc::clone(&ringer),
             trunk_tasks,
             vault_tasks,
+            certificate_tasks,
         };
         let handles = Handles {
             plane,
             nodes,
+            certificates,
             usage,
             phones,
             sip_relay,
@@ -141,6 +148,12 @@ impl Coordination {
     #[must_use]
     pub fn nodes(&self) -> &Arc<Nodes> {
         &self.0.nodes
+    }
+
+    /// The certificates of the nodes; `None` without TLS between them.
+    #[must_use]
+    pub fn certificates(&self) -> Option<&Certificates> {
+        self.0.certificates.as_ref()
     }
 
     /// The calls that count for quotas.
@@ -237,5 +250,6 @@ impl CoordinationOwner {
         self.phone_writer.shutdown().await;
         self.sip_relay.shutdown().await;
         self.ringer.shutdown().await;
+        self.certificate_tasks.shutdown().await;
     }
 }

@@ -3,6 +3,7 @@
 //! | Module | State |
 //! |---|---|
 //! | [`nodes`] | Heartbeats and liveness of the members |
+//! | [`certificates`] | The certificates of nodes, and the key of their authority |
 //! | [`usage`] | Counts of calls and minutes, for quotas |
 //! | [`phones`] | Bindings, calls and waiting messages of accounts |
 //! | [`sip_relay`] | SIP messages between a call and its phone's connection at another node |
@@ -14,6 +15,7 @@
 //!
 //! Each module has its own gRPC service. [`Coordination`] builds them all; read it first.
 
+pub mod certificates;
 mod coordination;
 pub mod failover;
 pub mod lines;

@@ -128,6 +128,7 @@ impl Matcher {
                 | Event::RouteSetDeleted(_)
                 | Event::CountryRouteSet(_)
                 | Event::CountryRouteDeleted(_)
+                | Event::Trust(_)
                 | Event::WebhookCreated(_)
                 | Event::WebhookUpdated(_)
                 | Event::WebhookDeleted(_)

@@ -13,6 +13,7 @@ use tandem_model::{
 use crate::claims::{Claim, ClaimIndex, Scope};
 use crate::joining::Joining;
 use crate::numbers::{NumberIndex, contains_number};
+use crate::trust::TrustState;
 use crate::vault::Rotations;
 use crate::{Accounts, Change, Envelope, Event, Object, ObjectId};
 
@@ -28,6 +29,7 @@ pub struct Catalog {
     country_routes: OrdMap<Destination, Arc<CountryRoute>>,
     webhooks: OrdMap<WebhookId, Arc<Webhook>>,
     joining: Joining,
+    trust: TrustState,
     accounts: Accounts,
     webhook_key: Option<Arc<WebhookKey>>,
     rotations: Rotations,
@@ -186,6 +188,12 @@ impl Catalog {
             rotations: self.rotations.clone(),
             ..Self::default()
         }
+    }
+
+    /// The authorities of the nodes' certificates, and the keys of the nodes.
+    #[must_use]
+    pub fn trust(&self) -> &TrustState {
+        &self.trust
     }
 
     /// The SIP accounts.
@@ -383,6 +391,7 @@ impl Catalog {
                 self.webhooks
                     .insert(webhook.id.clone(), Arc::clone(webhook));
             }
+            Event::Trust(event) => self.trust.fold(event),
             Event::WebhookDeleted(id) => {
                 self.webhooks.remove(id);
             }

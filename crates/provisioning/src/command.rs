@@ -16,6 +16,7 @@ use tandem_model::{
 use crate::joining::JoinCommand;
 use crate::list_change::change_regions;
 use crate::merge::set;
+use crate::trust::TrustCommand;
 use crate::vault::VaultCommand;
 use crate::{AccountUpdate, AuditEntry, Draft, ListChange, Rollback};
 
@@ -76,6 +77,8 @@ pub enum Command {
     Joining(JoinCommand),
     /// A step of a rotation of the vault key.
     Vault(VaultCommand),
+    /// Changes the authorities of the nodes' certificates, or the key of a node.
+    Trust(Box<TrustCommand>),
     /// Adds an account.
     CreateAccount(Box<AccountSpec>),
     /// Replaces an account. Without a password, the stored one is kept.

@@ -149,6 +149,10 @@ fn events_of(catalog: &Catalog, command: &Command, facts: &Facts) -> Result<Vec<
             Ok(events.into_iter().map(Event::Joining).collect())
         }
         Command::Vault(command) => vault::events(catalog, command),
+        Command::Trust(command) => {
+            let events = command.events(catalog.trust()).into_iter();
+            Ok(events.map(Event::Trust).collect())
+        }
         Command::CreateAccount(spec) => account::create(catalog, spec, random, recorded_at),
         Command::ReplaceAccount(id, spec) => account::replace(catalog, id, spec, recorded_at),
         Command::UpdateAccount(id, update) => account::update(catalog, id, update, recorded_at),

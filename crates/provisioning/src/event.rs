@@ -7,6 +7,7 @@ use tandem_model::{
 };
 
 use crate::joining::JoinEvent;
+use crate::trust::TrustEvent;
 use crate::vault::{Rotation, VaultEvent};
 use crate::{Actor, AuditEntry, Object, ObjectId};
 
@@ -41,6 +42,8 @@ pub enum Event {
     CountryRouteSet(Arc<CountryRoute>),
     /// A country's entry was removed from the routing table.
     CountryRouteDeleted(Destination),
+    /// The authorities of the nodes' certificates, or the key of a node, were changed.
+    Trust(TrustEvent),
     /// A webhook was created.
     WebhookCreated(Arc<Webhook>),
     /// A webhook was changed.
@@ -243,6 +246,7 @@ impl Event {
             | Self::RouteSetDeleted(_)
             | Self::DispatchRuleDeleted(_)
             | Self::CountryRouteDeleted(_)
+            | Self::Trust(_)
             | Self::WebhookDeleted(_)
             | Self::Joining(_)
             | Self::Vault(_)

@@ -26,6 +26,7 @@ mod reseal;
 mod rollback;
 mod route_graph;
 pub mod texts;
+pub mod trust;
 mod validate;
 mod vault;
 

@@ -11,6 +11,7 @@ macro_rules! cached {
 mod api;
 mod audit;
 mod authentication;
+mod certificates;
 mod cluster;
 mod disk;
 mod failover;
@@ -37,6 +38,7 @@ use metrics_exporter_prometheus::{BuildError, Matcher, PrometheusBuilder, Promet
 pub use api::ApiRequest;
 pub use audit::audit_entries_waiting;
 pub use authentication::{auth_failed, locked_out};
+pub use certificates::certificate;
 pub use cluster::{ClusterGauges, cluster};
 pub use disk::disk_free;
 pub use failover::{failover_call, failover_copies, failover_protected};
@@ -172,6 +174,7 @@ fn describe() {
     limits::describe();
     pacing::describe();
     phones::describe();
+    certificates::describe();
     cluster::describe();
     disk::describe();
     audit::describe();

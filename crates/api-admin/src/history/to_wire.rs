@@ -54,6 +54,9 @@ pub(crate) fn setting(event: &Event) -> Option<wire::ObjectChange> {
     if let Event::Vault(event) = event {
         return Some(crate::vault::history_change(event));
     }
+    if let Event::Trust(event) = event {
+        return Some(crate::trust_to_wire::history_entry(event));
+    }
     let Event::PolicyTestsSet(tests) = event else {
         return None;
     };

@@ -255,6 +255,8 @@ impl From<MembershipError> for ApiError {
             MembershipError::LastVoter(_)
             | MembershipError::NoVoter(_)
             | MembershipError::GatewayOnly(_)
+            | MembershipError::NoCertificate(_)
+            | MembershipError::MayNotVote(_)
             | MembershipError::NotAdmitted { .. }
             | MembershipError::NothingToRepair
             | MembershipError::CannotKeep { .. }

@@ -118,6 +118,7 @@ const ROWS: &[(Needs, &[&str])] = &[
             "ClusterTransferLeader",
             "ClusterRepair",
             "RotateVaultKey",
+            "RotateAuthority",
             "Drain",
             "Undrain",
             "EraseCalls",

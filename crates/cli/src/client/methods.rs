@@ -21,9 +21,9 @@ use tandem_wire::admin::{
     ListSipServerRequest, ListSipServerResponse, ListTrunkHealthRequest, ListTrunkHealthResponse,
     ListUsageRequest, ListUsageResponse, ListWebhookEventsRequest, ListWebhookEventsResponse,
     PolicyTests, ResendWebhookEventsRequest, ResendWebhookEventsResponse, RollbackRequest,
-    RollbackResponse, RunPolicyTestsRequest, RunPolicyTestsResponse, SetCountryRouteRequest,
-    SetMessageWaitingRequest, SipAccountInfo, SipPresence, TraceCallRequest,
-    UpdateSipAccountRequest, WhatIfRequest, WhatIfResponse,
+    RollbackResponse, RotateAuthorityRequest, RotateAuthorityResponse, RunPolicyTestsRequest,
+    RunPolicyTestsResponse, SetCountryRouteRequest, SetMessageWaitingRequest, SipAccountInfo,
+    SipPresence, TraceCallRequest, UpdateSipAccountRequest, WhatIfRequest, WhatIfResponse,
 };
 use tandem_wire::admin::{
     CreateRouteSetRequest, DeleteRouteSetRequest, ExplainRouteSetRequest, ExplainRouteSetResponse,
@@ -192,6 +192,8 @@ pub(crate) const CLUSTER_TRANSFER_LEADER: Method<
     ClusterTransferLeaderRequest,
     ClusterStatusResponse,
 > = Method::new(ADMIN, "ClusterTransferLeader");
+pub(crate) const ROTATE_AUTHORITY: Method<RotateAuthorityRequest, RotateAuthorityResponse> =
+    Method::new(ADMIN, "RotateAuthority");
 pub(crate) const CLUSTER_REPAIR: Method<ClusterRepairRequest, ClusterRepairResponse> =
     Method::new(ADMIN, "ClusterRepair");
 pub(crate) const DRAIN: Method<DrainRequest, ClusterStatusResponse> = Method::new(ADMIN, "Drain");

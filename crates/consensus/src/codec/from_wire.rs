@@ -65,6 +65,7 @@ pub(super) fn event(event: wire::Event) -> Parsed<Event> {
         Kind::DispatchRuleDeleted(id) => Event::DispatchRuleDeleted(rule_id(id)?),
         Kind::CountryRouteSet(route) => Event::CountryRouteSet(country_route(route)?),
         Kind::CountryRouteDeleted(text) => Event::CountryRouteDeleted(destination(&text)?),
+        Kind::Trust(event) => Event::Trust(super::trust::from_wire(event)?),
         Kind::WebhookCreated(one) => Event::WebhookCreated(webhook(one)?),
         Kind::WebhookUpdated(one) => Event::WebhookUpdated(webhook(one)?),
         Kind::WebhookDeleted(id) => Event::WebhookDeleted(webhook_id(id)?),

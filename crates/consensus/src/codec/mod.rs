@@ -7,6 +7,7 @@ mod joining;
 mod outline;
 mod policy_tests;
 mod to_wire;
+mod trust;
 mod usage_limits;
 mod vault;
 

@@ -52,6 +52,7 @@ pub(super) fn event(event: &Event) -> wire::Event {
         Event::CountryRouteDeleted(destination) => {
             Kind::CountryRouteDeleted(destination.as_str().to_owned())
         }
+        Event::Trust(event) => Kind::Trust(super::trust::to_wire(event)),
         Event::WebhookCreated(one) => Kind::WebhookCreated(webhook(one)),
         Event::WebhookUpdated(one) => Kind::WebhookUpdated(webhook(one)),
         Event::WebhookDeleted(id) => Kind::WebhookDeleted(id.as_str().to_owned()),

@@ -88,6 +88,14 @@ pub enum MembershipError {
     /// The node has no vote and therefore cannot lead.
     #[error("node {0} is not a voter; promote it first")]
     NoVoter(NodeId),
+    /// The cluster has an authority of its own, which has not certified the node.
+    #[error("node {0} has no certificate of this cluster: start it with `tandem serve --join`")]
+    NoCertificate(NodeId),
+    /// The node has a gateway's certificate.
+    #[error(
+        "node {0} has the certificate of a gateway, and cannot be a voter: let a node join with a token for voters"
+    )]
+    MayNotVote(NodeId),
     /// The node already belongs to a cluster.
     #[error("this node already belongs to a cluster")]
     Initialized,

@@ -31,6 +31,7 @@ use crate::decider::{Decider, SUBMISSION_QUEUE, recorded};
 use crate::history::{History, Index};
 use crate::journal_error::{JournalError, decode, missing};
 use crate::lead::{self, Lead};
+use crate::members::Members;
 use crate::open::{Opening, Started, abstain_while_full, bridge_speed_up, follow_regions};
 use crate::peers::Peers;
 use crate::schema::SchemaLevel;
@@ -283,6 +284,36 @@ impl Consensus {
                 changed = metrics.changed() => changed.ok()?,
                 changed = gaps.changed() => changed.ok()?,
                 changed = findings.changed() => changed.ok()?,
+            }
+        }
+    }
+
+    /// The members, without their progress.
+    #[must_use]
+    pub fn members(&self) -> Members {
+        let metrics = self.context.raft.metrics();
+        let metrics = metrics.borrow_watched();
+        Members {
+            newest: Arc::clone(&metrics.membership_config),
+            committed: Arc::clone(&metrics.committed_membership_config),
+        }
+    }
+
+    /// Resolves when [`Self::members`] differs from what it is at this call; never if the log stops before.
+    pub fn members_changed(&self) -> impl Future<Output = ()> + use<> {
+        let mut metrics = self.context.raft.metrics();
+        let mut position = move || {
+            let now = metrics.borrow_and_update();
+            let ids = [&now.membership_config, &now.committed_membership_config];
+            ids.map(|membership| *membership.log_id())
+        };
+        let before = position();
+        let mut changes = self.context.raft.metrics();
+        async move {
+            while position() == before {
+                if changes.changed().await.is_err() {
+                    std::future::pending::<()>().await;
+                }
             }
         }
     }

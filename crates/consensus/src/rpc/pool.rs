@@ -18,7 +18,11 @@ const HEARTBEAT_IDLE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// One channel for each address and purpose.
 #[derive(Default)]
-pub(super) struct Pool(HashMap<(String, Purpose), Slot>);
+pub(super) struct Pool {
+    slots: HashMap<(String, Purpose), Slot>,
+    /// The generation of the certificates with which the channels were opened.
+    generation: u64,
+}
 
 #[derive(Default)]
 struct Slot {
@@ -50,6 +54,14 @@ impl hyper::rt::Executor<BoxFuture<'static, ()>> for Tasks {
 }
 
 impl Pool {
+    /// Closes all channels if the certificates have changed since they were opened.
+    pub(super) fn follow_generation(&mut self, generation: u64) {
+        if generation > self.generation {
+            self.generation = generation;
+            self.slots.clear();
+        }
+    }
+
     /// The channel to an address. If there is none, `open` makes one that runs on the given executor.
     pub(super) fn channel<E>(
         &mut self,
@@ -58,7 +70,7 @@ impl Pool {
         now: Instant,
         open: impl FnOnce(Tasks) -> Result<Channel, E>,
     ) -> Result<Channel, E> {
-        let slot = self.0.entry((address.to_owned(), purpose)).or_default();
+        let slot = self.slots.entry((address.to_owned(), purpose)).or_default();
         if let Some(open) = &mut slot.open {
             open.used_at = now;
             return Ok(open.channel.clone());
@@ -75,7 +87,7 @@ impl Pool {
     }
 
     pub(super) fn close_idle(&mut self, now: Instant, is_needed: impl Fn(&str) -> bool) {
-        self.0.retain(|(address, purpose), slot| {
+        self.slots.retain(|(address, purpose), slot| {
             // A second channel stays while the first is closing. Otherwise each long stream could end up with a
             // connection of its own.
             if slot.is_closing() {
@@ -156,7 +168,7 @@ mod tests {
         drop(in_use);
         wait_until_async("both channels have ended", || {
             pool.close_idle(start + 3 * IDLE_TIMEOUT, |_| false);
-            pool.0.is_empty()
+            pool.slots.is_empty()
         })
         .await;
     }

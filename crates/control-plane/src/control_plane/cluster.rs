@@ -126,7 +126,11 @@ impl ControlPlane {
     /// # Errors
     /// [`MembershipError`]
     pub async fn add_learner(&self, node: NodeId, member: Member) -> Result<(), MembershipError> {
-        self.consensus().add_learner(node, member).await
+        self.check_pin(node, member.roles.voter)?;
+        let _invitation = self.trust().map(|trust| trust.invite(node));
+        let added = self.consensus().add_learner(node, member).await;
+        self.publish_members();
+        added
     }
 
     /// Checks that a node answers at the address in `member`.
@@ -142,6 +146,7 @@ impl ControlPlane {
     /// # Errors
     /// [`MembershipError`]
     pub async fn promote(&self, node: NodeId) -> Result<(), MembershipError> {
+        self.check_pin(node, true)?;
         self.consensus().promote(node).await
     }
 
@@ -158,7 +163,10 @@ impl ControlPlane {
     /// # Errors
     /// [`MembershipError`]
     pub async fn remove(&self, node: NodeId) -> Result<(), MembershipError> {
-        self.consensus().remove(node).await
+        let removed = self.consensus().remove(node).await;
+        // The node is refused by the time that the operator has the answer.
+        self.publish_members();
+        removed
     }
 
     /// Transfers leadership to another voter.

@@ -3,6 +3,7 @@
 mod cluster;
 mod commands;
 mod history;
+mod trust;
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
@@ -136,6 +137,7 @@ impl ControlPlane {
         let plane = Self {
             inner: Arc::new(inner),
         };
+        plane.publish_members();
         Ok((plane, ControlPlaneOwner { consensus: owner }))
     }
 

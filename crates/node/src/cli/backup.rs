@@ -8,6 +8,7 @@ use std::path::Path;
 use serde_json::{Value, json};
 use tandem_cli::{Client, Fault, Progress, record, show};
 use tandem_control_plane::{Summary, restore};
+use tandem_trust::Directory;
 use tokio::runtime::Builder;
 
 use super::args::{BackupArgs, RestoreArgs, VerifyArgs};
@@ -61,6 +62,7 @@ pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(),
     if let Some(key) = summary.vault_key {
         secrets::note_restored_key(&config, key).map_err(|error| file_error(&dir, &error))?;
     }
+    reset_trust(&config).map_err(|error| file_error(&config.trust_dir(), &error))?;
     // After the log, whose restore refuses the directory of an existing node.
     let left_out = Progress::during("restoring recordings", || {
         backup.restore_recordings(&config)
@@ -81,6 +83,20 @@ pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(),
     }
     let file = args.config.display();
     writeln!(out, "next: tandem serve --config {file}")?;
+    Ok(())
+}
+
+/// Removes the keys that the directory has from the lost cluster. The restored one makes a new authority, so that it
+/// refuses the lost nodes.
+fn reset_trust(config: &Config) -> io::Result<()> {
+    let directory = Directory::new(config.trust_dir());
+    let was_managed = directory.is_managed();
+    if config.trust_dir().exists() {
+        fs::remove_dir_all(config.trust_dir())?;
+    }
+    if was_managed {
+        directory.create_managed()?;
+    }
     Ok(())
 }
 

@@ -155,6 +155,12 @@ impl Config {
         self.storage.dir.join("log")
     }
 
+    /// Returns the directory of the node's certificate and keys.
+    #[must_use]
+    pub fn trust_dir(&self) -> PathBuf {
+        self.storage.dir.join("trust")
+    }
+
     /// Returns the file with the encryption key, which is unused if the key is in the environment.
     #[must_use]
     pub fn key_file(&self) -> PathBuf {

@@ -1,5 +1,6 @@
 //! Creates a cluster, shows it, and changes its members.
 
+mod authority;
 mod cert;
 
 use std::io::Write;
@@ -14,6 +15,7 @@ use tandem_wire::admin::{
     ClusterTransferLeaderRequest, DrainRequest, NodeLoad,
 };
 
+use self::authority::AuthorityCommand;
 use self::cert::CertCommand;
 use crate::Fault;
 use crate::age::span;
@@ -50,6 +52,12 @@ const MEMBERS: &[Column<ClusterMember>] = &[
     }),
     ("UPTIME", |member| load_cell(member, uptime)),
     ("DISK FREE", |member| load_cell(member, disk_free)),
+    ("AUTHORITY", |member| {
+        Cell::text(&member.certificate.as_ref().map(|one| &one.authority))
+    }),
+    ("CERT EXPIRES", |member| {
+        Cell::text(&member.certificate.as_ref().map(|one| &one.expires_at))
+    }),
 ];
 
 const WIDE: &[Column<ClusterMember>] = &[
@@ -77,6 +85,9 @@ pub enum ClusterCommand {
     /// Create the certificates that nodes need to trust each other
     #[command(subcommand)]
     Cert(CertCommand),
+    /// Replace the authority that signs the certificates of nodes
+    #[command(subcommand)]
+    Authority(AuthorityCommand),
     /// Show the members with roles, regions, leader, lag, round trip, clock skew, version, uptime and free disk
     Status(View),
     /// Create a cluster with the node at --url as its first voter
@@ -160,6 +171,7 @@ pub struct MemberArgs {
 pub(crate) fn run(command: ClusterCommand, out: &mut dyn Write) -> Result<(), Fault> {
     match command {
         ClusterCommand::Cert(command) => cert::run(&command, out),
+        ClusterCommand::Authority(command) => authority::run(&command, out),
         ClusterCommand::Status(view) => view.show(
             &methods::CLUSTER_STATUS,
             &ClusterStatusRequest {},

@@ -57,6 +57,7 @@ pub(super) fn kind_of(command: &Command) -> &'static str {
         Command::ReplaceWebhook(..) => "replace-webhook",
         Command::DeleteWebhook(..) => "delete-webhook",
         Command::Joining(..) => "joining",
+        Command::Trust(..) => "trust",
         Command::CreateAccount(..) => "create-account",
         Command::ReplaceAccount(..) => "replace-account",
         Command::UpdateAccount(..) => "update-account",

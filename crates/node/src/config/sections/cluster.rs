@@ -2,12 +2,14 @@
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
+use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_consensus::Distance;
 
 use super::loopback;
+use crate::config::duration::{Between, DAY, SECOND};
 use crate::config::syntax::{host_and_port, region_name, socket_address};
 
 /// The cluster of a node.
@@ -37,6 +39,10 @@ pub struct Cluster {
     /// The region whose voters should lead; by default any.
     #[serde(deserialize_with = "region_name")]
     pub leader_region: Option<String>,
+    /// How long the certificates last that this node signs as a voter. Nodes renew theirs after half of this time.
+    #[serde(with = "Between::<{ 5 * SECOND }, { 90 * DAY }>")]
+    #[schemars(with = "Between<{ 5 * SECOND }, { 90 * DAY }>")]
+    pub certificate_lifetime: Duration,
     /// Certificates for TLS between nodes; required unless `listen` is a loopback address or `insecure` is set.
     pub tls: Option<Tls>,
 }
@@ -51,6 +57,7 @@ impl Default for Cluster {
             insecure: false,
             timing: ClusterTiming::Auto,
             leader_region: None,
+            certificate_lifetime: Duration::from_millis(7 * DAY),
             tls: None,
         }
     }
