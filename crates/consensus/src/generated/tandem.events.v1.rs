@@ -948,6 +948,65 @@ impl SecretKind {
         }
     }
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TrustEvent {
+    #[prost(oneof = "trust_event::Kind", tags = "1, 2, 3")]
+    pub kind: ::core::option::Option<trust_event::Kind>,
+}
+/// Nested message and enum types in `TrustEvent`.
+pub mod trust_event {
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Kind {
+        #[prost(message, tag = "1")]
+        AuthoritiesSet(super::Authorities),
+        #[prost(message, tag = "2")]
+        KeyPinned(super::PinnedKey),
+        /// The id of the node.
+        #[prost(uint64, tag = "3")]
+        KeyUnpinned(u64),
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Authorities {
+    #[prost(uint64, tag = "1")]
+    pub epoch: u64,
+    #[prost(message, optional, tag = "2")]
+    pub active: ::core::option::Option<Authority>,
+    #[prost(message, optional, tag = "3")]
+    pub next: ::core::option::Option<Authority>,
+    #[prost(message, optional, tag = "4")]
+    pub former: ::core::option::Option<Authority>,
+    /// Whether the certificates of \[cluster.tls\] are still accepted.
+    #[prost(bool, tag = "5")]
+    pub replaces_files: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Authority {
+    /// The SHA-256 of its public key.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub id: ::prost::bytes::Bytes,
+    /// PEM.
+    #[prost(string, tag = "2")]
+    pub certificate: ::prost::alloc::string::String,
+    /// The certificates that link it to earlier authorities, in PEM.
+    #[prost(string, repeated, tag = "3")]
+    pub lineage: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Keys and authorities are given by the SHA-256 of the public key.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PinnedKey {
+    #[prost(uint64, tag = "1")]
+    pub node: u64,
+    #[prost(bytes = "bytes", tag = "2")]
+    pub key: ::prost::bytes::Bytes,
+    #[prost(bytes = "bytes", optional, tag = "3")]
+    pub former_key: ::core::option::Option<::prost::bytes::Bytes>,
+    #[prost(bool, tag = "4")]
+    pub may_vote: bool,
+    /// Absent for the key of a file in \[cluster.tls\].
+    #[prost(bytes = "bytes", optional, tag = "5")]
+    pub authority: ::core::option::Option<::prost::bytes::Bytes>,
+}
 /// The events of one command. They are recorded together or not at all, as one revision.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Envelope {
@@ -973,7 +1032,7 @@ pub struct Envelope {
 pub struct Event {
     #[prost(
         oneof = "event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110"
     )]
     pub kind: ::core::option::Option<event::Kind>,
 }
@@ -1004,6 +1063,8 @@ pub mod event {
         /// The country's code, or "default".
         #[prost(string, tag = "11")]
         CountryRouteDeleted(::prost::alloc::string::String),
+        #[prost(message, tag = "140")]
+        Trust(super::TrustEvent),
         #[prost(message, tag = "12")]
         WebhookCreated(super::Webhook),
         #[prost(message, tag = "13")]

@@ -1084,6 +1084,36 @@ pub struct ReadCallEventsRequest {
     #[prost(message, optional, tag = "1")]
     pub start: ::core::option::Option<CallEventPosition>,
 }
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RotateAuthorityRequest {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RotateAuthorityResponse {
+    /// The authority that will sign all certificates. ClusterStatus shows when the rotation has ended.
+    #[prost(string, tag = "1")]
+    pub authority: ::prost::alloc::string::String,
+}
+/// The certificate of a node.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct NodeCertificate {
+    /// The first 12 digits of the SHA-256 of its authority's public key, or "files" for a certificate of \[cluster.tls\].
+    #[prost(string, tag = "1")]
+    pub authority: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "2")]
+    pub expires_at: ::core::option::Option<crate::well_known::Timestamp>,
+}
+/// A change of the authorities, or of the key of a node.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TrustChange {
+    /// "authority" or "node_key".
+    #[prost(string, tag = "1")]
+    pub kind: ::prost::alloc::string::String,
+    /// The authority that signs, or the id of the node.
+    #[prost(string, tag = "2")]
+    pub id: ::prost::alloc::string::String,
+    /// The new state, in words.
+    #[prost(string, tag = "3")]
+    pub state: ::prost::alloc::string::String,
+}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListHistoryRequest {
     /// Only changes of the object with this id, or of the route of this country. Empty for all.
@@ -2357,7 +2387,7 @@ pub struct Change {
 pub struct ChangeEvent {
     #[prost(
         oneof = "change_event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110"
     )]
     pub kind: ::core::option::Option<change_event::Kind>,
 }
@@ -2388,6 +2418,8 @@ pub mod change_event {
         /// The country's code, or "default".
         #[prost(string, tag = "11")]
         CountryRouteDeleted(::prost::alloc::string::String),
+        #[prost(message, tag = "140")]
+        TrustChanged(super::TrustChange),
         #[prost(message, tag = "12")]
         WebhookCreated(super::Webhook),
         #[prost(message, tag = "13")]
@@ -2699,6 +2731,15 @@ pub struct ClusterStatusResponse {
     /// Configuration of the answering node, even if it belongs to no cluster.
     #[prost(message, optional, tag = "11")]
     pub own: ::core::option::Option<ClusterNode>,
+    /// The authority that signs the certificates of nodes, as in NodeCertificate. Empty without TLS between the nodes.
+    #[prost(string, tag = "140")]
+    pub authority: ::prost::alloc::string::String,
+    /// The step of a replacement of the authority: "announcing", "reissuing" or "finishing". Empty if none is under way.
+    #[prost(string, tag = "141")]
+    pub authority_rotation: ::prost::alloc::string::String,
+    /// Why the answering node cannot renew its certificate, with the remedy.
+    #[prost(string, tag = "142")]
+    pub certificate_problem: ::prost::alloc::string::String,
     /// Whether the cluster can record changes, as far as the answering node knows.
     #[prost(bool, tag = "12")]
     pub can_write: bool,
@@ -2772,6 +2813,9 @@ pub struct ClusterMember {
     /// A fault that the leader has found, and its remedy.
     #[prost(string, tag = "15")]
     pub notice: ::prost::alloc::string::String,
+    /// Absent without TLS between the nodes, and if the node has never reported its state.
+    #[prost(message, optional, tag = "140")]
+    pub certificate: ::core::option::Option<NodeCertificate>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ClusterInitRequest {}
@@ -4372,6 +4416,31 @@ pub mod admin_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "RotateVaultKey"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Begins to replace the authority that signs the certificates of nodes, unless that is under way.
+        pub async fn rotate_authority(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RotateAuthorityRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RotateAuthorityResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/RotateAuthority",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "RotateAuthority"));
             self.inner.unary(req, path, codec).await
         }
         /// Makes a node refuse new calls and rooms until Undrain or a restart. Its current calls and rooms continue,

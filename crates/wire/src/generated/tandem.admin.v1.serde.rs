@@ -3942,6 +3942,9 @@ impl serde::Serialize for ChangeEvent {
                 change_event::Kind::CountryRouteDeleted(v) => {
                     struct_ser.serialize_field("country_route_deleted", v)?;
                 }
+                change_event::Kind::TrustChanged(v) => {
+                    struct_ser.serialize_field("trust_changed", v)?;
+                }
                 change_event::Kind::WebhookCreated(v) => {
                     struct_ser.serialize_field("webhook_created", v)?;
                 }
@@ -4018,6 +4021,8 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
             "countryRouteSet",
             "country_route_deleted",
             "countryRouteDeleted",
+            "trust_changed",
+            "trustChanged",
             "webhook_created",
             "webhookCreated",
             "webhook_updated",
@@ -4058,6 +4063,7 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
             DispatchRuleDeleted,
             CountryRouteSet,
             CountryRouteDeleted,
+            TrustChanged,
             WebhookCreated,
             WebhookUpdated,
             WebhookDeleted,
@@ -4105,6 +4111,7 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
                             "dispatchRuleDeleted" | "dispatch_rule_deleted" => Ok(GeneratedField::DispatchRuleDeleted),
                             "countryRouteSet" | "country_route_set" => Ok(GeneratedField::CountryRouteSet),
                             "countryRouteDeleted" | "country_route_deleted" => Ok(GeneratedField::CountryRouteDeleted),
+                            "trustChanged" | "trust_changed" => Ok(GeneratedField::TrustChanged),
                             "webhookCreated" | "webhook_created" => Ok(GeneratedField::WebhookCreated),
                             "webhookUpdated" | "webhook_updated" => Ok(GeneratedField::WebhookUpdated),
                             "webhookDeleted" | "webhook_deleted" => Ok(GeneratedField::WebhookDeleted),
@@ -4213,6 +4220,13 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
                                 return Err(serde::de::Error::duplicate_field("countryRouteDeleted"));
                             }
                             kind__ = map_.next_value::<::std::option::Option<_>>()?.map(change_event::Kind::CountryRouteDeleted);
+                        }
+                        GeneratedField::TrustChanged => {
+                            if kind__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("trustChanged"));
+                            }
+                            kind__ = map_.next_value::<::std::option::Option<_>>()?.map(change_event::Kind::TrustChanged)
+;
                         }
                         GeneratedField::WebhookCreated => {
                             if kind__.is_some() {
@@ -4947,6 +4961,9 @@ impl serde::Serialize for ClusterMember {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ClusterMember", len)?;
         if true {
             #[allow(clippy::needless_borrow)]
@@ -4997,6 +5014,7 @@ impl serde::Serialize for ClusterMember {
         if true {
             struct_ser.serialize_field("notice", &self.notice)?;
         }
+        struct_ser.serialize_field("certificate", &self.certificate)?;
         struct_ser.end()
     }
 }
@@ -5029,6 +5047,7 @@ impl<'de> serde::Deserialize<'de> for ClusterMember {
             "journal_differs",
             "journalDiffers",
             "notice",
+            "certificate",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -5048,6 +5067,7 @@ impl<'de> serde::Deserialize<'de> for ClusterMember {
             ClockSkewMs,
             JournalDiffers,
             Notice,
+            Certificate,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -5085,6 +5105,7 @@ impl<'de> serde::Deserialize<'de> for ClusterMember {
                             "clockSkewMs" | "clock_skew_ms" => Ok(GeneratedField::ClockSkewMs),
                             "journalDiffers" | "journal_differs" => Ok(GeneratedField::JournalDiffers),
                             "notice" => Ok(GeneratedField::Notice),
+                            "certificate" => Ok(GeneratedField::Certificate),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -5119,6 +5140,7 @@ impl<'de> serde::Deserialize<'de> for ClusterMember {
                 let mut clock_skew_ms__ = None;
                 let mut journal_differs__ = None;
                 let mut notice__ = None;
+                let mut certificate__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::NodeId => {
@@ -5221,6 +5243,12 @@ impl<'de> serde::Deserialize<'de> for ClusterMember {
                             }
                             notice__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Certificate => {
+                            if certificate__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("certificate"));
+                            }
+                            certificate__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -5242,6 +5270,7 @@ impl<'de> serde::Deserialize<'de> for ClusterMember {
                     clock_skew_ms: clock_skew_ms__,
                     journal_differs: journal_differs__.unwrap_or_default(),
                     notice: notice__.unwrap_or_default(),
+                    certificate: certificate__,
                 })
             }
         }
@@ -5975,6 +6004,15 @@ impl serde::Serialize for ClusterStatusResponse {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ClusterStatusResponse", len)?;
         if true {
             struct_ser.serialize_field("cluster", &self.cluster)?;
@@ -6022,6 +6060,15 @@ impl serde::Serialize for ClusterStatusResponse {
         }
         struct_ser.serialize_field("own", &self.own)?;
         if true {
+            struct_ser.serialize_field("authority", &self.authority)?;
+        }
+        if true {
+            struct_ser.serialize_field("authority_rotation", &self.authority_rotation)?;
+        }
+        if true {
+            struct_ser.serialize_field("certificate_problem", &self.certificate_problem)?;
+        }
+        if true {
             struct_ser.serialize_field("can_write", &self.can_write)?;
         }
         if true {
@@ -6061,6 +6108,11 @@ impl<'de> serde::Deserialize<'de> for ClusterStatusResponse {
             "appliedIndex",
             "members",
             "own",
+            "authority",
+            "authority_rotation",
+            "authorityRotation",
+            "certificate_problem",
+            "certificateProblem",
             "can_write",
             "canWrite",
             "write_obstacle",
@@ -6083,6 +6135,9 @@ impl<'de> serde::Deserialize<'de> for ClusterStatusResponse {
             AppliedIndex,
             Members,
             Own,
+            Authority,
+            AuthorityRotation,
+            CertificateProblem,
             CanWrite,
             WriteObstacle,
             Timing,
@@ -6120,6 +6175,9 @@ impl<'de> serde::Deserialize<'de> for ClusterStatusResponse {
                             "appliedIndex" | "applied_index" => Ok(GeneratedField::AppliedIndex),
                             "members" => Ok(GeneratedField::Members),
                             "own" => Ok(GeneratedField::Own),
+                            "authority" => Ok(GeneratedField::Authority),
+                            "authorityRotation" | "authority_rotation" => Ok(GeneratedField::AuthorityRotation),
+                            "certificateProblem" | "certificate_problem" => Ok(GeneratedField::CertificateProblem),
                             "canWrite" | "can_write" => Ok(GeneratedField::CanWrite),
                             "writeObstacle" | "write_obstacle" => Ok(GeneratedField::WriteObstacle),
                             "timing" => Ok(GeneratedField::Timing),
@@ -6154,6 +6212,9 @@ impl<'de> serde::Deserialize<'de> for ClusterStatusResponse {
                 let mut applied_index__ = None;
                 let mut members__ = None;
                 let mut own__ = None;
+                let mut authority__ = None;
+                let mut authority_rotation__ = None;
+                let mut certificate_problem__ = None;
                 let mut can_write__ = None;
                 let mut write_obstacle__ = None;
                 let mut timing__ = None;
@@ -6240,6 +6301,24 @@ impl<'de> serde::Deserialize<'de> for ClusterStatusResponse {
                             }
                             own__ = map_.next_value()?;
                         }
+                        GeneratedField::Authority => {
+                            if authority__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("authority"));
+                            }
+                            authority__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::AuthorityRotation => {
+                            if authority_rotation__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("authorityRotation"));
+                            }
+                            authority_rotation__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::CertificateProblem => {
+                            if certificate_problem__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("certificateProblem"));
+                            }
+                            certificate_problem__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::CanWrite => {
                             if can_write__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("canWrite"));
@@ -6283,6 +6362,9 @@ impl<'de> serde::Deserialize<'de> for ClusterStatusResponse {
                     applied_index: applied_index__,
                     members: members__.unwrap_or_default(),
                     own: own__,
+                    authority: authority__.unwrap_or_default(),
+                    authority_rotation: authority_rotation__.unwrap_or_default(),
+                    certificate_problem: certificate_problem__.unwrap_or_default(),
                     can_write: can_write__.unwrap_or_default(),
                     write_obstacle: write_obstacle__.unwrap_or_default(),
                     timing: timing__.unwrap_or_default(),
@@ -17643,6 +17725,117 @@ impl<'de> serde::Deserialize<'de> for MessageCounts {
         deserializer.deserialize_struct("tandem.admin.v1.MessageCounts", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for NodeCertificate {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.NodeCertificate", len)?;
+        if true {
+            struct_ser.serialize_field("authority", &self.authority)?;
+        }
+        struct_ser.serialize_field("expires_at", &self.expires_at)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for NodeCertificate {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "authority",
+            "expires_at",
+            "expiresAt",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Authority,
+            ExpiresAt,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "authority" => Ok(GeneratedField::Authority),
+                            "expiresAt" | "expires_at" => Ok(GeneratedField::ExpiresAt),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = NodeCertificate;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.NodeCertificate")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<NodeCertificate, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut authority__ = None;
+                let mut expires_at__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Authority => {
+                            if authority__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("authority"));
+                            }
+                            authority__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::ExpiresAt => {
+                            if expires_at__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("expiresAt"));
+                            }
+                            expires_at__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(NodeCertificate {
+                    authority: authority__.unwrap_or_default(),
+                    expires_at: expires_at__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.NodeCertificate", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for NodeLoad {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -20728,6 +20921,173 @@ impl<'de> serde::Deserialize<'de> for RollbackResponse {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.RollbackResponse", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for RotateAuthorityRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let len = 0;
+        let struct_ser = serializer.serialize_struct("tandem.admin.v1.RotateAuthorityRequest", len)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for RotateAuthorityRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                            Ok(GeneratedField::__SkipField__)
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = RotateAuthorityRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.RotateAuthorityRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<RotateAuthorityRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                while map_.next_key::<GeneratedField>()?.is_some() {
+                    let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                }
+                Ok(RotateAuthorityRequest {
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.RotateAuthorityRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for RotateAuthorityResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.RotateAuthorityResponse", len)?;
+        if true {
+            struct_ser.serialize_field("authority", &self.authority)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for RotateAuthorityResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "authority",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Authority,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "authority" => Ok(GeneratedField::Authority),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = RotateAuthorityResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.RotateAuthorityResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<RotateAuthorityResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut authority__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Authority => {
+                            if authority__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("authority"));
+                            }
+                            authority__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(RotateAuthorityResponse {
+                    authority: authority__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.RotateAuthorityResponse", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for RotateVaultKeyRequest {
@@ -26018,6 +26378,135 @@ impl<'de> serde::Deserialize<'de> for TrunkTerms {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.TrunkTerms", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for TrustChange {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.TrustChange", len)?;
+        if true {
+            struct_ser.serialize_field("kind", &self.kind)?;
+        }
+        if true {
+            struct_ser.serialize_field("id", &self.id)?;
+        }
+        if true {
+            struct_ser.serialize_field("state", &self.state)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for TrustChange {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "kind",
+            "id",
+            "state",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Kind,
+            Id,
+            State,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "kind" => Ok(GeneratedField::Kind),
+                            "id" => Ok(GeneratedField::Id),
+                            "state" => Ok(GeneratedField::State),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = TrustChange;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.TrustChange")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<TrustChange, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut kind__ = None;
+                let mut id__ = None;
+                let mut state__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Kind => {
+                            if kind__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("kind"));
+                            }
+                            kind__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Id => {
+                            if id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("id"));
+                            }
+                            id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::State => {
+                            if state__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("state"));
+                            }
+                            state__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(TrustChange {
+                    kind: kind__.unwrap_or_default(),
+                    id: id__.unwrap_or_default(),
+                    state: state__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.TrustChange", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for UpdateRouteSetRequest {
