@@ -15,6 +15,7 @@ mod export;
 mod hidden_numbers;
 mod history;
 mod join_tokens;
+mod keys;
 mod media_streams;
 mod methods;
 mod objects;

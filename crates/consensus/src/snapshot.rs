@@ -14,7 +14,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use prost::Message;
 use sha2::{Digest, Sha256};
 use tandem_model::{EventId, Revision};
-use tandem_provisioning::{Catalog, Event};
+use tandem_provisioning::{Catalog, Event, KeyEvent};
 
 use crate::codec;
 use crate::generated::raft as wire;
@@ -260,6 +260,7 @@ fn objects(catalog: &Catalog) -> impl Iterator<Item = Event> {
     let webhooks = catalog.webhooks().cloned();
     let rotations = catalog.rotations().events().map(Box::new);
     let tests = Some(catalog.policy_tests()).filter(|tests| !tests.is_empty());
+    let api_keys = catalog.api_keys().iter().cloned().map(KeyEvent::Created);
     inbound
         .map(Event::InboundTrunkCreated)
         .chain(outbound.map(Event::OutboundTrunkCreated))
@@ -271,6 +272,7 @@ fn objects(catalog: &Catalog) -> impl Iterator<Item = Event> {
         .chain(rotations.map(Event::Vault))
         .chain(webhooks.map(Event::WebhookCreated))
         .chain(catalog.joining().events().map(Event::Joining))
+        .chain(api_keys.map(Event::ApiKey))
         .chain(
             catalog
                 .accounts()

@@ -11,6 +11,7 @@ mod control_plane;
 pub mod history;
 pub mod once;
 mod sealed_decision;
+mod stored_keys;
 mod vault;
 mod view;
 
@@ -18,6 +19,7 @@ pub use backup::restore;
 pub use changes::Changes;
 pub use config::{ClusterConfig, Config};
 pub use control_plane::{Behind, ControlPlane, ControlPlaneOwner, ExecuteError, Receipt, Request};
+pub use stored_keys::StoredKeys;
 pub use tandem_consensus::rpc::{Channels, RaftServer};
 pub use tandem_consensus::{
     Backup, BackupError, CONTACT_TIMEOUT, Decided, Distance, ForwardError, JournalError, Leader,

@@ -8,7 +8,7 @@ use tandem_call_log::CallLog;
 use tandem_consensus::Observer;
 use tandem_dispatch::{CallsWithoutTrunk, Matcher, Routing};
 use tandem_model::{Revision, VaultKeyId};
-use tandem_provisioning::{Catalog, Envelope, Event};
+use tandem_provisioning::{ApiKeys, Catalog, Envelope, Event};
 use tokio::sync::watch;
 
 use crate::Vault;
@@ -31,6 +31,8 @@ pub(crate) struct View {
     /// The same matcher with its catalog, as one value, so that readers never see two revisions.
     routing: ArcSwap<Routing>,
     revision: watch::Sender<Revision>,
+    /// Separate from `revision`, so that other changes do not wake every connection that waits for the end of its key.
+    api_keys: watch::Sender<ApiKeys>,
     metrics: Arc<dyn Metrics>,
     calls: CallLog,
     vault: Vault,
@@ -50,6 +52,7 @@ impl View {
             routing: ArcSwap::from_pointee(Routing::new(Arc::default(), Arc::clone(&matcher))),
             matcher: ArcSwap::new(matcher),
             revision: watch::Sender::new(Revision::ZERO),
+            api_keys: watch::Sender::default(),
             metrics,
         }
     }
@@ -60,6 +63,10 @@ impl View {
 
     pub(crate) fn revision(&self) -> watch::Receiver<Revision> {
         self.revision.subscribe()
+    }
+
+    pub(crate) fn api_keys(&self) -> watch::Receiver<ApiKeys> {
+        self.api_keys.subscribe()
     }
 
     pub(crate) fn routing(&self) -> Routing {
@@ -73,6 +80,10 @@ impl View {
         self.matcher.store(matcher);
         // Before the revision is published, so that a new webhook gets all events of each call that begins after it.
         self.calls.set_events_enabled(catalog.webhooks().len() > 0);
+        // Also before the revision, so that a key is refused by the time that its revocation is acknowledged.
+        if !self.api_keys.borrow().is_clone_of(catalog.api_keys()) {
+            self.api_keys.send_replace(catalog.api_keys().clone());
+        }
         let revision = catalog.revision();
         // After the matcher, so that a client that has waited for this revision finds calls routed by it.
         self.revision.send_replace(revision);

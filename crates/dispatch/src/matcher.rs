@@ -138,6 +138,7 @@ impl Matcher {
                 | Event::AccountUpdated(_)
                 | Event::AccountDeleted(_)
                 | Event::Audited(_)
+                | Event::ApiKey(_)
                 | Event::PolicyTestsSet(_)
                 | Event::WebhookKeySet(_) => {}
             }

@@ -5,6 +5,7 @@
 
 mod account;
 mod address;
+mod api_key;
 mod asserted;
 mod call_status;
 mod dialtone;
@@ -43,6 +44,7 @@ mod webhook;
 
 pub use account::{Account, AccountOptions, AccountSpec};
 pub use address::{AllowedAddress, InvalidAddress};
+pub use api_key::{ApiKey, ApiKeySpec, KeyLimits, KeyState};
 pub use asserted::AssertedAttribute;
 pub use call_status::{CallStatus, SEND_ONLY_ATTRIBUTE, is_listening};
 pub use dialtone::Dialtone;
@@ -53,7 +55,7 @@ pub use habits::{
 pub use header_rules::{HeaderRules, IncludeHeaders};
 pub use hold::Hold;
 pub use id::{
-    AccountId, CallId, DispatchId, DispatchRuleId, EventId, IdSuffix, InvalidId, JobId,
+    AccountId, ApiKeyId, CallId, DispatchId, DispatchRuleId, EventId, IdSuffix, InvalidId, JobId,
     JoinTokenId, ParticipantSid, RoomSid, TrackId, TrunkId, WebhookId, WorkerId,
 };
 pub use media::{CodecChoice, MediaConfig, MediaEncryption};
@@ -89,7 +91,7 @@ pub use route_set::{PrefixRoute, RouteSet, RouteSetSpec, RouteTarget};
 pub use rule::{DispatchRule, DispatchRuleSpec, RoomOptions, RuleKind, RuleScope};
 pub use rule_attributes::RuleAttributes;
 pub use secret::{Pin, PinInput, PinTag, Sealed, SealedPin};
-pub use signing_key::{SigningKey, SigningKeys};
+pub use signing_key::{SigningKey, SigningKeyStore, SigningKeys};
 pub use socket_url::{InvalidSocketUrl, SocketUrl};
 pub use text::{Attributes, Headers};
 pub use trunk::{

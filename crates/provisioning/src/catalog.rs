@@ -15,7 +15,7 @@ use crate::joining::Joining;
 use crate::numbers::{NumberIndex, contains_number};
 use crate::trust::TrustState;
 use crate::vault::Rotations;
-use crate::{Accounts, Change, Envelope, Event, Object, ObjectId};
+use crate::{Accounts, ApiKeys, Change, Envelope, Event, Object, ObjectId};
 
 /// All trunks, route sets, rules, country routes, webhooks and accounts at one revision. Cloning it is cheap: the maps share structure.
 #[derive(Clone, Default, Debug)]
@@ -31,6 +31,7 @@ pub struct Catalog {
     joining: Joining,
     trust: TrustState,
     accounts: Accounts,
+    api_keys: ApiKeys,
     webhook_key: Option<Arc<WebhookKey>>,
     rotations: Rotations,
     policy_tests: Arc<[PolicyTest]>,
@@ -200,6 +201,12 @@ impl Catalog {
     #[must_use]
     pub fn accounts(&self) -> &Accounts {
         &self.accounts
+    }
+
+    /// The API keys. They are not objects, so drafts and rollbacks never change them.
+    #[must_use]
+    pub fn api_keys(&self) -> &ApiKeys {
+        &self.api_keys
     }
 
     /// The tests that every change must pass.
@@ -405,6 +412,7 @@ impl Catalog {
                 self.rotations.fold(event);
                 self.replace_secrets(event);
             }
+            Event::ApiKey(event) => self.api_keys.fold(event),
             Event::WebhookKeySet(key) => self.webhook_key = Some(Arc::clone(key)),
             Event::PolicyTestsSet(tests) => self.policy_tests = Arc::clone(tests),
         }

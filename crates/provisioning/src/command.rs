@@ -18,7 +18,7 @@ use crate::list_change::change_regions;
 use crate::merge::set;
 use crate::trust::TrustCommand;
 use crate::vault::VaultCommand;
-use crate::{AccountUpdate, AuditEntry, Draft, ListChange, Rollback};
+use crate::{AccountUpdate, AuditEntry, Draft, KeyCommand, ListChange, Rollback};
 
 /// A requested change, which [`crate::decide`] may refuse.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -89,6 +89,8 @@ pub enum Command {
     DeleteAccount(AccountId),
     /// Records a download or an erasure; never refused.
     Audit(AuditEntry),
+    /// Creates, changes or revokes an API key.
+    ApiKey(KeyCommand),
     /// Stores and deletes many objects; refused with the first problem that [`crate::plan()`] finds.
     Apply(Box<Draft>),
     /// Restores earlier states of objects.

@@ -9,7 +9,7 @@ use tandem_model::{
 use crate::joining::JoinEvent;
 use crate::trust::TrustEvent;
 use crate::vault::{Rotation, VaultEvent};
-use crate::{Actor, AuditEntry, Object, ObjectId};
+use crate::{Actor, AuditEntry, KeyEvent, Object, ObjectId};
 
 /// A change of the catalog. An event contains the complete new object, so that applying it needs no history.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -66,6 +66,8 @@ pub enum Event {
     AccountDeleted(AccountId),
     /// Data was downloaded or erased.
     Audited(AuditEntry),
+    /// An API key was created, changed or revoked.
+    ApiKey(KeyEvent),
 }
 
 /// The object that an event creates or changes, in its new state.
@@ -252,6 +254,7 @@ impl Event {
             | Self::Vault(_)
             | Self::AccountDeleted(_)
             | Self::Audited(_)
+            | Self::ApiKey(_)
             | Self::PolicyTestsSet(_)
             | Self::WebhookKeySet(_) => return None,
         })

@@ -7,6 +7,7 @@
 mod account_update;
 mod accounts;
 mod actor;
+mod api_keys;
 mod audit;
 mod catalog;
 mod change;
@@ -33,6 +34,7 @@ mod vault;
 pub use account_update::{AccountUpdate, QuotaUpdate};
 pub use accounts::Accounts;
 pub use actor::{Actor, Origin};
+pub use api_keys::{ApiKeys, KeyCommand, KeyEvent, KeyLimitsUpdate, KeyUpdate, OperatorKey};
 pub use audit::{AuditEntry, AuditedAction};
 pub use catalog::Catalog;
 pub use change::Change;

@@ -10,7 +10,7 @@ use tandem_wire::admin as wire;
 
 use crate::audit_to_wire::audit_entry;
 use crate::join_tokens::to_wire::join_change;
-use crate::objects;
+use crate::{keys, objects};
 
 pub(super) fn entry(vault: &Vault, revision: Revision, entry: &Entry) -> wire::HistoryEntry {
     let envelope = &entry.envelope;
@@ -56,6 +56,9 @@ pub(crate) fn setting(event: &Event) -> Option<wire::ObjectChange> {
     }
     if let Event::Trust(event) = event {
         return Some(crate::trust_to_wire::history_entry(event));
+    }
+    if let Event::ApiKey(event) = event {
+        return Some(keys::change::change(event));
     }
     let Event::PolicyTestsSet(tests) = event else {
         return None;

@@ -177,6 +177,7 @@ impl From<Refusal> for ApiError {
             Refusal::Conflict { other, .. } => Self::invalid(text)
                 .with("reason", "conflict")
                 .with("conflicts_with", other),
+Refusal::ApiKeys { reason, .. } => Self::new(Code::FailedPrecondition, text).with("reason", reason),
 Refusal::PolicyTests { .. } => Self::new(Code::FailedPrecondition, text)
 .with("reason", "policy-tests")
 .with("remedy", "correct the change, or change the tests with it: `tandem apply --require-tests`"),

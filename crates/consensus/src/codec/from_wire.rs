@@ -75,6 +75,7 @@ pub(super) fn event(event: wire::Event) -> Parsed<Event> {
         Kind::Joining(event) => Event::Joining(super::joining::from_wire(event)?),
         Kind::Audited(entry) => Event::Audited(super::audit::from_wire(entry)?),
         Kind::Vault(event) => Event::Vault(super::vault::from_wire(event)?),
+        Kind::ApiKey(event) => Event::ApiKey(super::api_keys::decode(event)?),
         Kind::WebhookKeySet(key) => Event::WebhookKeySet(webhook_key(key)),
         Kind::PolicyTestsSet(tests) => {
             Event::PolicyTestsSet(super::policy_tests::from_wire(tests)?)

@@ -1,5 +1,6 @@
 //! Encodes envelopes as `tandem.events.v1`, which every later release must read.
 
+mod api_keys;
 mod audit;
 mod from_wire;
 mod habits;

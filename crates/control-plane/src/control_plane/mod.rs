@@ -1,5 +1,6 @@
 //! The handle for changing and reading trunks and rules.
 
+mod api_keys;
 mod cluster;
 mod commands;
 mod history;
