@@ -13,6 +13,7 @@ use crate::cluster::{AuthorityService, ClusterService};
 use crate::explain::ExplainService;
 use crate::export::ExportService;
 use crate::history::HistoryService;
+use crate::keys::{KeyList, KeyService};
 use crate::media_streams::MediaStreamService;
 use crate::records::{ErasureService, Records, StatsService};
 use crate::regions::RegionService;
@@ -32,6 +33,8 @@ pub struct AdminMethods {
     explain: ExplainService,
     export: ExportService,
     history: HistoryService,
+    key_list: KeyList,
+    keys: KeyService,
     media_streams: MediaStreamService,
     regions: RegionService,
     route_sets: RouteSetService,
@@ -64,6 +67,8 @@ impl AdminMethods {
             explain,
             export: ExportService::new(handles),
             history: HistoryService::new(handles),
+            key_list: KeyList::new(handles),
+            keys: KeyService::new(handles),
             media_streams: MediaStreamService::new(handles),
             regions: RegionService::new(handles),
             route_sets: RouteSetService::new(handles),
@@ -112,6 +117,11 @@ method_table! {
         AnyNode "ListUsage" => usage.list_usage,
         AnyNode "GetVaultStatus" => vault.get_vault_status,
         Leader "RotateVaultKey" => vault.rotate_vault_key,
+        Leader "CreateKey" => keys.create_key,
+        AnyNode "ListKeys" => key_list.list_keys,
+        Leader "UpdateKey" => keys.update_key,
+        Leader "RevokeKey" => keys.revoke_key,
+        Internal "GetLeaderRevision" => keys.get_leader_revision,
         Leader "DeleteCountryRoute" => regions.delete_country_route,
         AnyNode "ExplainPlacement" => regions.explain_placement,
         AnyNode "ListHistory" => history.list_history,

@@ -1,13 +1,12 @@
 //! Places, changes and reads the calls of this node.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::other_nodes::unknown_call;
 use tandem_api_base::hidden_numbers::for_role_of;
-use tandem_api_base::key_limits::KeyLimits;
+use tandem_api_base::keys::LimitsByKey;
 use tandem_api_base::{ApiError, Code, Handles};
 use tandem_api_livekit::CallService;
 use tandem_call_log::{CallRecord, CallState};
@@ -31,7 +30,7 @@ pub(crate) struct Calls {
     rooms: Cluster,
     gateway: Arc<LocalGateway>,
     service: CallService,
-    key_limits: Arc<BTreeMap<String, KeyLimits>>,
+    key_limits: LimitsByKey,
 }
 
 impl Calls {
@@ -125,10 +124,7 @@ impl Calls {
 
     /// The first outbound trunk that lists a number, preferring those that the key may use.
     fn trunk_of(&self, from: &PhoneNumber, key: &str) -> Result<TrunkId, ApiError> {
-        let allowed = self
-            .key_limits
-            .get(key)
-            .map_or(&[][..], |limits| &limits.trunks);
+        let allowed = self.key_limits.of(key).trunks;
         let is_unlisted = |id: &&TrunkId| !allowed.iter().any(|one| one == id.as_str());
         let catalog = self.plane.catalog();
         let trunks = catalog.outbound_trunks_of_number(from);

@@ -32,7 +32,6 @@ pub use tandem_api_accounts::SipServers;
 pub use tandem_api_admin::{WatchBounds, check_objects};
 pub use tandem_api_base::auth::{Keys, PERSON_PREFIX};
 pub use tandem_api_base::forward::service::ForwardService;
-pub use tandem_api_base::key_limits::KeyLimits;
 pub use tandem_api_livekit::{CallLayout, RecordingsConfig};
 pub use tandem_api_videosdk::VideoSdkKeys;
 pub use tandem_signalling::{IceServers, RelayedParticipants};

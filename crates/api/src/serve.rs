@@ -15,6 +15,8 @@ use tandem_api_base::endpoints::Endpoints;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::forward::answer::LocalMethods;
 use tandem_api_base::forward::service::ForwardService;
+use tandem_api_base::key_lookup::KeyLookup;
+use tandem_api_base::keys::{KeyLeases, KeyUses, LimitsByKey};
 use tandem_api_base::listen::grpc::serve_grpc;
 use tandem_api_base::listen::http::serve_http;
 use tandem_api_base::methods::dispatcher::Dispatcher;
@@ -126,6 +128,7 @@ async fn start(
     metrics: MetricsPage,
     options: Options,
 ) -> Result<Running, ServeError> {
+    let config = config.with_stored_keys(coordination.plane().stored_keys());
     // Bound before any task starts, so that a port in use leaves nothing to stop.
     let listeners = Listeners::bind(&config).await?;
     let http = listeners.http.address();
@@ -224,17 +227,20 @@ async fn start(
     let provider = provider.map(|oidc| start_provider(oidc, &mut tasks, stopped.clone()));
 
     let is_draining = Arc::new(AtomicBool::new(false));
+    let callers = Callers::new(config.keys.clone(), provider);
+    let limiter = Limiter::new(&config, &handles, callers.clone(), notifier.events.clone());
     let state = Http {
         plane: handles.plane.clone(),
-        commands: handles.commands,
-        audit: handles.audit,
+        commands: handles.commands.clone(),
+        audit: handles.audit.clone(),
         dispatcher: Arc::clone(&dispatcher),
         egress,
         videosdk: videosdk.clone(),
         twilio: twilio.clone(),
-        watchers: Watchers::new(handles.plane.clone(), options.watch, stopped.clone()),
+        watchers: Watchers::new(&handles, options.watch, stopped.clone()),
         call_streams,
-        callers: Callers::new(config.keys.clone(), provider),
+        callers,
+        key_leases: handles.key_leases.clone(),
         metrics,
         limits: RequestLimits {
             max_body: config.max_body,
@@ -247,13 +253,15 @@ async fn start(
         &config,
         state,
         signalling.routes(),
-        &notifier,
+        limiter,
         &mut tasks,
         stopped,
     )?;
 
     let served: Arc<dyn LocalMethods> = Arc::new(NodeMethods {
         forwarder: handles.forwarder,
+        key_ring: handles.key_ring,
+        key_lookup: handles.key_lookup,
         dispatcher,
         videosdk,
         twilio,
@@ -317,7 +325,8 @@ fn handles(
     let networks = has_own_rooms.then(|| config.recordings.recorder.networks.clone());
     let workers = has_own_rooms.then(|| Arc::new(agents.clone()) as Arc<dyn KnownWorkers>);
     let endpoints = Endpoints::new(networks, plane.vault().clone());
-    let key_limits = Arc::new(config.limits_by_key());
+    let key_limits = LimitsByKey::new(config.limits_by_key(), plane.stored_keys());
+    let key_uses = KeyUses::default();
     let refused = config
         .refused
         .clone()
@@ -325,7 +334,7 @@ fn handles(
     Handles {
         commands: Commands::new(
             plane.clone(),
-            Arc::clone(&key_limits),
+            key_limits.clone(),
             refused.clone(),
             endpoints.clone(),
             options.wait_timeout,
@@ -335,6 +344,11 @@ fn handles(
         workers,
         streams: config.streams.clone(),
         signing_keys: SigningKeyGenerator::default(),
+        key_ring: config.keys.ring().clone(),
+        key_leases: KeyLeases::new(plane.stored_keys(), key_uses.clone()),
+        key_lookup: KeyLookup::new(plane.clone(), writers.forwarder.clone(), key_limits.clone()),
+        callback_keys: config.callback_keys(plane.stored_keys()),
+        key_uses,
         plane,
         coordination,
         rooms,
@@ -463,11 +477,10 @@ impl Listeners {
         config: &ApiConfig,
         state: Http,
         signalling: axum::Router,
-        notifier: &NotifierOwner,
+        limiter: Arc<Limiter>,
         tasks: &mut JoinSet<()>,
         stopped: watch::Receiver<bool>,
     ) -> Result<(), ServeError> {
-        let limiter = Limiter::new(config, state.callers.clone(), notifier.events.clone());
         let health = HealthService::new(state.readiness.clone(), stopped.clone());
         let grpc = grpc_services(config, &state, health, Arc::clone(&limiter))?;
         let app = router(

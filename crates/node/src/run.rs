@@ -140,6 +140,7 @@ impl Node {
         let capture = SipCapture::start(&config.capture).context("the capture")?;
         let http = || config.webhooks.http_client().context("webhooks.ca");
         let keys = config.webhooks.signing_keys(&config.api);
+        let keys = keys.with_store(state.plane().stored_keys());
         let (streams, streams_owner) = Streams::new(
             (&config.streams).into(),
             http()?,

@@ -5,8 +5,10 @@
 
 mod caller;
 mod grant;
+mod jwt;
 mod keys;
 
 pub use caller::{Caller, PERSON_PREFIX};
 pub use grant::{Grant, MISSING_GRANT, REQUIRED_ROLE, check_role};
-pub use keys::{Keys, is_signed_by, unverified, verified};
+pub use jwt::{is_signed_by, unverified, verified};
+pub use keys::Keys;

@@ -5,7 +5,6 @@
 
 pub mod targets;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
@@ -19,7 +18,7 @@ use crate::auth::{Caller, Grant};
 use crate::call::Reply;
 use crate::context::Context;
 use crate::endpoints::Endpoints;
-use crate::key_limits::KeyLimits;
+use crate::keys::LimitsByKey;
 use crate::{ApiError, Code};
 
 /// The default of how long a request waits for the revision in `Tandem-Wait-Revision`.
@@ -29,7 +28,7 @@ pub const WAIT_TIMEOUT: Duration = Duration::from_secs(5);
 #[derive(Clone)]
 pub struct Commands {
     plane: ControlPlane,
-    key_limits: Arc<BTreeMap<String, KeyLimits>>,
+    key_limits: LimitsByKey,
     /// Addresses that outbound trunks must not have.
     refused: RefusedNetworks,
     endpoints: Endpoints,
@@ -41,7 +40,7 @@ impl Commands {
     #[must_use]
     pub fn new(
         plane: ControlPlane,
-        key_limits: Arc<BTreeMap<String, KeyLimits>>,
+        key_limits: LimitsByKey,
         refused: RefusedNetworks,
         endpoints: Endpoints,
         wait_timeout: Duration,
@@ -69,15 +68,15 @@ impl Commands {
     /// `permission_denied` for a key with `deny_changes`.
     pub fn check_key_may_change(&self, caller: &Caller) -> Result<(), ApiError> {
         let key = caller.key();
-        if self
-            .key_limits
-            .get(key)
-            .is_some_and(|limits| limits.denies_changes)
-        {
-            let text = format!("api.key_limits.{key}.deny_changes is set: use another API key");
-            return Err(ApiError::new(Code::PermissionDenied, text));
+        if self.key_limits.read(key, |limits| limits.denies_changes) != Some(true) {
+            return Ok(());
         }
-        Ok(())
+        let text = if self.key_limits.configured().contains_key(key) {
+            format!("api.key_limits.{key}.deny_changes is set: use another API key")
+        } else {
+            format!("deny_changes is set for the API key {key}: use another one")
+        };
+        Err(ApiError::new(Code::PermissionDenied, text))
     }
 
     /// Checks a command, and has it decided and recorded.

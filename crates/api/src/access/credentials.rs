@@ -82,7 +82,7 @@ impl Verifier {
                 .map_err(|_| self.videosdk_keys.has_signed(authorization))
         } else if is_for_twilio(request) {
             tandem_api_twilio::caller(&self.keys, authorization)
-                .map_err(|fault| fault == Unauthorized::Missing)
+                .map_err(|fault| fault != Unauthorized::Wrong)
         } else {
             self.callers
                 .caller(authorization, &in_query)
@@ -94,6 +94,18 @@ impl Verifier {
             // An expired token is not a guess, so it must not lead to a lock-out.
             Ok(_) | Err(_) => Credentials::Missing,
         }
+    }
+}
+
+/// The API key that the credentials of a request name, whether they are genuine or not.
+pub(super) fn named_key(request: &Request) -> Option<String> {
+    let authorization = header(request.headers(), "authorization");
+    if is_for_videosdk(request) {
+        VideoSdkKeys::named_by(authorization)
+    } else if is_for_twilio(request) {
+        tandem_api_twilio::named_key(authorization)
+    } else {
+        Keys::named_by(authorization, &access_token(request.uri()))
     }
 }
 

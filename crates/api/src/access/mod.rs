@@ -2,6 +2,8 @@
 
 pub(crate) mod callers;
 mod credentials;
+mod key_shares;
 pub(crate) mod limiter;
 pub(crate) mod middleware;
+mod rate;
 pub(crate) mod sites;

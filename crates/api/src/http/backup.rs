@@ -13,6 +13,7 @@ use futures::stream::BoxStream;
 use http::StatusCode;
 use http::header::{CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_TYPE, HeaderName};
 use tandem_api_base::ApiError;
+use tandem_api_base::keys::KeyLease;
 use tandem_api_base::request::{access_token, actor, header};
 use tandem_control_plane::Backup;
 use tandem_provisioning::{Actor, AuditedAction};
@@ -39,17 +40,18 @@ pub(crate) async fn backup(State(http): State<Http>, request: Request) -> Respon
         return error.into_response();
     }
     let actor = actor(&caller, request.extensions(), request.headers());
-    audited_file(&http, actor).await.into_response()
+    let lease = http.key_leases.lease(caller.key(), caller.role());
+    audited_file(&http, actor, lease).await.into_response()
 }
 
-async fn audited_file(http: &Http, actor: Actor) -> Result<Response, ApiError> {
+async fn audited_file(http: &Http, actor: Actor, lease: KeyLease) -> Result<Response, ApiError> {
     let backup = http.plane.backup()?;
     let action = AuditedAction::BackupDownloaded(backup.revision());
     http.audit.record(actor, action).await?;
-    Ok(file(http.egress.index().backup(), backup))
+    Ok(file(http.egress.index().backup(), backup, lease))
 }
 
-fn file(recordings: BoxStream<'static, Vec<u8>>, backup: Backup) -> Response {
+fn file(recordings: BoxStream<'static, Vec<u8>>, backup: Backup, lease: KeyLease) -> Response {
     let revision = backup.revision().to_string();
     let name = format!("attachment; filename=\"tandem-{revision}.backup\"");
     let headers = [
@@ -60,7 +62,7 @@ fn file(recordings: BoxStream<'static, Vec<u8>>, backup: Backup) -> Response {
     ];
     let recordings = recordings.map(|part| Ok(Bytes::from(part)));
     let parts = recordings.chain(Parts::Ready(Box::new(backup)));
-    (headers, Body::from_stream(parts)).into_response()
+    (headers, Body::from_stream(lease.bound(parts))).into_response()
 }
 
 /// The parts of a backup, each read when the connection has room for it.

@@ -36,6 +36,7 @@ pub(super) async fn download(
         action,
     } = Requester::of(&http, &id, &request)
         .map_err(|text| ApiError::new(Code::Unauthenticated, text))?;
+    let lease = http.key_leases.lease(caller.key(), caller.role());
     let context = Context {
         caller,
         ..Context::default()
@@ -76,7 +77,7 @@ pub(super) async fn download(
     });
     Ok((
         headers,
-        Body::from_stream(stream::iter([Ok(first)]).chain(rest)),
+        Body::from_stream(stream::iter([Ok(first)]).chain(lease.bound(rest))),
     )
         .into_response())
 }

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use tandem_api_admin::{CallStreams, Watchers};
 use tandem_api_base::audit::Audit;
 use tandem_api_base::commands::Commands;
+use tandem_api_base::keys::KeyLeases;
 use tandem_api_base::methods::dispatcher::Dispatcher;
 use tandem_api_base::request::RequestLimits;
 use tandem_api_livekit::EgressService;
@@ -28,6 +29,7 @@ pub(crate) struct Http {
     pub(crate) watchers: Watchers,
     pub(crate) call_streams: CallStreams,
     pub(crate) callers: Callers,
+    pub(crate) key_leases: KeyLeases,
     pub(crate) metrics: MetricsPage,
     pub(crate) limits: RequestLimits,
     pub(crate) readiness: Readiness,

@@ -174,6 +174,7 @@ const ROWS: &[(Needs, &[&str])] = &[
         &[
             "GetCallerNumber",
             "FindCallsToErase",
+            "GetLeaderRevision",
             "FindRecordedCalls",
             "FindRecordings",
             "ForgetRecordings",

@@ -132,7 +132,7 @@ impl Servers {
             access: tandem_api::AccessConfig {
                 keys: [(
                     LIMITED_KEY.to_owned(),
-                    tandem_api::KeyLimits {
+                    tandem_model::KeyLimits {
                         denies_changes: true,
                         ..Default::default()
                     },

@@ -26,6 +26,10 @@ use tandem_wire::admin::{
     SipPresence, TraceCallRequest, UpdateSipAccountRequest, WhatIfRequest, WhatIfResponse,
 };
 use tandem_wire::admin::{
+    CreateKeyRequest, CreateKeyResponse, Key, ListKeysRequest, ListKeysResponse, RevokeKeyRequest,
+    UpdateKeyRequest,
+};
+use tandem_wire::admin::{
     CreateRouteSetRequest, DeleteRouteSetRequest, ExplainRouteSetRequest, ExplainRouteSetResponse,
     GetRouteSetRequest, ListRouteSetsRequest, ListRouteSetsResponse, RouteSet,
     UpdateRouteSetRequest,
@@ -157,6 +161,12 @@ pub(crate) const GET_VAULT_STATUS: Method<GetVaultStatusRequest, GetVaultStatusR
     Method::new(ADMIN, "GetVaultStatus");
 pub(crate) const ROTATE_VAULT_KEY: Method<RotateVaultKeyRequest, RotateVaultKeyResponse> =
     Method::new(ADMIN, "RotateVaultKey");
+pub(crate) const CREATE_KEY: Method<CreateKeyRequest, CreateKeyResponse> =
+    Method::new(ADMIN, "CreateKey");
+pub(crate) const LIST_KEYS: Method<ListKeysRequest, ListKeysResponse> =
+    Method::new(ADMIN, "ListKeys");
+pub(crate) const UPDATE_KEY: Method<UpdateKeyRequest, Key> = Method::new(ADMIN, "UpdateKey");
+pub(crate) const REVOKE_KEY: Method<RevokeKeyRequest, Key> = Method::new(ADMIN, "RevokeKey");
 pub(crate) const LIST_USAGE: Method<ListUsageRequest, ListUsageResponse> =
     Method::new(ADMIN, "ListUsage");
 pub(crate) const LIST_AGENTS: Method<ListAgentsRequest, ListAgentsResponse> =

@@ -10,6 +10,7 @@ pub(crate) mod explain;
 mod export;
 mod history;
 mod import;
+mod key;
 mod participant;
 mod policy_test;
 mod recording;
@@ -112,6 +113,9 @@ pub enum AdminCommand {
     /// Save clusters under names, and switch between them
     #[command(subcommand)]
     Context(context::ContextCommand),
+    /// Create, list, change and revoke API keys
+    #[command(subcommand)]
+    Key(key::KeyCommand),
     /// Create a cluster, show it, and change its members
     #[command(subcommand)]
     Cluster(cluster::ClusterCommand),
@@ -170,6 +174,7 @@ impl AdminCommand {
             Self::Logout(args) => sign_in::logout::run(&args, out),
             Self::Whoami(common) => sign_in::whoami::run(&common, out),
             Self::Context(command) => context::run(&command, out),
+            Self::Key(command) => key::run(command, out),
             Self::Cluster(command) => cluster::run(command, out),
             Self::Region(command) => region::run(&command, out),
             Self::Apply(args) => apply::run(&args, out),

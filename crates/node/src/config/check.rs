@@ -3,6 +3,7 @@
 use std::net::SocketAddr;
 
 use tandem_api::PERSON_PREFIX;
+use tandem_model::ApiKeyId;
 
 use super::Config;
 use super::duration::format_duration;
@@ -222,11 +223,14 @@ fn check_networks(sip: &Sip, mistakes: &mut Mistakes<'_>) {
 fn check_webhooks(config: &Config, mistakes: &mut Mistakes<'_>) {
     let keys = &config.api.keys;
     match &config.webhooks.api_key {
-        Some(key) if !keys.contains_key(key) => {
-            let text = format!("webhooks.api_key is {key:?}: name a key of [api.keys]");
+        // The log is not open yet, so only the form of its keys can be checked.
+        Some(key) if !keys.contains_key(key) && !ApiKeyId::is_generated(key) => {
+            let text = format!(
+                "webhooks.api_key is {key:?}: name a key of [api.keys] or of `tandem key list`"
+            );
             mistakes.at_key("webhooks.api_key", text);
         }
-        None if !config.webhooks.urls.is_empty() && keys.len() != 1 => {
+        None if !config.webhooks.urls.is_empty() && keys.len() > 1 => {
             let text = format!(
                 "webhooks.urls is set, and [api.keys] has {} keys: name the signing key in webhooks.api_key",
                 keys.len()

@@ -58,7 +58,7 @@ pub(super) fn api_config(
             .webhooks
             .delivery(config.webhook_journal())
             .context("webhooks.ca")?,
-        livekit_webhooks: config.webhooks.livekit(&config.api),
+        livekit_webhooks: config.webhooks.livekit(),
         rtc: webrtc.map(|webrtc| webrtc.rtc().clone()),
         relayed: tandem_api::RelayedParticipants {
             clients: config.webrtc.relay_clients,

@@ -1,4 +1,7 @@
-use serde_json::json;
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use jsonwebtoken::Algorithm;
+use serde_json::{Value, json};
 
 use super::*;
 use crate::auth::Grant;
