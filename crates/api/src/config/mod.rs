@@ -14,6 +14,7 @@ use tandem_api_admin::WatchBounds;
 use tandem_api_base::auth::Keys;
 use tandem_api_base::commands::WAIT_TIMEOUT;
 use tandem_api_base::forward::FORWARD_TIMEOUT;
+use tandem_api_base::keys::KeyRing;
 use tandem_api_livekit::RecordingsConfig;
 use tandem_api_videosdk::VideoSdkKeys;
 use tandem_call_store::StoreConfig;
@@ -118,7 +119,7 @@ impl ApiConfig {
     /// The limits of every configured key of both APIs.
     pub(crate) fn limits_by_key(&self) -> BTreeMap<String, KeyLimits> {
         let rings = [self.keys.ring(), self.videosdk_keys.ring()];
-        let keys = rings.into_iter().flat_map(|ring| ring.configured());
+        let keys = rings.into_iter().flat_map(KeyRing::configured);
         keys.map(|key| {
             let limits = self.access.keys.get(key.name()).cloned();
             (key.name().to_owned(), limits.unwrap_or_default())
