@@ -122,13 +122,13 @@ pub fn serve_with(
 }
 
 async fn start(
-    mut config: ApiConfig,
+    config: ApiConfig,
     coordination: Coordination,
     rooms: Cluster,
     metrics: MetricsPage,
     options: Options,
 ) -> Result<Running, ServeError> {
-    let config = config.with_stored_keys(coordination.plane().stored_keys());
+    let mut config = config.with_stored_keys(coordination.plane().stored_keys());
     // Bound before any task starts, so that a port in use leaves nothing to stop.
     let listeners = Listeners::bind(&config).await?;
     let http = listeners.http.address();
