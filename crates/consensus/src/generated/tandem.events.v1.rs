@@ -808,6 +808,66 @@ pub mod audit_entry {
         CallsErased(u64),
     }
 }
+/// A change of one API key.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ApiKeyEvent {
+    #[prost(oneof = "api_key_event::Kind", tags = "1, 2, 3")]
+    pub kind: ::core::option::Option<api_key_event::Kind>,
+}
+/// Nested message and enum types in `ApiKeyEvent`.
+pub mod api_key_event {
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Kind {
+        #[prost(message, tag = "1")]
+        Created(super::ApiKey),
+        #[prost(message, tag = "2")]
+        Updated(super::ApiKeyUpdate),
+        #[prost(message, tag = "3")]
+        Revoked(super::ApiKey),
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ApiKeyUpdate {
+    #[prost(message, optional, tag = "1")]
+    pub key: ::core::option::Option<ApiKey>,
+    /// The settings that the update has replaced, for the history.
+    #[prost(message, optional, tag = "2")]
+    pub before: ::core::option::Option<ApiKeySpec>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ApiKey {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "2")]
+    pub stamps: ::core::option::Option<Stamps>,
+    #[prost(message, optional, tag = "3")]
+    pub spec: ::core::option::Option<ApiKeySpec>,
+    /// Absent once the key is revoked.
+    #[prost(bytes = "bytes", optional, tag = "4")]
+    pub sealed_secret: ::core::option::Option<::prost::bytes::Bytes>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ApiKeySpec {
+    #[prost(string, tag = "1")]
+    pub description: ::prost::alloc::string::String,
+    /// "viewer", "application", "editor" or "admin".
+    #[prost(string, tag = "2")]
+    pub role: ::prost::alloc::string::String,
+    #[prost(fixed64, optional, tag = "3")]
+    pub expires_at_unix_nanos: ::core::option::Option<u64>,
+    #[prost(bool, tag = "4")]
+    pub signs: bool,
+    #[prost(message, optional, tag = "5")]
+    pub usage: ::core::option::Option<UsageLimits>,
+    #[prost(string, repeated, tag = "6")]
+    pub allowed_trunks: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(bool, tag = "7")]
+    pub deny_changes: bool,
+    #[prost(uint32, tag = "8")]
+    pub requests_per_second: u32,
+    #[prost(uint32, tag = "9")]
+    pub connections: u32,
+}
 /// Chooses the outbound trunks of a call.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RouteSet {
@@ -1032,7 +1092,7 @@ pub struct Envelope {
 pub struct Event {
     #[prost(
         oneof = "event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110, 100"
     )]
     pub kind: ::core::option::Option<event::Kind>,
 }
@@ -1093,5 +1153,7 @@ pub mod event {
         Joining(super::JoinEvent),
         #[prost(message, tag = "110")]
         Audited(super::AuditEntry),
+        #[prost(message, tag = "100")]
+        ApiKey(super::ApiKeyEvent),
     }
 }

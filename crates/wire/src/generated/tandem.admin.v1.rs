@@ -1339,6 +1339,183 @@ pub struct RevokeJoinTokenRequest {
     #[prost(string, tag = "1")]
     pub id: ::prost::alloc::string::String,
 }
+/// An API key, without its secret.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Key {
+    /// The name that tokens have as their issuer, such as "APIw3kq9TzRb4xF".
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub description: ::prost::alloc::string::String,
+    /// "viewer", "application", "editor" or "admin".
+    #[prost(string, tag = "3")]
+    pub role: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "4")]
+    pub limits: ::core::option::Option<KeyLimits>,
+    /// Absent for a key that never expires.
+    #[prost(message, optional, tag = "5")]
+    pub expires_at: ::core::option::Option<crate::well_known::Timestamp>,
+    /// The key is marked to sign callbacks, media streams and webhooks. Of several marked keys, the newest signs.
+    #[prost(bool, tag = "6")]
+    pub signs: bool,
+    /// "active", "expired" or "revoked".
+    #[prost(string, tag = "7")]
+    pub state: ::prost::alloc::string::String,
+    /// "log", or "configuration" for a key in the files of nodes, which this API cannot change.
+    #[prost(string, tag = "8")]
+    pub source: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "9")]
+    pub created_at: ::core::option::Option<crate::well_known::Timestamp>,
+    /// For a revoked key, the time of its revocation.
+    #[prost(message, optional, tag = "10")]
+    pub updated_at: ::core::option::Option<crate::well_known::Timestamp>,
+    /// Only in ListKeys: the last request at any node, or the present while a stream or WebSocket is open. A node forgets
+    /// its part when it restarts.
+    #[prost(message, optional, tag = "11")]
+    pub last_used_at: ::core::option::Option<crate::well_known::Timestamp>,
+    /// Only in ListKeys: the nodes that have the key in their configuration.
+    #[prost(uint64, repeated, tag = "12")]
+    pub configured_at_nodes: ::prost::alloc::vec::Vec<u64>,
+    /// Only in ListKeys: the nodes that sign with this key unless a call has a key of its own.
+    #[prost(uint64, repeated, tag = "13")]
+    pub signing_at_nodes: ::prost::alloc::vec::Vec<u64>,
+}
+/// The limits of an API key, as in the section api.key_limits of the configuration. 0 means no limit.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct KeyLimits {
+    /// Countries ("DE") and prefixes ("+4930"). Empty allows all but premium-rate and satellite numbers.
+    #[prost(string, repeated, tag = "1")]
+    pub allowed_destinations: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Ids of trunks and route sets, and "accounts" for registered phones. Empty allows all, and trunks inside requests.
+    #[prost(string, repeated, tag = "2")]
+    pub allowed_trunks: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Refuses all changes of the catalog and the cluster, and backups.
+    #[prost(bool, tag = "3")]
+    pub deny_changes: bool,
+    /// The four limits of calls count in the whole cluster.
+    #[prost(uint32, tag = "4")]
+    pub calls_per_day: u32,
+    #[prost(uint32, tag = "5")]
+    pub minutes_per_day: u32,
+    #[prost(uint32, tag = "6")]
+    pub calls_at_once: u32,
+    #[prost(uint32, tag = "7")]
+    pub calls_per_second: u32,
+    /// At each node.
+    #[prost(uint32, tag = "8")]
+    pub requests_per_second: u32,
+    /// HTTP, WebSocket and gRPC connections at each node.
+    #[prost(uint32, tag = "9")]
+    pub connections: u32,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CreateKeyRequest {
+    /// At most 256 bytes.
+    #[prost(string, tag = "1")]
+    pub description: ::prost::alloc::string::String,
+    /// Required.
+    #[prost(string, tag = "2")]
+    pub role: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "3")]
+    pub limits: ::core::option::Option<KeyLimits>,
+    #[prost(message, optional, tag = "4")]
+    pub expires_at: ::core::option::Option<crate::well_known::Timestamp>,
+    #[prost(bool, tag = "5")]
+    pub signs: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CreateKeyResponse {
+    #[prost(message, optional, tag = "1")]
+    pub key: ::core::option::Option<Key>,
+    /// No other response has it.
+    #[prost(string, tag = "2")]
+    pub secret: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListKeysRequest {
+    /// The size of a page: at most 10,000, and 0 for no limit.
+    #[prost(uint32, tag = "1")]
+    pub limit: u32,
+    /// `next_page_token` of the previous page.
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+    /// Also lists the 1,000 keys that were revoked last.
+    #[prost(bool, tag = "3")]
+    pub include_revoked: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListKeysResponse {
+    /// Ordered by id.
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<Key>,
+    /// Empty on the last page.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+    /// Nodes that did not answer. Their configured keys are missing, and a key may have been used there later.
+    #[prost(uint32, tag = "3")]
+    pub unreachable_nodes: u32,
+}
+/// Absent fields keep their values.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UpdateKeyRequest {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, optional, tag = "2")]
+    pub description: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(string, optional, tag = "3")]
+    pub role: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(message, optional, tag = "4")]
+    pub limits: ::core::option::Option<KeyLimitsUpdate>,
+    #[prost(message, optional, tag = "5")]
+    pub expires_at: ::core::option::Option<crate::well_known::Timestamp>,
+    /// Removes the expiry.
+    #[prost(bool, tag = "6")]
+    pub never_expires: bool,
+    #[prost(bool, optional, tag = "7")]
+    pub signs: ::core::option::Option<bool>,
+}
+/// The fields of KeyLimits. Absent ones keep their values.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct KeyLimitsUpdate {
+    #[prost(message, optional, tag = "1")]
+    pub allowed_destinations: ::core::option::Option<KeyLimitList>,
+    #[prost(message, optional, tag = "2")]
+    pub allowed_trunks: ::core::option::Option<KeyLimitList>,
+    #[prost(bool, optional, tag = "3")]
+    pub deny_changes: ::core::option::Option<bool>,
+    #[prost(uint32, optional, tag = "4")]
+    pub calls_per_day: ::core::option::Option<u32>,
+    #[prost(uint32, optional, tag = "5")]
+    pub minutes_per_day: ::core::option::Option<u32>,
+    #[prost(uint32, optional, tag = "6")]
+    pub calls_at_once: ::core::option::Option<u32>,
+    #[prost(uint32, optional, tag = "7")]
+    pub calls_per_second: ::core::option::Option<u32>,
+    #[prost(uint32, optional, tag = "8")]
+    pub requests_per_second: ::core::option::Option<u32>,
+    #[prost(uint32, optional, tag = "9")]
+    pub connections: ::core::option::Option<u32>,
+}
+/// Replaces a list. An empty one removes the limit.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct KeyLimitList {
+    #[prost(string, repeated, tag = "1")]
+    pub values: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RevokeKeyRequest {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+}
+/// Only between nodes: a node that lacks a key asks the leader how far it has to catch up.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetLeaderRevisionRequest {}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetLeaderRevisionResponse {
+    /// Has all changes that were acknowledged before the request.
+    #[prost(uint64, tag = "1")]
+    pub revision: u64,
+}
 /// One server that an outbound call has tried.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DialAttempt {
@@ -2387,7 +2564,7 @@ pub struct Change {
 pub struct ChangeEvent {
     #[prost(
         oneof = "change_event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110, 100, 101, 102"
     )]
     pub kind: ::core::option::Option<change_event::Kind>,
 }
@@ -2450,6 +2627,12 @@ pub mod change_event {
         /// A download or an erasure, as in the history. It changes no setting.
         #[prost(message, tag = "110")]
         Audited(super::ObjectChange),
+        #[prost(message, tag = "100")]
+        KeyCreated(super::Key),
+        #[prost(message, tag = "101")]
+        KeyUpdated(super::Key),
+        #[prost(message, tag = "102")]
+        KeyRevoked(super::Key),
     }
 }
 /// The key pair that signs webhook events.
@@ -3845,6 +4028,101 @@ pub mod admin_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ListUsage"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Creates an API key, and returns its secret, which is never shown again. A repeat with the same Idempotency-Key fails
+        /// with already_exists.
+        pub async fn create_key(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CreateKeyRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CreateKeyResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/CreateKey",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "CreateKey"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists the API keys of the log and of all nodes' configurations, with their last use.
+        pub async fn list_keys(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListKeysRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListKeysResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/ListKeys",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ListKeys"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Changes the description, role, limits or expiry of an API key.
+        pub async fn update_key(
+            &mut self,
+            request: impl tonic::IntoRequest<super::UpdateKeyRequest>,
+        ) -> std::result::Result<tonic::Response<super::Key>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/UpdateKey",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "UpdateKey"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Revokes an API key for ever, and ends its streams. Succeeds for a key that is revoked already.
+        pub async fn revoke_key(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RevokeKeyRequest>,
+        ) -> std::result::Result<tonic::Response<super::Key>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/RevokeKey",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "RevokeKey"));
             self.inner.unary(req, path, codec).await
         }
         /// Lists the agent workers and jobs of all nodes.

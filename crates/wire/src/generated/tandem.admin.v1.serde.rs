@@ -3987,6 +3987,15 @@ impl serde::Serialize for ChangeEvent {
                 change_event::Kind::Audited(v) => {
                     struct_ser.serialize_field("audited", v)?;
                 }
+                change_event::Kind::KeyCreated(v) => {
+                    struct_ser.serialize_field("key_created", v)?;
+                }
+                change_event::Kind::KeyUpdated(v) => {
+                    struct_ser.serialize_field("key_updated", v)?;
+                }
+                change_event::Kind::KeyRevoked(v) => {
+                    struct_ser.serialize_field("key_revoked", v)?;
+                }
             }
         }
         struct_ser.end()
@@ -4048,6 +4057,12 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
             "routeSetDeleted",
             "joining",
             "audited",
+            "key_created",
+            "keyCreated",
+            "key_updated",
+            "keyUpdated",
+            "key_revoked",
+            "keyRevoked",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -4078,6 +4093,9 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
             RouteSetDeleted,
             Joining,
             Audited,
+            KeyCreated,
+            KeyUpdated,
+            KeyRevoked,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -4126,6 +4144,9 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
                             "routeSetDeleted" | "route_set_deleted" => Ok(GeneratedField::RouteSetDeleted),
                             "joining" => Ok(GeneratedField::Joining),
                             "audited" => Ok(GeneratedField::Audited),
+                            "keyCreated" | "key_created" => Ok(GeneratedField::KeyCreated),
+                            "keyUpdated" | "key_updated" => Ok(GeneratedField::KeyUpdated),
+                            "keyRevoked" | "key_revoked" => Ok(GeneratedField::KeyRevoked),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -4321,6 +4342,27 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
                                 return Err(serde::de::Error::duplicate_field("audited"));
                             }
                             kind__ = map_.next_value::<::std::option::Option<_>>()?.map(change_event::Kind::Audited)
+;
+                        }
+                        GeneratedField::KeyCreated => {
+                            if kind__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("keyCreated"));
+                            }
+                            kind__ = map_.next_value::<::std::option::Option<_>>()?.map(change_event::Kind::KeyCreated)
+;
+                        }
+                        GeneratedField::KeyUpdated => {
+                            if kind__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("keyUpdated"));
+                            }
+                            kind__ = map_.next_value::<::std::option::Option<_>>()?.map(change_event::Kind::KeyUpdated)
+;
+                        }
+                        GeneratedField::KeyRevoked => {
+                            if kind__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("keyRevoked"));
+                            }
+                            kind__ = map_.next_value::<::std::option::Option<_>>()?.map(change_event::Kind::KeyRevoked)
 ;
                         }
                         GeneratedField::__SkipField__ => {
@@ -6890,6 +6932,276 @@ impl<'de> serde::Deserialize<'de> for CreateJoinTokenResponse {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.CreateJoinTokenResponse", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for CreateKeyRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CreateKeyRequest", len)?;
+        if true {
+            struct_ser.serialize_field("description", &self.description)?;
+        }
+        if true {
+            struct_ser.serialize_field("role", &self.role)?;
+        }
+        struct_ser.serialize_field("limits", &self.limits)?;
+        struct_ser.serialize_field("expires_at", &self.expires_at)?;
+        if true {
+            struct_ser.serialize_field("signs", &self.signs)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for CreateKeyRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "description",
+            "role",
+            "limits",
+            "expires_at",
+            "expiresAt",
+            "signs",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Description,
+            Role,
+            Limits,
+            ExpiresAt,
+            Signs,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "description" => Ok(GeneratedField::Description),
+                            "role" => Ok(GeneratedField::Role),
+                            "limits" => Ok(GeneratedField::Limits),
+                            "expiresAt" | "expires_at" => Ok(GeneratedField::ExpiresAt),
+                            "signs" => Ok(GeneratedField::Signs),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = CreateKeyRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.CreateKeyRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<CreateKeyRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut description__ = None;
+                let mut role__ = None;
+                let mut limits__ = None;
+                let mut expires_at__ = None;
+                let mut signs__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Description => {
+                            if description__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("description"));
+                            }
+                            description__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Role => {
+                            if role__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("role"));
+                            }
+                            role__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Limits => {
+                            if limits__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("limits"));
+                            }
+                            limits__ = map_.next_value()?;
+                        }
+                        GeneratedField::ExpiresAt => {
+                            if expires_at__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("expiresAt"));
+                            }
+                            expires_at__ = map_.next_value()?;
+                        }
+                        GeneratedField::Signs => {
+                            if signs__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("signs"));
+                            }
+                            signs__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(CreateKeyRequest {
+                    description: description__.unwrap_or_default(),
+                    role: role__.unwrap_or_default(),
+                    limits: limits__,
+                    expires_at: expires_at__,
+                    signs: signs__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.CreateKeyRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for CreateKeyResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CreateKeyResponse", len)?;
+        struct_ser.serialize_field("key", &self.key)?;
+        if true {
+            struct_ser.serialize_field("secret", &self.secret)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for CreateKeyResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "key",
+            "secret",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Key,
+            Secret,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "key" => Ok(GeneratedField::Key),
+                            "secret" => Ok(GeneratedField::Secret),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = CreateKeyResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.CreateKeyResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<CreateKeyResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut key__ = None;
+                let mut secret__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Key => {
+                            if key__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("key"));
+                            }
+                            key__ = map_.next_value()?;
+                        }
+                        GeneratedField::Secret => {
+                            if secret__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("secret"));
+                            }
+                            secret__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(CreateKeyResponse {
+                    key: key__,
+                    secret: secret__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.CreateKeyResponse", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for CreateRouteSetRequest {
@@ -11221,6 +11533,177 @@ impl<'de> serde::Deserialize<'de> for GetCallStatsResponse {
         deserializer.deserialize_struct("tandem.admin.v1.GetCallStatsResponse", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for GetLeaderRevisionRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let len = 0;
+        let struct_ser = serializer.serialize_struct("tandem.admin.v1.GetLeaderRevisionRequest", len)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for GetLeaderRevisionRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                            Ok(GeneratedField::__SkipField__)
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = GetLeaderRevisionRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.GetLeaderRevisionRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<GetLeaderRevisionRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                while map_.next_key::<GeneratedField>()?.is_some() {
+                    let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                }
+                Ok(GetLeaderRevisionRequest {
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.GetLeaderRevisionRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for GetLeaderRevisionResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.GetLeaderRevisionResponse", len)?;
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("revision", ToString::to_string(&self.revision).as_str())?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for GetLeaderRevisionResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "revision",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Revision,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "revision" => Ok(GeneratedField::Revision),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = GetLeaderRevisionResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.GetLeaderRevisionResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<GetLeaderRevisionResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut revision__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Revision => {
+                            if revision__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("revision"));
+                            }
+                            revision__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(GetLeaderRevisionResponse {
+                    revision: revision__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.GetLeaderRevisionResponse", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for GetObjectsRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -13155,6 +13638,900 @@ impl<'de> serde::Deserialize<'de> for JoinTokenInfo {
         deserializer.deserialize_struct("tandem.admin.v1.JoinTokenInfo", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for Key {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Key", len)?;
+        if true {
+            struct_ser.serialize_field("id", &self.id)?;
+        }
+        if true {
+            struct_ser.serialize_field("description", &self.description)?;
+        }
+        if true {
+            struct_ser.serialize_field("role", &self.role)?;
+        }
+        struct_ser.serialize_field("limits", &self.limits)?;
+        struct_ser.serialize_field("expires_at", &self.expires_at)?;
+        if true {
+            struct_ser.serialize_field("signs", &self.signs)?;
+        }
+        if true {
+            struct_ser.serialize_field("state", &self.state)?;
+        }
+        if true {
+            struct_ser.serialize_field("source", &self.source)?;
+        }
+        struct_ser.serialize_field("created_at", &self.created_at)?;
+        struct_ser.serialize_field("updated_at", &self.updated_at)?;
+        struct_ser.serialize_field("last_used_at", &self.last_used_at)?;
+        if true {
+            struct_ser.serialize_field("configured_at_nodes", &self.configured_at_nodes.iter().map(ToString::to_string).collect::<Vec<_>>())?;
+        }
+        if true {
+            struct_ser.serialize_field("signing_at_nodes", &self.signing_at_nodes.iter().map(ToString::to_string).collect::<Vec<_>>())?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for Key {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "id",
+            "description",
+            "role",
+            "limits",
+            "expires_at",
+            "expiresAt",
+            "signs",
+            "state",
+            "source",
+            "created_at",
+            "createdAt",
+            "updated_at",
+            "updatedAt",
+            "last_used_at",
+            "lastUsedAt",
+            "configured_at_nodes",
+            "configuredAtNodes",
+            "signing_at_nodes",
+            "signingAtNodes",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Id,
+            Description,
+            Role,
+            Limits,
+            ExpiresAt,
+            Signs,
+            State,
+            Source,
+            CreatedAt,
+            UpdatedAt,
+            LastUsedAt,
+            ConfiguredAtNodes,
+            SigningAtNodes,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "id" => Ok(GeneratedField::Id),
+                            "description" => Ok(GeneratedField::Description),
+                            "role" => Ok(GeneratedField::Role),
+                            "limits" => Ok(GeneratedField::Limits),
+                            "expiresAt" | "expires_at" => Ok(GeneratedField::ExpiresAt),
+                            "signs" => Ok(GeneratedField::Signs),
+                            "state" => Ok(GeneratedField::State),
+                            "source" => Ok(GeneratedField::Source),
+                            "createdAt" | "created_at" => Ok(GeneratedField::CreatedAt),
+                            "updatedAt" | "updated_at" => Ok(GeneratedField::UpdatedAt),
+                            "lastUsedAt" | "last_used_at" => Ok(GeneratedField::LastUsedAt),
+                            "configuredAtNodes" | "configured_at_nodes" => Ok(GeneratedField::ConfiguredAtNodes),
+                            "signingAtNodes" | "signing_at_nodes" => Ok(GeneratedField::SigningAtNodes),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = Key;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.Key")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<Key, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut id__ = None;
+                let mut description__ = None;
+                let mut role__ = None;
+                let mut limits__ = None;
+                let mut expires_at__ = None;
+                let mut signs__ = None;
+                let mut state__ = None;
+                let mut source__ = None;
+                let mut created_at__ = None;
+                let mut updated_at__ = None;
+                let mut last_used_at__ = None;
+                let mut configured_at_nodes__ = None;
+                let mut signing_at_nodes__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Id => {
+                            if id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("id"));
+                            }
+                            id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Description => {
+                            if description__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("description"));
+                            }
+                            description__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Role => {
+                            if role__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("role"));
+                            }
+                            role__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Limits => {
+                            if limits__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("limits"));
+                            }
+                            limits__ = map_.next_value()?;
+                        }
+                        GeneratedField::ExpiresAt => {
+                            if expires_at__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("expiresAt"));
+                            }
+                            expires_at__ = map_.next_value()?;
+                        }
+                        GeneratedField::Signs => {
+                            if signs__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("signs"));
+                            }
+                            signs__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::State => {
+                            if state__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("state"));
+                            }
+                            state__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Source => {
+                            if source__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("source"));
+                            }
+                            source__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::CreatedAt => {
+                            if created_at__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("createdAt"));
+                            }
+                            created_at__ = map_.next_value()?;
+                        }
+                        GeneratedField::UpdatedAt => {
+                            if updated_at__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("updatedAt"));
+                            }
+                            updated_at__ = map_.next_value()?;
+                        }
+                        GeneratedField::LastUsedAt => {
+                            if last_used_at__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("lastUsedAt"));
+                            }
+                            last_used_at__ = map_.next_value()?;
+                        }
+                        GeneratedField::ConfiguredAtNodes => {
+                            if configured_at_nodes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("configuredAtNodes"));
+                            }
+                            configured_at_nodes__ = 
+                                Some(map_.next_value::<Vec<::pbjson::private::NumberDeserialize<_>>>()?
+                                    .into_iter().map(|x| x.0).collect())
+                            ;
+                        }
+                        GeneratedField::SigningAtNodes => {
+                            if signing_at_nodes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("signingAtNodes"));
+                            }
+                            signing_at_nodes__ = 
+                                Some(map_.next_value::<Vec<::pbjson::private::NumberDeserialize<_>>>()?
+                                    .into_iter().map(|x| x.0).collect())
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(Key {
+                    id: id__.unwrap_or_default(),
+                    description: description__.unwrap_or_default(),
+                    role: role__.unwrap_or_default(),
+                    limits: limits__,
+                    expires_at: expires_at__,
+                    signs: signs__.unwrap_or_default(),
+                    state: state__.unwrap_or_default(),
+                    source: source__.unwrap_or_default(),
+                    created_at: created_at__,
+                    updated_at: updated_at__,
+                    last_used_at: last_used_at__,
+                    configured_at_nodes: configured_at_nodes__.unwrap_or_default(),
+                    signing_at_nodes: signing_at_nodes__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.Key", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for KeyLimitList {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.KeyLimitList", len)?;
+        if true {
+            struct_ser.serialize_field("values", &self.values)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for KeyLimitList {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "values",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Values,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "values" => Ok(GeneratedField::Values),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = KeyLimitList;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.KeyLimitList")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<KeyLimitList, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut values__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Values => {
+                            if values__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("values"));
+                            }
+                            values__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(KeyLimitList {
+                    values: values__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.KeyLimitList", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for KeyLimits {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.KeyLimits", len)?;
+        if true {
+            struct_ser.serialize_field("allowed_destinations", &self.allowed_destinations)?;
+        }
+        if true {
+            struct_ser.serialize_field("allowed_trunks", &self.allowed_trunks)?;
+        }
+        if true {
+            struct_ser.serialize_field("deny_changes", &self.deny_changes)?;
+        }
+        if true {
+            struct_ser.serialize_field("calls_per_day", &self.calls_per_day)?;
+        }
+        if true {
+            struct_ser.serialize_field("minutes_per_day", &self.minutes_per_day)?;
+        }
+        if true {
+            struct_ser.serialize_field("calls_at_once", &self.calls_at_once)?;
+        }
+        if true {
+            struct_ser.serialize_field("calls_per_second", &self.calls_per_second)?;
+        }
+        if true {
+            struct_ser.serialize_field("requests_per_second", &self.requests_per_second)?;
+        }
+        if true {
+            struct_ser.serialize_field("connections", &self.connections)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for KeyLimits {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "allowed_destinations",
+            "allowedDestinations",
+            "allowed_trunks",
+            "allowedTrunks",
+            "deny_changes",
+            "denyChanges",
+            "calls_per_day",
+            "callsPerDay",
+            "minutes_per_day",
+            "minutesPerDay",
+            "calls_at_once",
+            "callsAtOnce",
+            "calls_per_second",
+            "callsPerSecond",
+            "requests_per_second",
+            "requestsPerSecond",
+            "connections",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            AllowedDestinations,
+            AllowedTrunks,
+            DenyChanges,
+            CallsPerDay,
+            MinutesPerDay,
+            CallsAtOnce,
+            CallsPerSecond,
+            RequestsPerSecond,
+            Connections,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "allowedDestinations" | "allowed_destinations" => Ok(GeneratedField::AllowedDestinations),
+                            "allowedTrunks" | "allowed_trunks" => Ok(GeneratedField::AllowedTrunks),
+                            "denyChanges" | "deny_changes" => Ok(GeneratedField::DenyChanges),
+                            "callsPerDay" | "calls_per_day" => Ok(GeneratedField::CallsPerDay),
+                            "minutesPerDay" | "minutes_per_day" => Ok(GeneratedField::MinutesPerDay),
+                            "callsAtOnce" | "calls_at_once" => Ok(GeneratedField::CallsAtOnce),
+                            "callsPerSecond" | "calls_per_second" => Ok(GeneratedField::CallsPerSecond),
+                            "requestsPerSecond" | "requests_per_second" => Ok(GeneratedField::RequestsPerSecond),
+                            "connections" => Ok(GeneratedField::Connections),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = KeyLimits;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.KeyLimits")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<KeyLimits, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut allowed_destinations__ = None;
+                let mut allowed_trunks__ = None;
+                let mut deny_changes__ = None;
+                let mut calls_per_day__ = None;
+                let mut minutes_per_day__ = None;
+                let mut calls_at_once__ = None;
+                let mut calls_per_second__ = None;
+                let mut requests_per_second__ = None;
+                let mut connections__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::AllowedDestinations => {
+                            if allowed_destinations__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allowedDestinations"));
+                            }
+                            allowed_destinations__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::AllowedTrunks => {
+                            if allowed_trunks__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allowedTrunks"));
+                            }
+                            allowed_trunks__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::DenyChanges => {
+                            if deny_changes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("denyChanges"));
+                            }
+                            deny_changes__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::CallsPerDay => {
+                            if calls_per_day__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("callsPerDay"));
+                            }
+                            calls_per_day__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::MinutesPerDay => {
+                            if minutes_per_day__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("minutesPerDay"));
+                            }
+                            minutes_per_day__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::CallsAtOnce => {
+                            if calls_at_once__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("callsAtOnce"));
+                            }
+                            calls_at_once__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::CallsPerSecond => {
+                            if calls_per_second__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("callsPerSecond"));
+                            }
+                            calls_per_second__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::RequestsPerSecond => {
+                            if requests_per_second__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("requestsPerSecond"));
+                            }
+                            requests_per_second__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Connections => {
+                            if connections__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("connections"));
+                            }
+                            connections__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(KeyLimits {
+                    allowed_destinations: allowed_destinations__.unwrap_or_default(),
+                    allowed_trunks: allowed_trunks__.unwrap_or_default(),
+                    deny_changes: deny_changes__.unwrap_or_default(),
+                    calls_per_day: calls_per_day__.unwrap_or_default(),
+                    minutes_per_day: minutes_per_day__.unwrap_or_default(),
+                    calls_at_once: calls_at_once__.unwrap_or_default(),
+                    calls_per_second: calls_per_second__.unwrap_or_default(),
+                    requests_per_second: requests_per_second__.unwrap_or_default(),
+                    connections: connections__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.KeyLimits", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for KeyLimitsUpdate {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.KeyLimitsUpdate", len)?;
+        struct_ser.serialize_field("allowed_destinations", &self.allowed_destinations)?;
+        struct_ser.serialize_field("allowed_trunks", &self.allowed_trunks)?;
+        if let Some(v) = self.deny_changes.as_ref() {
+            struct_ser.serialize_field("deny_changes", v)?;
+        }
+        if let Some(v) = self.calls_per_day.as_ref() {
+            struct_ser.serialize_field("calls_per_day", v)?;
+        }
+        if let Some(v) = self.minutes_per_day.as_ref() {
+            struct_ser.serialize_field("minutes_per_day", v)?;
+        }
+        if let Some(v) = self.calls_at_once.as_ref() {
+            struct_ser.serialize_field("calls_at_once", v)?;
+        }
+        if let Some(v) = self.calls_per_second.as_ref() {
+            struct_ser.serialize_field("calls_per_second", v)?;
+        }
+        if let Some(v) = self.requests_per_second.as_ref() {
+            struct_ser.serialize_field("requests_per_second", v)?;
+        }
+        if let Some(v) = self.connections.as_ref() {
+            struct_ser.serialize_field("connections", v)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for KeyLimitsUpdate {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "allowed_destinations",
+            "allowedDestinations",
+            "allowed_trunks",
+            "allowedTrunks",
+            "deny_changes",
+            "denyChanges",
+            "calls_per_day",
+            "callsPerDay",
+            "minutes_per_day",
+            "minutesPerDay",
+            "calls_at_once",
+            "callsAtOnce",
+            "calls_per_second",
+            "callsPerSecond",
+            "requests_per_second",
+            "requestsPerSecond",
+            "connections",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            AllowedDestinations,
+            AllowedTrunks,
+            DenyChanges,
+            CallsPerDay,
+            MinutesPerDay,
+            CallsAtOnce,
+            CallsPerSecond,
+            RequestsPerSecond,
+            Connections,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "allowedDestinations" | "allowed_destinations" => Ok(GeneratedField::AllowedDestinations),
+                            "allowedTrunks" | "allowed_trunks" => Ok(GeneratedField::AllowedTrunks),
+                            "denyChanges" | "deny_changes" => Ok(GeneratedField::DenyChanges),
+                            "callsPerDay" | "calls_per_day" => Ok(GeneratedField::CallsPerDay),
+                            "minutesPerDay" | "minutes_per_day" => Ok(GeneratedField::MinutesPerDay),
+                            "callsAtOnce" | "calls_at_once" => Ok(GeneratedField::CallsAtOnce),
+                            "callsPerSecond" | "calls_per_second" => Ok(GeneratedField::CallsPerSecond),
+                            "requestsPerSecond" | "requests_per_second" => Ok(GeneratedField::RequestsPerSecond),
+                            "connections" => Ok(GeneratedField::Connections),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = KeyLimitsUpdate;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.KeyLimitsUpdate")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<KeyLimitsUpdate, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut allowed_destinations__ = None;
+                let mut allowed_trunks__ = None;
+                let mut deny_changes__ = None;
+                let mut calls_per_day__ = None;
+                let mut minutes_per_day__ = None;
+                let mut calls_at_once__ = None;
+                let mut calls_per_second__ = None;
+                let mut requests_per_second__ = None;
+                let mut connections__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::AllowedDestinations => {
+                            if allowed_destinations__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allowedDestinations"));
+                            }
+                            allowed_destinations__ = map_.next_value()?;
+                        }
+                        GeneratedField::AllowedTrunks => {
+                            if allowed_trunks__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allowedTrunks"));
+                            }
+                            allowed_trunks__ = map_.next_value()?;
+                        }
+                        GeneratedField::DenyChanges => {
+                            if deny_changes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("denyChanges"));
+                            }
+                            deny_changes__ = map_.next_value()?;
+                        }
+                        GeneratedField::CallsPerDay => {
+                            if calls_per_day__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("callsPerDay"));
+                            }
+                            calls_per_day__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::MinutesPerDay => {
+                            if minutes_per_day__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("minutesPerDay"));
+                            }
+                            minutes_per_day__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::CallsAtOnce => {
+                            if calls_at_once__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("callsAtOnce"));
+                            }
+                            calls_at_once__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::CallsPerSecond => {
+                            if calls_per_second__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("callsPerSecond"));
+                            }
+                            calls_per_second__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::RequestsPerSecond => {
+                            if requests_per_second__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("requestsPerSecond"));
+                            }
+                            requests_per_second__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::Connections => {
+                            if connections__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("connections"));
+                            }
+                            connections__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(KeyLimitsUpdate {
+                    allowed_destinations: allowed_destinations__,
+                    allowed_trunks: allowed_trunks__,
+                    deny_changes: deny_changes__,
+                    calls_per_day: calls_per_day__,
+                    minutes_per_day: minutes_per_day__,
+                    calls_at_once: calls_at_once__,
+                    calls_per_second: calls_per_second__,
+                    requests_per_second: requests_per_second__,
+                    connections: connections__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.KeyLimitsUpdate", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for ListAgentsRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -14792,6 +16169,272 @@ impl<'de> serde::Deserialize<'de> for ListJoinTokensResponse {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.ListJoinTokensResponse", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ListKeysRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListKeysRequest", len)?;
+        if true {
+            struct_ser.serialize_field("limit", &self.limit)?;
+        }
+        if true {
+            struct_ser.serialize_field("page_token", &self.page_token)?;
+        }
+        if true {
+            struct_ser.serialize_field("include_revoked", &self.include_revoked)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ListKeysRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "limit",
+            "page_token",
+            "pageToken",
+            "include_revoked",
+            "includeRevoked",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Limit,
+            PageToken,
+            IncludeRevoked,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "limit" => Ok(GeneratedField::Limit),
+                            "pageToken" | "page_token" => Ok(GeneratedField::PageToken),
+                            "includeRevoked" | "include_revoked" => Ok(GeneratedField::IncludeRevoked),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ListKeysRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.ListKeysRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ListKeysRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut limit__ = None;
+                let mut page_token__ = None;
+                let mut include_revoked__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Limit => {
+                            if limit__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("limit"));
+                            }
+                            limit__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::PageToken => {
+                            if page_token__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("pageToken"));
+                            }
+                            page_token__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::IncludeRevoked => {
+                            if include_revoked__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("includeRevoked"));
+                            }
+                            include_revoked__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ListKeysRequest {
+                    limit: limit__.unwrap_or_default(),
+                    page_token: page_token__.unwrap_or_default(),
+                    include_revoked: include_revoked__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.ListKeysRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ListKeysResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListKeysResponse", len)?;
+        if true {
+            struct_ser.serialize_field("items", &self.items)?;
+        }
+        if true {
+            struct_ser.serialize_field("next_page_token", &self.next_page_token)?;
+        }
+        if true {
+            struct_ser.serialize_field("unreachable_nodes", &self.unreachable_nodes)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ListKeysResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "items",
+            "next_page_token",
+            "nextPageToken",
+            "unreachable_nodes",
+            "unreachableNodes",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Items,
+            NextPageToken,
+            UnreachableNodes,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "items" => Ok(GeneratedField::Items),
+                            "nextPageToken" | "next_page_token" => Ok(GeneratedField::NextPageToken),
+                            "unreachableNodes" | "unreachable_nodes" => Ok(GeneratedField::UnreachableNodes),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ListKeysResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.ListKeysResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ListKeysResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut items__ = None;
+                let mut next_page_token__ = None;
+                let mut unreachable_nodes__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Items => {
+                            if items__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("items"));
+                            }
+                            items__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::NextPageToken => {
+                            if next_page_token__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("nextPageToken"));
+                            }
+                            next_page_token__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::UnreachableNodes => {
+                            if unreachable_nodes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("unreachableNodes"));
+                            }
+                            unreachable_nodes__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ListKeysResponse {
+                    items: items__.unwrap_or_default(),
+                    next_page_token: next_page_token__.unwrap_or_default(),
+                    unreachable_nodes: unreachable_nodes__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.ListKeysResponse", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for ListRouteSetsRequest {
@@ -20586,6 +22229,101 @@ impl<'de> serde::Deserialize<'de> for RevokeJoinTokenRequest {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.RevokeJoinTokenRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for RevokeKeyRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.RevokeKeyRequest", len)?;
+        if true {
+            struct_ser.serialize_field("id", &self.id)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for RevokeKeyRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "id",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Id,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "id" => Ok(GeneratedField::Id),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = RevokeKeyRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.RevokeKeyRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<RevokeKeyRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut id__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Id => {
+                            if id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("id"));
+                            }
+                            id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(RevokeKeyRequest {
+                    id: id__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.RevokeKeyRequest", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for RollbackRequest {
@@ -26507,6 +28245,201 @@ impl<'de> serde::Deserialize<'de> for TrustChange {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.TrustChange", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for UpdateKeyRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.UpdateKeyRequest", len)?;
+        if true {
+            struct_ser.serialize_field("id", &self.id)?;
+        }
+        if let Some(v) = self.description.as_ref() {
+            struct_ser.serialize_field("description", v)?;
+        }
+        if let Some(v) = self.role.as_ref() {
+            struct_ser.serialize_field("role", v)?;
+        }
+        struct_ser.serialize_field("limits", &self.limits)?;
+        struct_ser.serialize_field("expires_at", &self.expires_at)?;
+        if true {
+            struct_ser.serialize_field("never_expires", &self.never_expires)?;
+        }
+        if let Some(v) = self.signs.as_ref() {
+            struct_ser.serialize_field("signs", v)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for UpdateKeyRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "id",
+            "description",
+            "role",
+            "limits",
+            "expires_at",
+            "expiresAt",
+            "never_expires",
+            "neverExpires",
+            "signs",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Id,
+            Description,
+            Role,
+            Limits,
+            ExpiresAt,
+            NeverExpires,
+            Signs,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "id" => Ok(GeneratedField::Id),
+                            "description" => Ok(GeneratedField::Description),
+                            "role" => Ok(GeneratedField::Role),
+                            "limits" => Ok(GeneratedField::Limits),
+                            "expiresAt" | "expires_at" => Ok(GeneratedField::ExpiresAt),
+                            "neverExpires" | "never_expires" => Ok(GeneratedField::NeverExpires),
+                            "signs" => Ok(GeneratedField::Signs),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = UpdateKeyRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.UpdateKeyRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<UpdateKeyRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut id__ = None;
+                let mut description__ = None;
+                let mut role__ = None;
+                let mut limits__ = None;
+                let mut expires_at__ = None;
+                let mut never_expires__ = None;
+                let mut signs__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Id => {
+                            if id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("id"));
+                            }
+                            id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Description => {
+                            if description__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("description"));
+                            }
+                            description__ = map_.next_value()?;
+                        }
+                        GeneratedField::Role => {
+                            if role__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("role"));
+                            }
+                            role__ = map_.next_value()?;
+                        }
+                        GeneratedField::Limits => {
+                            if limits__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("limits"));
+                            }
+                            limits__ = map_.next_value()?;
+                        }
+                        GeneratedField::ExpiresAt => {
+                            if expires_at__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("expiresAt"));
+                            }
+                            expires_at__ = map_.next_value()?;
+                        }
+                        GeneratedField::NeverExpires => {
+                            if never_expires__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("neverExpires"));
+                            }
+                            never_expires__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Signs => {
+                            if signs__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("signs"));
+                            }
+                            signs__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(UpdateKeyRequest {
+                    id: id__.unwrap_or_default(),
+                    description: description__,
+                    role: role__,
+                    limits: limits__,
+                    expires_at: expires_at__,
+                    never_expires: never_expires__.unwrap_or_default(),
+                    signs: signs__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.UpdateKeyRequest", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for UpdateRouteSetRequest {
