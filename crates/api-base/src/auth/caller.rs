@@ -258,3 +258,24 @@ impl Caller {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn release_without_roles_gets_sip_admin_only_for_admins() {
+        for role in Role::ALL {
+            let mut claims = Caller::with_all_grants("ann".to_owned(), role, 0).to_wire();
+            assert_eq!(Caller::from_wire(claims.clone()).role(), role);
+
+            // Such a release drops the fields that it does not know, also when it sends the claims on.
+            claims.role.clear();
+            claims.bounded_sip_admin = false;
+            claims.all_rooms = false;
+            let caller = Caller::from_wire(claims);
+            assert!(caller.check(Grant::SipRead).is_ok());
+            assert_eq!(caller.check(Grant::Operate).is_ok(), role == Role::Admin);
+        }
+    }
+}

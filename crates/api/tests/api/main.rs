@@ -15,6 +15,7 @@ mod outbound;
 mod paging;
 mod refusals;
 mod regions;
+mod roles;
 mod rooms;
 mod support;
 mod transport;
