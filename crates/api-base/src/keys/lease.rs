@@ -73,6 +73,12 @@ impl KeyLease {
         }
     }
 
+    /// Whether [`Self::ended`] would complete at once.
+    #[must_use]
+    pub fn has_ended(&self) -> bool {
+        self.check().is_err()
+    }
+
     /// Breaks a download off when the key ends. The error shows the client that its file is incomplete.
     pub fn bound<T, S>(self, parts: S) -> impl Stream<Item = io::Result<T>> + use<T, S>
     where

@@ -9,7 +9,7 @@ use futures::{StreamExt as _, stream};
 use http::header::{CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_TYPE};
 use http::request::Parts;
 use jsonwebtoken::get_current_timestamp;
-use tandem_api_base::auth::Caller;
+use tandem_api_base::auth::{Caller, Grant};
 use tandem_api_base::context::Context;
 use tandem_api_base::request::{access_token, actor, header};
 use tandem_api_base::{ApiError, Code};
@@ -36,7 +36,13 @@ pub(super) async fn download(
         action,
     } = Requester::of(&http, &id, &request)
         .map_err(|text| ApiError::new(Code::Unauthenticated, text))?;
-    let lease = http.key_leases.lease(caller.key(), caller.role());
+    // The actor of a link is the key that it was issued to, so the link ends with that key.
+    let lease = http
+        .key_leases
+        .lease(&actor.key, Grant::RoomRecord.least_role());
+    if !caller.is_known() && lease.has_ended() {
+        return Err(ApiError::new(Code::Unauthenticated, INVALID_LINK));
+    }
     let context = Context {
         caller,
         ..Context::default()

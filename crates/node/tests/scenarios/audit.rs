@@ -9,7 +9,7 @@ use tandem_test_kit::{Phone, talk_until, until};
 
 use crate::cluster::{Cluster, create_rule_everywhere};
 use crate::direct;
-use crate::support::{post, send, token_for_room};
+use crate::support::{post, send, token_for_room, twirp_write};
 
 /// The audit entries of a node, the oldest first, each as "ACTOR ACTION KIND" with the name of its first field.
 fn audit_entries(node: SocketAddr) -> Vec<String> {
@@ -103,6 +103,47 @@ fn one_entry_for_each_playback_at_any_node() {
     );
     let export = cluster.tandem(0, &["history", "export"]);
     assert_eq!(export.matches(id).count(), 3, "{export}");
+}
+
+#[test]
+fn link_ends_with_its_key() {
+    let cluster = Cluster::start();
+    recorded_call(&cluster);
+    let node = cluster.http(0);
+    let admin = |method, request| {
+        twirp_write(
+            node,
+            &format!("/twirp/tandem.admin.v1.Admin/{method}"),
+            &request,
+        )
+    };
+    let created = admin("CreateKey", json!({"role": "application"}));
+    let key = created["key"]["id"].as_str().expect("an id");
+    let secret = created["secret"].as_str().expect("a secret");
+    let listed = cluster.tandem(
+        0,
+        &[
+            "recording",
+            "list",
+            "--json",
+            "--api-key",
+            key,
+            "--api-secret",
+            secret,
+        ],
+    );
+    let link = listed
+        .split('"')
+        .find_map(|text| Some(&text[text.find("/v1/recordings/")?..]));
+    let link = link.expect("a link");
+
+    assert_eq!(download(node, link, ""), "200");
+    assert_eq!(
+        wait_for_entries(node, 1),
+        [format!("{key} download recording by_link")]
+    );
+    admin("RevokeKey", json!({"id": key}));
+    assert_eq!(download(node, link, ""), "401");
 }
 
 #[test]
