@@ -234,7 +234,7 @@ impl SnapshotFile {
             })
         });
         let catalog = Catalog::restored(Revision(head.revision), objects)
-            .with_trailing_audit_entries(head.trailing_audit_entries);
+            .with_revisions_since_change(head.revisions_since_change);
         if let Some(error) = failure {
             return Err(error);
         }
@@ -294,7 +294,7 @@ fn head_to_wire(
         membership_log_id: membership.log_id().as_ref().map(entry::log_id_to_wire),
         membership: Some(entry::membership_to_wire(membership.membership())),
         revision: catalog.revision().0,
-        trailing_audit_entries: catalog.trailing_audit_entries(),
+        revisions_since_change: catalog.revisions_since_change(),
         event_ids,
     }
 }

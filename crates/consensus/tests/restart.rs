@@ -269,7 +269,7 @@ async fn snapshot_keeps_the_count_of_trailing_audit_entries() {
     let seen = Arc::new(RecordingObserver::default());
     let (consensus, owner) = open(dir.path(), Arc::clone(&seen)).await.expect("opens");
     assert_eq!((seen.installed(), seen.applied()), (1, Vec::new()));
-    assert_eq!(consensus.catalog().trailing_audit_entries(), 1);
+    assert_eq!(consensus.catalog().revisions_since_change(), 1);
     close(consensus, owner).await;
 }
 

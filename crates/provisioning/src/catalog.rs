@@ -21,7 +21,7 @@ use crate::{Accounts, ApiKeys, Change, Envelope, Event, Object, ObjectId};
 #[derive(Clone, Default, Debug)]
 pub struct Catalog {
     revision: Revision,
-    trailing_audit_entries: u64,
+    revisions_since_change: u64,
     inbound_trunks: OrdMap<TrunkId, Arc<InboundTrunk>>,
     outbound_trunks: OrdMap<TrunkId, Arc<OutboundTrunk>>,
     route_sets: OrdMap<TrunkId, Arc<RouteSet>>,
@@ -49,10 +49,10 @@ impl Catalog {
         self.revision
     }
 
-    /// How many of the latest revisions are audit entries, which change no setting.
+    /// How many of the latest revisions change no setting; see [`Envelope::is_bookkeeping`].
     #[must_use]
-    pub fn trailing_audit_entries(&self) -> u64 {
-        self.trailing_audit_entries
+    pub fn revisions_since_change(&self) -> u64 {
+        self.revisions_since_change
     }
 
     /// The inbound trunk of this id.
@@ -265,9 +265,10 @@ impl Catalog {
             self.fold(event);
         }
         self.revision = self.revision.next();
-        self.trailing_audit_entries = match envelope.audit_entry() {
-            Some(_) => self.trailing_audit_entries + 1,
-            None => 0,
+        self.revisions_since_change = if envelope.is_bookkeeping() {
+            self.revisions_since_change + 1
+        } else {
+            0
         };
     }
 
@@ -290,10 +291,10 @@ impl Catalog {
         catalog
     }
 
-    /// Completes [`Self::restored`] with the [`Self::trailing_audit_entries`] of the snapshot.
+    /// Completes [`Self::restored`] with the [`Self::revisions_since_change`] of the snapshot.
     #[must_use]
-    pub fn with_trailing_audit_entries(mut self, count: u64) -> Self {
-        self.trailing_audit_entries = count;
+    pub fn with_revisions_since_change(mut self, count: u64) -> Self {
+        self.revisions_since_change = count;
         self
     }
 
@@ -305,7 +306,7 @@ impl Catalog {
             catalog.fold(&change.event());
         }
         catalog.revision = revision;
-        catalog.trailing_audit_entries = 0;
+        catalog.revisions_since_change = 0;
         catalog
     }
 

@@ -50,7 +50,7 @@ pub fn decide(catalog: &Catalog, command: &Command, facts: Facts) -> Result<Enve
     })
 }
 
-/// Checks that no setting has changed since the `expected` revision. Audit entries after it do not count.
+/// Checks that no setting has changed since the `expected` revision. [Bookkeeping](Envelope::is_bookkeeping) does not count.
 ///
 /// # Errors
 /// [`Refusal::RevisionMismatch`], also for a revision that the catalog has not reached.
@@ -60,7 +60,7 @@ pub fn check_expected(catalog: &Catalog, expected: Option<Revision>) -> Result<(
     };
     let actual = catalog.revision();
     let distance = actual.0.checked_sub(expected.0);
-    if distance.is_some_and(|distance| distance <= catalog.trailing_audit_entries()) {
+    if distance.is_some_and(|distance| distance <= catalog.revisions_since_change()) {
         return Ok(());
     }
     Err(Refusal::RevisionMismatch { expected, actual })

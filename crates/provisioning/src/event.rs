@@ -289,4 +289,17 @@ impl Envelope {
         };
         Some(entry)
     }
+
+    /// Whether it only has audit entries, or records of joins and certificates. No plan depends on those, and the cluster
+    /// writes them by itself at any time.
+    #[must_use]
+    pub fn is_bookkeeping(&self) -> bool {
+        let mut events = self.events.iter();
+        events.all(|event| {
+            matches!(
+                event,
+                Event::Audited(_) | Event::Joining(_) | Event::Trust(_)
+            )
+        })
+    }
 }

@@ -124,9 +124,9 @@ pub struct SnapshotHead {
     /// The ids of the latest envelopes, oldest first. The last id belongs to `revision`.
     #[prost(string, repeated, tag = "5")]
     pub event_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// How many of the latest revisions are audit entries, which change no setting.
+    /// How many of the latest revisions change no setting: audit entries, and the records of joins and certificates.
     #[prost(uint64, tag = "110")]
-    pub trailing_audit_entries: u64,
+    pub revisions_since_change: u64,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct AppendRequest {
