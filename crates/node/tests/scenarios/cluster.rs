@@ -8,6 +8,7 @@ mod regions;
 mod relayed_clients;
 mod replication;
 mod room_loss;
+mod vault;
 
 use std::net::{IpAddr, SocketAddr, UdpSocket};
 use std::path::{Path, PathBuf};

@@ -74,6 +74,7 @@ mod twilio;
 mod twiml;
 mod unusual;
 mod upgrades;
+mod vault;
 mod videosdk;
 mod videosdk_cluster;
 mod waiting;

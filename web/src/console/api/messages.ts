@@ -404,6 +404,21 @@ export interface SipServer {
   port: number;
 }
 
+export interface VaultNode {
+  node_id: Uint64;
+  key_id: string;
+  configured_key_id: string;
+  key_ids: string[];
+  error: string;
+}
+
+export interface VaultStatus {
+  key_id: string;
+  resealing: boolean;
+  keys: {id: string; used_since?: string; state: "in-use" | "replaced" | "lost"}[];
+  nodes: VaultNode[];
+}
+
 /** The response of each method of `tandem.admin.v1.Admin`. */
 export interface AdminResponses {
   Apply: Plan;
@@ -419,6 +434,7 @@ export interface AdminResponses {
   GetObjects: {objects: CatalogObject[]; next_page_token: string; revision: Uint64};
   HangUpCall: object;
   ListAgents: {workers: AgentWorker[]; jobs: Job[]} & Gaps;
+  GetVaultStatus: VaultStatus;
   ListCalls: {calls: Call[]; next_page_token: string} & Gaps;
   ListHistory: {entries: HistoryEntry[]; next_page_token: string};
   ListSIPPresence: {items: Presence[]; next_page?: {after_id: string}};
@@ -427,6 +443,7 @@ export interface AdminResponses {
   ListUsage: {items: Usage[]};
   ListWebhookEvents: {events: WebhookEvent[]} & Gaps;
   ResendWebhookEvents: {queued: number} & Gaps;
+  RotateVaultKey: {key_id: string; warnings: string[]};
   Rollback: Plan;
   TraceCall: CallTrace;
   Undrain: ClusterStatus;

@@ -5,6 +5,7 @@ import {Loaded} from "../ui/feedback";
 import {NONE, abridged, age, count, gigabytes, number} from "../ui/format";
 import {Bar, Facts, Figure, Page, Table, type Column} from "../ui/layout";
 import {DrainButton} from "./DrainButton";
+import {VaultCard} from "./VaultCard";
 import {NodeState, cluster, isLost, regionOf, stateOf} from "./status";
 
 export const liveCalls = (members: Member[]) =>
@@ -114,6 +115,7 @@ function Cluster({status: {members, leader_id, term, revision, node_id}}: {statu
           empty='This node belongs to no cluster. Run "tandem cluster init" or "tandem cluster join".'
         />
       </Card>
+      <VaultCard />
     </>
   );
 }
