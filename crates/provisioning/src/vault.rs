@@ -37,11 +37,13 @@ pub enum SecretKind {
     WebhookUrl,
     /// The private key that signs webhook requests.
     SigningKey,
+    /// The secret of an API key.
+    ApiSecret,
 }
 
 impl SecretKind {
     /// Every kind.
-    pub const ALL: [Self; 7] = [
+    pub const ALL: [Self; 8] = [
         Self::InboundPassword,
         Self::OutboundPassword,
         Self::AccountPassword,
@@ -49,6 +51,7 @@ impl SecretKind {
         Self::RoomEgress,
         Self::WebhookUrl,
         Self::SigningKey,
+        Self::ApiSecret,
     ];
 }
 

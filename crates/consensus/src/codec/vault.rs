@@ -100,6 +100,7 @@ fn kind_to_wire(kind: SecretKind) -> wire::SecretKind {
         SecretKind::RoomEgress => wire::SecretKind::RoomEgress,
         SecretKind::WebhookUrl => wire::SecretKind::WebhookUrl,
         SecretKind::SigningKey => wire::SecretKind::SigningKey,
+        SecretKind::ApiSecret => wire::SecretKind::ApiSecret,
     }
 }
 

@@ -66,6 +66,7 @@ impl From<SecretKind> for Purpose {
             SecretKind::RoomEgress => Self::RoomEgress,
             SecretKind::WebhookUrl => Self::WebhookUrl,
             SecretKind::SigningKey => Self::SigningKey,
+            SecretKind::ApiSecret => Self::ApiSecret,
         }
     }
 }

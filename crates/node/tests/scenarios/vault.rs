@@ -179,7 +179,7 @@ fn node_starts_with_the_old_or_the_new_key() {
 fn each_backup_needs_its_key() {
     let lost = Site::new();
     let node = lost.start();
-    create_account(&node, "ann");
+    lost.run(Some(&node), &["key", "create", "--role", "viewer"]);
     let old = text(&status(&node)["key_id"]);
     lost.run(Some(&node), &["backup", "before"]);
     let new = lost.rotate(&node);

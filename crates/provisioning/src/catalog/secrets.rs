@@ -7,7 +7,7 @@ use tandem_model::{
 };
 
 use crate::vault::{SecretId, SecretKind, VaultEvent};
-use crate::{Catalog, Event};
+use crate::{Catalog, Event, KeyEvent};
 
 impl Event {
     /// The secret of this kind that the event stores.
@@ -20,6 +20,12 @@ impl Event {
             SecretKind::Pin => Some(&self.dispatch_rule()?.spec.pin.as_ref()?.sealed),
             SecretKind::RoomEgress => egress(&self.dispatch_rule()?.spec),
             SecretKind::WebhookUrl => self.webhook()?.spec.sealed_url.as_ref(),
+            SecretKind::ApiSecret => {
+                let Self::ApiKey(event) = self else {
+                    return None;
+                };
+                event.key().secret.as_ref()
+            }
             SecretKind::SigningKey => {
                 let Self::WebhookKeySet(key) = self else {
                     return None;
@@ -57,6 +63,9 @@ impl Event {
                 Arc::make_mut(webhook).spec.sealed_url.as_mut()
             }
             Self::WebhookKeySet(key) => Some(&mut Arc::make_mut(key).private),
+            Self::ApiKey(KeyEvent::Created(key) | KeyEvent::Updated { key, .. }) => {
+                Arc::make_mut(key).secret.as_mut()
+            }
             _ => None,
         }
     }
@@ -94,12 +103,17 @@ impl Catalog {
         });
         let signing_key = self.webhook_key();
         let signing_key = signing_key.map(|key| (SecretKind::SigningKey, "", &key.private));
+        let api_keys = self
+            .api_keys()
+            .iter()
+            .filter_map(|key| Some((SecretKind::ApiSecret, key.id.as_str(), key.secret.as_ref()?)));
         let passwords = inbound.chain(outbound).chain(accounts);
         passwords
             .chain(pins)
             .chain(egress)
             .chain(urls)
             .chain(signing_key)
+            .chain(api_keys)
     }
 
     /// The ids of [`Self::secrets`].
@@ -132,6 +146,9 @@ impl Catalog {
             SecretKind::WebhookUrl => {
                 let webhook = self.webhook(&WebhookId::try_new(owner).ok()?)?;
                 Event::WebhookUpdated(Arc::clone(webhook))
+            }
+            SecretKind::ApiSecret => {
+                Event::ApiKey(KeyEvent::Created(Arc::clone(self.api_keys().get(owner)?)))
             }
             SecretKind::SigningKey => Event::WebhookKeySet(Arc::clone(self.webhook_key()?)),
         })
