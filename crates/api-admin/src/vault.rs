@@ -90,6 +90,8 @@ impl VaultService {
         let staged = self.keys.stage().await;
         let staged = staged.map_err(|error| ApiError::not_applied(error.to_string()))?;
         let receipt = self.commands.execute(context, staged.command()).await?;
+        // The operator may copy the key file as soon as the response arrives.
+        self.keys.save().await;
         self.rotated(&receipt, staged.warnings().to_vec())
     }
 

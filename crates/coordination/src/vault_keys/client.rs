@@ -1,5 +1,6 @@
 //! Requests about vault keys to other members.
 
+use std::error::Error as _;
 use std::net::SocketAddr;
 use std::time::Duration;
 
@@ -154,7 +155,8 @@ async fn answer<T>(
         Ok(Err(status)) if status.code() == Code::Unimplemented => {
             Err("it runs an earlier release".to_owned())
         }
-        Ok(Err(status)) => Err(status.message().to_owned()),
-        Err(_) => Err("it does not answer".to_owned()),
+        // Only a failure of the connection has a source.
+        Ok(Err(status)) if status.source().is_none() => Err(status.message().to_owned()),
+        Ok(Err(_)) | Err(_) => Err("it does not answer".to_owned()),
     }
 }

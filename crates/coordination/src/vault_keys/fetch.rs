@@ -75,7 +75,7 @@ async fn fetch(plane: &ControlPlane, key: VaultKeyId) {
 }
 
 /// The key itself is durable since it was staged, so a failure here loses nothing.
-async fn save(plane: &ControlPlane) {
+pub(super) async fn save(plane: &ControlPlane) {
     let vault = plane.vault().clone();
     if let Ok(Err(error)) = spawn_blocking(move || vault.holder().save()).await {
         tracing::warn!(%error, "the key file still has the former vault key: see `tandem vault export`");

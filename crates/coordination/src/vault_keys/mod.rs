@@ -56,6 +56,11 @@ impl VaultKeys {
         rotation::stage_new_key(&self.plane, self.rotating.lock().await).await
     }
 
+    /// Returns when this node's own key file has the key in use. Without this call, that happens a moment later.
+    pub async fn save(&self) {
+        fetch::save(&self.plane).await;
+    }
+
     /// Replaces a key that no voter has with the configured one of this node. Returns whether that has happened, which
     /// needs this node to lead.
     pub async fn replace_lost(&self, lost: VaultKeyId) -> bool {
