@@ -121,12 +121,14 @@ fn fits(plane: &ControlPlane, note: &str) -> bool {
         let has_peers = plane.status().members.len() > 1;
         return has(key) || (has_peers && rotations.keys().any(has));
     }
-    // A restored backup is bound to no key. A node that has not joined yet may still change its key.
-    let noted = note.trim_end().parse::<VaultKeyId>().ok();
+    let noted = noted_key(note);
     if noted == Some(plane.vault().key_id()) {
         return true;
     }
-    let is_unbound = noted.is_none_or(has) || plane.status().last_log_index.is_none();
+    // A restored backup is bound to no key. A node that has not joined yet may still change its key.
+    let is_unbound = note.starts_with(RESTORED)
+        || noted.is_none_or(has)
+        || plane.status().last_log_index.is_none();
     // Stored secrets decide. A catalog without any cannot show a changed key, so the note decides then.
     plane
         .vault()
@@ -140,8 +142,7 @@ fn wrong_key(config: &Config, plane: &ControlPlane, note: &str) -> String {
         None => config.key_file().display().to_string(),
     };
     let ring = plane.vault().ring();
-    let noted = note.trim_start_matches(RESTORED).trim_end().parse().ok();
-    let remedy = match ring.rotations().key().or(noted) {
+    let remedy = match ring.rotations().key().or(noted_key(note)) {
         Some(needed) => format!(
             "the data needs {needed}: use that key, which `tandem vault export {needed}` prints on a node that has it"
         ),
@@ -151,6 +152,10 @@ fn wrong_key(config: &Config, plane: &ControlPlane, note: &str) -> String {
     format!(
         "the vault key in {source} is not the one of the data in storage.dir. Its id is {own}, and {remedy}. {IF_LOST}"
     )
+}
+
+fn noted_key(note: &str) -> Option<VaultKeyId> {
+    note.trim_start_matches(RESTORED).trim_end().parse().ok()
 }
 
 fn write_note(path: &Path, note: &str) -> io::Result<()> {
