@@ -290,7 +290,7 @@ impl Envelope {
         Some(entry)
     }
 
-    /// Whether it only has audit entries, or records of joins and certificates. No plan depends on those, and the cluster
+    /// Whether it only has audit entries, records of joins and certificates, or steps of a rotation. No plan depends on those, and the cluster
     /// writes them by itself at any time.
     #[must_use]
     pub fn is_bookkeeping(&self) -> bool {
@@ -298,7 +298,7 @@ impl Envelope {
         events.all(|event| {
             matches!(
                 event,
-                Event::Audited(_) | Event::Joining(_) | Event::Trust(_)
+                Event::Audited(_) | Event::Joining(_) | Event::Trust(_) | Event::Vault(_)
             )
         })
     }

@@ -10,7 +10,7 @@ use tandem_test_kit::{Phone, talk_until, until};
 use tempfile::TempDir;
 
 use crate::direct;
-use crate::failover::expect_echo;
+use crate::failover::{expect_copies, expect_echo};
 use crate::restarts::{refusal, stop, write_key};
 use crate::support::{Node, TANDEM, write_node_config};
 
@@ -132,6 +132,39 @@ fn pin_dialogue_and_rollback_span_a_rotation() {
     assert_eq!(status(&node)["secrets"], counts(1, 0));
     // The rule comes from before the rotations, and is accepted only if its PIN matches.
     admin(&node, "RequirePolicyTests", &json!({"tests": [test]}));
+}
+
+#[test]
+fn call_from_before_a_rotation_survives_a_crash() {
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &[]);
+    node.sip_api("CreateSIPDispatchRule", &direct("echo", ""));
+    let mut phone = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
+    phone.call();
+    expect_copies(node.http, "owner", 1);
+    admin(&node, "RotateVaultKey", &json!({}));
+    drop(node);
+
+    let _node = Node::start(data.path(), &[]);
+    phone.follow_reinvite();
+    expect_echo(&mut phone);
+    phone.bye();
+}
+
+#[test]
+fn plan_stays_valid_over_a_rotation() {
+    let site = Site::new();
+    let node = site.start();
+    create_account(&node, "ann");
+    site.rotate(&node);
+    let accounts =
+        ["ann", "bob"].map(|user| json!({"account": {"user": user, "password": "correct horse"}}));
+    let applied = admin(
+        &node,
+        "Apply",
+        &json!({"draft": {"objects": accounts}, "expected_revision": 1}),
+    );
+    assert_eq!(applied["unchanged"], 1, "{applied}");
 }
 
 #[test]
