@@ -13,6 +13,7 @@ use crate::cluster::{AuthorityService, ClusterService};
 use crate::explain::ExplainService;
 use crate::export::ExportService;
 use crate::history::HistoryService;
+use crate::join_tokens::JoinTokenService;
 use crate::keys::{KeyList, KeyService};
 use crate::media_streams::MediaStreamService;
 use crate::records::{ErasureService, Records, StatsService};
@@ -35,6 +36,7 @@ pub struct AdminMethods {
     history: HistoryService,
     key_list: KeyList,
     keys: KeyService,
+    join_tokens: JoinTokenService,
     media_streams: MediaStreamService,
     regions: RegionService,
     route_sets: RouteSetService,
@@ -69,6 +71,7 @@ impl AdminMethods {
             history: HistoryService::new(handles),
             key_list: KeyList::new(handles),
             keys: KeyService::new(handles),
+            join_tokens: JoinTokenService::new(handles),
             media_streams: MediaStreamService::new(handles),
             regions: RegionService::new(handles),
             route_sets: RouteSetService::new(handles),
@@ -137,6 +140,9 @@ method_table! {
         Leader "ClusterTransferLeader" => cluster.cluster_transfer_leader,
         AnyNode "ClusterRepair" => cluster.cluster_repair,
         Leader "RotateAuthority" => authority.rotate_authority,
+        Leader "CreateJoinToken" => join_tokens.create_join_token,
+        AnyNode "ListJoinTokens" => join_tokens.list_join_tokens,
+        Leader "RevokeJoinToken" => join_tokens.revoke_join_token,
         AnyNode "Drain" => cluster.drain,
         AnyNode "Undrain" => cluster.undrain,
     }

@@ -10,6 +10,7 @@ use tandem_consensus::rpc::{Channels, MAX_UNSENT_BYTES, connect_lazy};
 use tandem_consensus::{NodeId, Timing};
 use tandem_control_plane::ClusterConfig;
 use tandem_coordination::Coordination;
+use tandem_enrolment::{Admission, EnrolmentService};
 use tandem_node::config::Config;
 use tandem_node::config::sections::{Cluster, Tls};
 use tandem_node::member;
@@ -56,11 +57,13 @@ impl Peers {
         coordination: &Coordination,
         rooms: &tandem_rooms::Cluster,
         api: &Running,
+        joining: &Admission,
     ) -> Result<Option<Self>> {
         let Some(cluster) = &config.cluster else {
             return Ok(None);
         };
-        let services = services(&cluster.name, coordination, rooms, api);
+        let enrolment = EnrolmentService::server(coordination.plane().clone(), joining.clone());
+        let services = services(&cluster.name, coordination, rooms, api).add_service(enrolment);
         let listener = PeerListener::start(cluster.listen, credentials, services).await?;
         let polling = tokio::spawn(poll_nodes(coordination.clone(), rooms.clone()));
         Ok(Some(Self { listener, polling }))

@@ -57,6 +57,12 @@ impl Anchors {
         self.epoch == 0 || self.accepts_files
     }
 
+    /// The fingerprints of the accepted authorities.
+    #[must_use]
+    pub fn authorities(&self) -> Vec<Fingerprint> {
+        self.roots().iter().map(|root| root.id).collect()
+    }
+
     pub(crate) fn roots(&self) -> Vec<Root> {
         let certificates = self.authorities.iter();
         let certificates =

@@ -109,7 +109,7 @@ impl Directory {
     /// # Errors
     /// The errors of the file system; `InvalidData` if the file is damaged.
     pub fn authorities(&self) -> io::Result<Vec<Fingerprint>> {
-        Ok(self.anchors()?.roots().iter().map(|root| root.id).collect())
+        Ok(self.anchors()?.authorities())
     }
 
     pub(crate) fn identity(&self) -> io::Result<Option<Identity>> {

@@ -1,9 +1,31 @@
 //! Converts join tokens and their events to messages, without the hashes of secrets.
 
 use serde_json::Value;
+use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::time::rfc3339;
-use tandem_provisioning::joining::{Enrolment, JoinEvent, JoinToken};
+use tandem_model::Timestamp;
+use tandem_provisioning::joining::{Enrolment, JoinEvent, JoinToken, TokenState};
 use tandem_wire::admin as wire;
+
+pub(super) fn info(token: &JoinToken, now: Timestamp, is_superseded: bool) -> wire::JoinTokenInfo {
+    let state = match token.state(now) {
+        TokenState::Revoked => "revoked",
+        TokenState::Expired => "expired",
+        _ if is_superseded => "superseded",
+        TokenState::UsedUp => "used-up",
+        TokenState::Valid => "valid",
+    };
+    wire::JoinTokenInfo {
+        id: token.id.to_string(),
+        role: token.spec.role.name().to_owned(),
+        state: state.to_owned(),
+        uses: token.spec.uses,
+        used: token.used,
+        created_at: Some(timestamp(token.created_at)),
+        expires_at: Some(timestamp(token.expires_at())),
+        description: token.spec.description.to_string(),
+    }
+}
 
 /// An event as the history shows it.
 pub(crate) fn join_change(event: &JoinEvent) -> wire::ObjectChange {

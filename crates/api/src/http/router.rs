@@ -61,6 +61,7 @@ pub(crate) fn router(
         .route("/v1/watch", get(events::watch))
         .route("/v1/watch/calls", get(events::watch_calls))
         .route("/v1/backup", get(backup::backup))
+        .route(tandem_enrolment::ADDRESS_PATH, get(cluster_address))
         .route("/v1/recordings/{id}", get(recording::download))
         .fallback(dispatch);
     // LiveKit answers health checks at `/`.
@@ -95,6 +96,18 @@ async fn writable(State(http): State<Http>) -> Response {
     match http.plane.status().write_obstacle {
         Some(why) => (StatusCode::SERVICE_UNAVAILABLE, why).into_response(),
         None => "changes are recorded".into_response(),
+    }
+}
+
+/// Tells a node that joins where this one's port between nodes is.
+async fn cluster_address(State(http): State<Http>) -> Response {
+    match http
+        .plane
+        .cluster()
+        .filter(|_| http.plane.trust().is_some())
+    {
+        Some(cluster) => format!("{}\n", cluster.own.address).into_response(),
+        None => StatusCode::NOT_FOUND.into_response(),
     }
 }
 

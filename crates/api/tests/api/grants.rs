@@ -116,6 +116,8 @@ const ROWS: &[(Needs, &[&str])] = &[
         &[
             "ClusterInit",
             "ClusterAddLearner",
+            "CreateJoinToken",
+            "RevokeJoinToken",
             "ClusterPromote",
             "ClusterDemote",
             "ClusterRemove",
@@ -128,7 +130,7 @@ const ROWS: &[(Needs, &[&str])] = &[
             "EraseCalls",
         ],
     ),
-    (Needs::OperatorRead, &[]),
+    (Needs::OperatorRead, &["ListJoinTokens"]),
     (Needs::Call, &["CreateSIPParticipant"]),
     (Needs::Transfer, &["TransferSIPParticipant"]),
     (

@@ -26,8 +26,9 @@ use tandem_wire::admin::{
     SipPresence, TraceCallRequest, UpdateSipAccountRequest, WhatIfRequest, WhatIfResponse,
 };
 use tandem_wire::admin::{
-    CreateKeyRequest, CreateKeyResponse, Key, ListKeysRequest, ListKeysResponse, RevokeKeyRequest,
-    UpdateKeyRequest,
+    CreateJoinTokenRequest, CreateJoinTokenResponse, CreateKeyRequest, CreateKeyResponse,
+    JoinTokenInfo, Key, ListJoinTokensRequest, ListJoinTokensResponse, ListKeysRequest,
+    ListKeysResponse, RevokeJoinTokenRequest, RevokeKeyRequest, UpdateKeyRequest,
 };
 use tandem_wire::admin::{
     CreateRouteSetRequest, DeleteRouteSetRequest, ExplainRouteSetRequest, ExplainRouteSetResponse,
@@ -206,6 +207,12 @@ pub(crate) const ROTATE_AUTHORITY: Method<RotateAuthorityRequest, RotateAuthorit
     Method::new(ADMIN, "RotateAuthority");
 pub(crate) const CLUSTER_REPAIR: Method<ClusterRepairRequest, ClusterRepairResponse> =
     Method::new(ADMIN, "ClusterRepair");
+pub(crate) const CREATE_JOIN_TOKEN: Method<CreateJoinTokenRequest, CreateJoinTokenResponse> =
+    Method::new(ADMIN, "CreateJoinToken");
+pub(crate) const LIST_JOIN_TOKENS: Method<ListJoinTokensRequest, ListJoinTokensResponse> =
+    Method::new(ADMIN, "ListJoinTokens");
+pub(crate) const REVOKE_JOIN_TOKEN: Method<RevokeJoinTokenRequest, JoinTokenInfo> =
+    Method::new(ADMIN, "RevokeJoinToken");
 pub(crate) const DRAIN: Method<DrainRequest, ClusterStatusResponse> = Method::new(ADMIN, "Drain");
 pub(crate) const UNDRAIN: Method<DrainRequest, ClusterStatusResponse> =
     Method::new(ADMIN, "Undrain");

@@ -14,6 +14,7 @@ use tokio::runtime::Builder;
 use super::args::{BackupArgs, RestoreArgs, VerifyArgs};
 use super::backup_file::BackupFile;
 use crate::config::{Config, load};
+use crate::managed::load_for_restore;
 use crate::{member, private_data, secrets};
 
 /// File extension of a backup until it is complete.
@@ -46,7 +47,11 @@ pub(super) fn run_verify(args: &VerifyArgs, out: &mut dyn Write) -> Result<(), F
 
 /// Creates the data of the configured node from a backup.
 pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(), Fault> {
-    let config = load(&args.config)?;
+    let config = if args.init {
+        load_for_restore(&args.config)?
+    } else {
+        load(&args.config)?
+    };
     private_data::restrict_new_files();
     let cluster = config.cluster.as_ref();
     let first = cluster.map(|cluster| (cluster.name.as_str(), member::own(&config, cluster)));
@@ -82,7 +87,8 @@ pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(),
         writeln!(out, "{remark}")?;
     }
     let file = args.config.display();
-    writeln!(out, "next: tandem serve --config {file}")?;
+    let init = if args.init { " --init" } else { "" };
+    writeln!(out, "next: tandem serve{init} --config {file}")?;
     Ok(())
 }
 

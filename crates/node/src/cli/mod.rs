@@ -13,6 +13,7 @@ mod help;
 mod invocation;
 mod public_ip;
 mod recording;
+mod serve;
 mod vault;
 
 use std::io::{self, Write};
@@ -20,12 +21,12 @@ use std::io::{self, Write};
 use clap::{Parser, Subcommand};
 use tandem_cli::{AdminCommand, TelephonyCommand, VersionArgs};
 
-pub use self::args::ServeArgs;
 use self::args::{BackupArgs, ConfigCommand, RestoreArgs, VerifyArgs};
 pub use self::dev::DevArgs;
 pub use self::invocation::invoke;
 use self::public_ip::PublicIpArgs;
 use self::recording::RecordingCommand;
+pub use self::serve::ServeArgs;
 use self::vault::VaultCommand;
 pub use tandem_cli::Fault;
 
@@ -43,7 +44,7 @@ pub struct Cli {
 pub enum Command {
     /// Run one node for development, with all roles and well-known API keys
     Dev(DevArgs),
-    /// Run one node from a configuration file
+    /// Run one node: from a configuration file, as the first of a cluster, or with a join token
     Serve(ServeArgs),
     /// Commands that query a running node or read a file
     #[command(flatten)]

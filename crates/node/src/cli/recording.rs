@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use tandem_cli::{Fault, save_recording};
 use tandem_recorder::RecordingKeys;
 
-use crate::{config, secrets};
+use crate::{managed, secrets};
 
 /// Commands for recordings.
 #[derive(Debug, clap::Subcommand)]
@@ -39,7 +39,7 @@ pub(super) fn run(command: &RecordingCommand, out: &mut dyn Write) -> Result<(),
 }
 
 fn decrypt(encrypted: &Path, file: &Path, config: &Path) -> Result<(), Fault> {
-    let vault = secrets::existing_vault(&config::load(config)?)
+    let vault = secrets::existing_vault(&managed::load_for_joining(config)?)
         .map_err(|error| Fault::Input(format!("{error:#}")))?;
     let keys = RecordingKeys::new(move || vault.recording_keys());
     save_recording(file, |to| {

@@ -7,8 +7,8 @@ use tandem_cli::Fault;
 use tandem_control_plane::VaultKey;
 use tandem_model::VaultKeyId;
 
-use crate::config::{self, Config};
-use crate::secrets;
+use crate::config::Config;
+use crate::{managed, secrets};
 
 /// Commands for the vault key.
 #[derive(Debug, clap::Subcommand)]
@@ -42,7 +42,7 @@ pub(super) fn run(command: &VaultCommand, out: &mut dyn Write) -> Result<(), Fau
 
 fn export(args: &ExportArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let mut config = match &args.config {
-        Some(file) => config::load(file)?,
+        Some(file) => managed::load_for_joining(file)?,
         None => Config::default(),
     };
     if let Some(dir) = &args.data_dir {

@@ -270,6 +270,12 @@ fn check_cluster(config: &Config, mistakes: &mut Mistakes<'_>) {
     let Some(cluster) = &config.cluster else {
         return;
     };
+    if cluster.is_managed {
+        return;
+    }
+    if cluster.name.is_empty() && !mistakes.given_keys().contains("cluster.name") {
+        mistakes.at_key("cluster", "cluster: name is missing".to_owned());
+    }
     let is_here = cluster.listen.ip().to_canonical().is_loopback();
     if cluster.tls.is_none() && !cluster.insecure && !is_here {
         let text = format!(

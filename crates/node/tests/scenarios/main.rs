@@ -25,6 +25,7 @@ mod history;
 mod hostile;
 mod injection;
 mod ipv6;
+mod joining;
 mod livekit;
 mod local_sites;
 mod memory;

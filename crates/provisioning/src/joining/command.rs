@@ -27,7 +27,7 @@ pub enum JoinCommand {
     RevokeToken(JoinTokenId),
     /// Admits a node that shows a token.
     Enrol(Box<Application>),
-    /// Records the first node, which needs no token. Changes nothing if it is recorded.
+    /// Records the first node, which needs no token. After a restore, it replaces the lost node with the same id.
     Found(Box<Enrolment>),
     /// Moves a node on. Changes nothing unless it is at `from`, so that a late command undoes no newer one.
     Advance {
@@ -57,7 +57,7 @@ impl JoinCommand {
             Self::Enrol(application) => state
                 .enrol(application, now)
                 .map_err(|refusal| Refusal::invalid("token", refusal.to_string()))?,
-            Self::Found(first) if state.enrolment(first.node).is_none() => {
+            Self::Found(first) if state.enrolment_with(first.secret).is_none() => {
                 vec![JoinEvent::EnrolmentSet(Arc::new((**first).clone()))]
             }
             Self::Advance { node, from, to } => advance(state, *node, *from, *to),

@@ -420,9 +420,22 @@ export interface VaultStatus {
 }
 
 /** The response of each method of `tandem.admin.v1.Admin`. */
+export interface JoinToken {
+  id: string;
+  role: string;
+  state: "valid" | "used-up" | "expired" | "revoked" | "superseded";
+  uses: number;
+  used: number;
+  expires_at: string;
+  description: string;
+}
+
 export interface AdminResponses {
   Apply: Plan;
   ClusterStatus: ClusterStatus;
+  CreateJoinToken: {token: string; info: JoinToken};
+  ListJoinTokens: {items: JoinToken[]};
+  RevokeJoinToken: JoinToken;
   Diff: {changes: ObjectChange[]; next_page_token: string; from_revision: Uint64; to_revision: Uint64};
   Drain: ClusterStatus;
   Explain: Explanation;

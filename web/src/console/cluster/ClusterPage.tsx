@@ -1,10 +1,12 @@
 import {Badge, Card} from "../../shared/components";
 import type {ClusterStatus, Member} from "../api/messages";
+import {may} from "../api/session";
 import {link} from "../shell/location";
 import {Loaded} from "../ui/feedback";
 import {NONE, abridged, age, count, gigabytes, number} from "../ui/format";
 import {Bar, Facts, Figure, Page, Table, type Column} from "../ui/layout";
 import {DrainButton} from "./DrainButton";
+import {JoinTokens} from "./JoinTokens";
 import {VaultCard} from "./VaultCard";
 import {NodeState, cluster, isLost, regionOf, stateOf} from "./status";
 
@@ -131,6 +133,7 @@ export function ClusterPage() {
       actions={cluster.value && <WriteState canWrite={cluster.value.can_write} />}
     >
       <Loaded query={{data: cluster.value}}>{(status) => <Cluster status={status} />}</Loaded>
+      {may.value.operate && cluster.value?.cluster && <JoinTokens />}
     </Page>
   );
 }

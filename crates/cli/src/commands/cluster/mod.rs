@@ -2,6 +2,7 @@
 
 mod authority;
 mod cert;
+mod token;
 
 use std::io::Write;
 use std::time::{Duration, Instant};
@@ -17,6 +18,7 @@ use tandem_wire::admin::{
 
 use self::authority::AuthorityCommand;
 use self::cert::CertCommand;
+use self::token::JoinTokenCommand;
 use crate::Fault;
 use crate::age::span;
 use crate::args::Common;
@@ -92,6 +94,9 @@ pub enum ClusterCommand {
     Status(View),
     /// Create a cluster with the node at --url as its first voter
     Init(Common),
+    /// Create, list and revoke the tokens with which nodes join
+    #[command(subcommand)]
+    Token(JoinTokenCommand),
     /// Add a running node to the cluster
     Join(JoinArgs),
     /// Remove the node at --url from its cluster
@@ -187,6 +192,7 @@ pub(crate) fn run(command: ClusterCommand, out: &mut dyn Write) -> Result<(), Fa
         }
         ClusterCommand::Drain(args) => drain(&args, out),
         ClusterCommand::Undrain(args) => undrain(&args, out),
+        ClusterCommand::Token(command) => token::run(&command, out),
         ClusterCommand::Join(args) => join(&args, out),
         ClusterCommand::Repair(args) => repair(&args, out),
         ClusterCommand::Leave(common) => leave(&common, out),
