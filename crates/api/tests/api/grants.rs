@@ -114,6 +114,9 @@ const ROWS: &[(Needs, &[&str])] = &[
     (
         Needs::Operate,
         &[
+            "CreateKey",
+            "UpdateKey",
+            "RevokeKey",
             "ClusterInit",
             "ClusterAddLearner",
             "CreateJoinToken",
@@ -130,7 +133,7 @@ const ROWS: &[(Needs, &[&str])] = &[
             "EraseCalls",
         ],
     ),
-    (Needs::OperatorRead, &["ListJoinTokens"]),
+    (Needs::OperatorRead, &["ListKeys", "ListJoinTokens"]),
     (Needs::Call, &["CreateSIPParticipant"]),
     (Needs::Transfer, &["TransferSIPParticipant"]),
     (

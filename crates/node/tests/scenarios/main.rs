@@ -26,6 +26,7 @@ mod hostile;
 mod injection;
 mod ipv6;
 mod joining;
+mod keys;
 mod livekit;
 mod local_sites;
 mod memory;

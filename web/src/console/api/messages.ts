@@ -430,12 +430,44 @@ export interface JoinToken {
   description: string;
 }
 
+export interface KeyLimits {
+  allowed_destinations: string[];
+  allowed_trunks: string[];
+  deny_changes: boolean;
+  calls_per_day: number;
+  minutes_per_day: number;
+  calls_at_once: number;
+  calls_per_second: number;
+  requests_per_second: number;
+  connections: number;
+}
+
+export interface Key {
+  id: string;
+  description: string;
+  role: string;
+  limits: KeyLimits;
+  expires_at?: string;
+  signs: boolean;
+  state: "active" | "expired" | "revoked";
+  source: "log" | "configuration";
+  last_used_at?: string;
+  configured_at_nodes: Uint64[];
+  signing_at_nodes: Uint64[];
+}
+
+export interface CreatedKey {
+  key: Key;
+  secret: string;
+}
+
 export interface AdminResponses {
   Apply: Plan;
   ClusterStatus: ClusterStatus;
   CreateJoinToken: {token: string; info: JoinToken};
   ListJoinTokens: {items: JoinToken[]};
   RevokeJoinToken: JoinToken;
+  CreateKey: CreatedKey;
   Diff: {changes: ObjectChange[]; next_page_token: string; from_revision: Uint64; to_revision: Uint64};
   Drain: ClusterStatus;
   Explain: Explanation;
@@ -446,6 +478,7 @@ export interface AdminResponses {
   GetCallStats: CallStats;
   GetObjects: {objects: CatalogObject[]; next_page_token: string; revision: Uint64};
   HangUpCall: object;
+  ListKeys: Gaps & {items: Key[]};
   ListAgents: {workers: AgentWorker[]; jobs: Job[]} & Gaps;
   GetVaultStatus: VaultStatus;
   ListCalls: {calls: Call[]; next_page_token: string} & Gaps;
@@ -457,6 +490,8 @@ export interface AdminResponses {
   ListWebhookEvents: {events: WebhookEvent[]} & Gaps;
   ResendWebhookEvents: {queued: number} & Gaps;
   RotateVaultKey: {key_id: string; warnings: string[]};
+  RevokeKey: Key;
+  UpdateKey: Key;
   Rollback: Plan;
   TraceCall: CallTrace;
   Undrain: ClusterStatus;

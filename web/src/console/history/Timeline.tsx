@@ -40,7 +40,7 @@ function EntryBody({entry: {revision, changes, changes_left_out}, scope, onRollb
           <GitCompare size={16} />
           Compare with now
         </a>
-        {may.value.write && !changes.some(isAuditEntry) && (
+        {may.value.write && !changes.some((change) => isAuditEntry(change) || change.kind === "api_key") && (
           <>
             <Button icon={Undo2} onClick={() => onRollback(undo)}>
               Undo

@@ -9,6 +9,7 @@ import {
   Globe,
   Headset,
   History,
+  KeyRound,
   LayoutDashboard,
   Phone,
   Server,
@@ -34,6 +35,7 @@ import {EventsPage} from "../cluster/EventsPage";
 import {OverviewPage} from "../cluster/OverviewPage";
 import {TrunksPage} from "../figures/TrunksPage";
 import {DiffPage, HistoryPage} from "../history/HistoryPage";
+import {KeysPage} from "../keys/KeysPage";
 import {RecordingsPage} from "../recordings/RecordingsPage";
 import {RoomPage} from "../rooms/RoomPage";
 import {RoomsPage} from "../rooms/RoomsPage";
@@ -113,6 +115,7 @@ export const MENU: Record<string, Section[]> = {
   ],
   System: [
     {path: "cluster", title: "Cluster", icon: Server, page: () => <ClusterPage />},
+    {path: "keys", title: "API keys", icon: KeyRound, needs: "operate", page: () => <KeysPage />},
     {path: "webhooks", title: "Webhooks", icon: Webhook, page: () => <WebhooksPage />},
     {path: "usage", title: "Usage", icon: Gauge, page: () => <UsagePage />},
   ],
