@@ -15,11 +15,11 @@ fn key_comes_and_goes_at_all_nodes() {
     let behind = (leader + 1) % 3;
     let other = (leader + 2) % 3;
     // The first key waits until all nodes have reported their release.
-    Key::create(cluster.http(leader), json!({"role": "viewer"}));
+    Key::create(cluster.http(leader), &json!({"role": "viewer"}));
 
     // The request waits in the socket of the frozen node, and competes with the log when that node wakes.
     cluster.signal(behind, "STOP");
-    let key = Key::create(cluster.http(leader), json!({"role": "application"}));
+    let key = Key::create(cluster.http(leader), &json!({"role": "application"}));
     let fields = format!("Authorization: {}\r\n", key.bearer());
     let sent = send(
         cluster.http(behind),

@@ -36,9 +36,9 @@ impl Key {
     }
 
     /// Without an idempotency key, because a repeat with one gets no secret.
-    pub(super) fn create(http: SocketAddr, request: Value) -> Self {
+    pub(super) fn create(http: SocketAddr, request: &Value) -> Self {
         until("the cluster records a key", || {
-            let (status, answer) = post(http, &format!("{ADMIN}/CreateKey"), &request).ok()?;
+            let (status, answer) = post(http, &format!("{ADMIN}/CreateKey"), request).ok()?;
             (status == 200).then(|| Self::of(&answer))
         })
     }

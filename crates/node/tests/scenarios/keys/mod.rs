@@ -54,7 +54,7 @@ fn revoked_key_fails_in_every_api_and_locks_nobody_out() {
     let data = tempfile::tempdir().expect("a folder");
     let config = write_node_config(data.path(), "", "[api.source_limits]\nauth_failures = 1\n");
     let node = Node::serve(&config);
-    let key = Key::create(node.http, json!({"role": "editor"}));
+    let key = Key::create(node.http, &json!({"role": "editor"}));
     let videosdk = key.sign(json!({"apikey": key.id, "permissions": ["allow_join"]}));
     let twilio = format!(
         "Basic {}",
@@ -84,7 +84,7 @@ fn limits_change_without_a_restart() {
     let data = tempfile::tempdir().expect("a folder");
     let node = Node::start(data.path(), &[]);
     let limits = json!({"deny_changes": true, "allowed_trunks": ["ST_other"]});
-    let key = Key::create(node.http, json!({"role": "editor", "limits": limits}));
+    let key = Key::create(node.http, &json!({"role": "editor", "limits": limits}));
     let ask = |method: &str, body: Value| {
         node.post_as(
             &key.bearer(),
@@ -120,7 +120,7 @@ fn node_without_configured_keys() {
     let sections = "[webhooks]\nallowed_networks = [\"127.0.0.0/8\"]\n";
     let config = write_node_config(data.path(), "", sections);
     let node = Node::serve(&config);
-    let key = Key::create(node.http, json!({"role": "admin"}));
+    let key = Key::create(node.http, &json!({"role": "admin"}));
     let server = Server::start();
     let attributes = json!({"tandem.route.url": server.url(), "tandem.route.timeout": "10s"});
     let rule =

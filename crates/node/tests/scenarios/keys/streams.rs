@@ -111,7 +111,7 @@ fn revocation_ends_streams_and_no_call() {
     let data = tempfile::tempdir().expect("a folder");
     let node = Node::start(data.path(), &["--answer", "at-once"]);
     node.sip_api("CreateSIPDispatchRule", &direct("meeting", ""));
-    let key = Key::create(node.http, json!({"role": "application"}));
+    let key = Key::create(node.http, &json!({"role": "application"}));
     assert_eq!(listed(node.http, &key.id)["last_used_at"], json!(null));
     let mut phone = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
     phone.call();
@@ -136,7 +136,7 @@ fn revocation_ends_streams_and_no_call() {
 fn demotion_and_expiry_end_streams() {
     let data = tempfile::tempdir().expect("a folder");
     let node = Node::start(data.path(), &[]);
-    let key = Key::create(node.http, json!({"role": "admin"}));
+    let key = Key::create(node.http, &json!({"role": "admin"}));
     assert_eq!(key.ask(node.http, "ListKeys", &json!({})).0, 200);
     let watch = Watch::open(node.http, &key);
     let mut client = Socket::client(node.http, &key).expect("accepted");
