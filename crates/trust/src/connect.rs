@@ -96,12 +96,8 @@ impl Trust {
 /// [`ConnectError`], also if the server may not vote, or has been removed.
 pub async fn connect_to_voter(trust: &Trust, address: &str) -> Result<Channel, ConnectError> {
     // The cluster may have replaced the files while this node was away, and nothing links their authority to the new one.
-    let knows_only_files = trust.state().roots.is_empty();
-    let name = if knows_only_files {
-        FILES_NAME
-    } else {
-        NODE_NAME
-    };
+    let accepts_files = trust.files().is_some() && trust.state().anchors.accepts_files();
+    let name = if accepts_files { FILES_NAME } else { NODE_NAME };
     let stream = handshake(trust.client()?, name, dial(address).await?).await?;
     let peer = trust.verify(chain(&stream), Side::Server);
     if let Standing::Refused(refusal) = trust.state().standing(&peer) {

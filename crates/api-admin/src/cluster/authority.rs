@@ -87,9 +87,7 @@ impl AuthorityService {
             return step(rotation);
         }
         let is_behind = |member: &wire::ClusterMember| {
-            let pulse = self.nodes.pulse_of(member.node_id);
-            let fresh = pulse.filter(|(_, age)| *age < HEARTBEAT_EXPIRY);
-            let report = fresh.and_then(|(pulse, _)| pulse.certificate);
+            let report = self.fresh_report(member.node_id);
             report.is_some_and(|report| report.epoch < authorities.epoch)
         };
         if members.iter().any(is_behind) {
@@ -99,7 +97,16 @@ impl AuthorityService {
     }
 
     fn out_of_date(&self, node: NodeId) -> Option<String> {
-        Some(self.plane.trust()?.out_of_date(node)?.to_string())
+        let refusal = self.plane.trust()?.out_of_date(node)?;
+        // A member that answers has renewed its certificate since.
+        self.fresh_report(node)
+            .is_none()
+            .then(|| refusal.to_string())
+    }
+
+    fn fresh_report(&self, node: NodeId) -> Option<CertificateReport> {
+        let (pulse, age) = self.nodes.pulse_of(node)?;
+        pulse.certificate.filter(|_| age < HEARTBEAT_EXPIRY)
     }
 }
 
