@@ -20,6 +20,8 @@ mod listen;
 mod peer;
 mod refusal;
 mod state;
+#[cfg(test)]
+mod tests;
 mod tls;
 mod trust;
 

@@ -1,5 +1,6 @@
 //! Clusters of several processes, connected with TLS.
 
+mod certificates;
 mod line_provider;
 mod lines;
 mod maintenance;
