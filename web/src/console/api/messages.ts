@@ -264,6 +264,8 @@ export interface Member {
   journal_differs: boolean;
   /** A fault that the leader has found, and its remedy. */
   notice: string;
+  /** Absent without TLS between the nodes. The authority is "files" for a certificate of `[cluster.tls]`. */
+  certificate?: {authority: string; expires_at: string};
 }
 
 export interface ClusterStatus {
@@ -275,6 +277,8 @@ export interface ClusterStatus {
   members: Member[];
   can_write: boolean;
   write_obstacle: string;
+  /** Why the answering node cannot renew its certificate. */
+  certificate_problem: string;
 }
 
 export interface TrunkHealth {
