@@ -64,6 +64,12 @@ async function viewer() {
   assert.equal(page.url(), `${HTTP_URL}/console#/cluster`);
   await see("region-2");
   assert.equal(await controls(/^(Drain|Hand over|Recordings)$/), 0);
+  // A page that asks for more than the role allows gets 403, which counts as a problem.
+  for (const name of await page.getByRole("navigation").getByRole("link").allInnerTexts()) {
+    await follow(name);
+    await page.getByRole("heading", {name, level: 1}).waitFor();
+    await page.locator("[aria-busy=true]").first().waitFor({state: "detached"});
+  }
   await openRule();
   assert.equal(await controls(/^(Edit|Delete|Undo|Restore this state)$/), 0);
   await inspect("viewer");

@@ -78,10 +78,9 @@ fn oidc_config(config: &Config) -> Result<Option<OidcConfig>> {
         return Ok(None);
     };
     let settings = oidc.settings(&config.storage).map_err(anyhow::Error::msg);
-    let client = tandem_webhooks::http_client(config.webhooks.networks(), oidc.ca.as_deref());
     Ok(Some(OidcConfig {
         settings: settings.context("oidc.issuer")?,
-        client: client.context("oidc.ca")?,
+        client: oidc.http_client().context("oidc.ca")?,
     }))
 }
 

@@ -5,8 +5,10 @@ use std::path::PathBuf;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize};
+use tandem_http_client::{HttpClient, Networks};
 use tandem_model::Role;
 use tandem_oidc::{Issuer, Settings};
+use tandem_webhooks::CaError;
 
 use super::storage::Storage;
 use crate::config::syntax::parse_text;
@@ -53,7 +55,7 @@ pub struct Oidc {
     groups_claim: String,
     /// PEM file with the authorities of the provider's certificate; without it, the public ones.
     #[schemars(length(min = 1))]
-    pub ca: Option<PathBuf>,
+    ca: Option<PathBuf>,
     /// The groups of each role. A person has the highest role of their groups, and without one cannot sign in.
     roles: GroupsByRole,
     /// Further parameters of the provider's sign-in page, such as `prompt`. An empty value removes one.
@@ -114,6 +116,15 @@ impl Oidc {
             role_by_group: self.role_by_group(),
             key_file: storage.dir.join("oidc-keys.json"),
         })
+    }
+
+    /// Returns the client that reaches the provider.
+    ///
+    /// # Errors
+    /// [`CaError`] if the file `oidc.ca` is unusable.
+    pub fn http_client(&self) -> Result<HttpClient, CaError> {
+        // The networks only bind the URLs of API clients, and these are the operator's.
+        tandem_webhooks::http_client(Networks::public_and(Vec::new()), self.ca.as_deref())
     }
 
     /// Returns the highest role of each group.
