@@ -102,6 +102,18 @@ async function editor() {
   await signOut();
 }
 
+/** The console signs a token with all grants, which the role of the key bounds. */
+async function viewerKey() {
+  const {key, secret} = await api("CreateKey", {role: "viewer"});
+  await field("API key").fill(key.id);
+  await field("API secret").fill(secret);
+  await button("Sign in").click();
+  await see("Role: viewer");
+  await openRule();
+  assert.equal(await controls(/^(Edit|Delete|Undo)$/), 0);
+  await signOut();
+}
+
 async function renewal() {
   await signInAs("brian");
   await see("brian@example.com");
@@ -113,7 +125,7 @@ async function renewal() {
 
 await provision();
 try {
-  for (const part of [refusals, viewer, editor, renewal]) await part();
+  for (const part of [refusals, viewer, editor, viewerKey, renewal]) await part();
 } catch (error) {
   problems.push(error.stack, await page.locator("body").innerText());
 }
