@@ -13,7 +13,7 @@ use tandem_test_kit::{Phone, TIMEOUT};
 
 use crate::direct;
 use crate::outbound::Testbed;
-use crate::support::{Node, send_request};
+use crate::support::{Node, send_request, write_node_config};
 use crate::toll_fraud::bearer;
 
 /// The beginnings of the names of methods that change nothing.
@@ -26,6 +26,39 @@ const READS: [&str; 7] = [
     "Trace",
     "ClusterStatus",
 ];
+
+/// Parts of the names of methods that need the role admin.
+const OPERATIONS: [&str; 7] = [
+    "Key",
+    "JoinToken",
+    "Rotate",
+    "Cluster",
+    "Drain",
+    "Undrain",
+    "Erase",
+];
+/// From the lowest to the highest.
+const ROLES: [&str; 4] = ["viewer", "application", "editor", "admin"];
+
+fn is_for_admins(method: &str) -> bool {
+    method != "ClusterStatus" && OPERATIONS.iter().any(|part| method.contains(part))
+}
+
+fn least_role(service: &str, method: &str) -> &'static str {
+    let is_of_sip = ["SIP", "Admin"].contains(&service);
+    let is_of_calls = ["Participant", "HangUp", "Stream"]
+        .iter()
+        .any(|part| method.contains(part));
+    if is_for_admins(method) {
+        "admin"
+    } else if service != "Egress" && READS.iter().any(|verb| method.starts_with(verb)) {
+        "viewer"
+    } else if is_of_calls || !is_of_sip {
+        "application"
+    } else {
+        "editor"
+    }
+}
 
 /// The methods come from the descriptors, so that a new one cannot be forgotten.
 #[test]
@@ -45,7 +78,7 @@ fn no_method_exceeds_its_role() {
             let reads = is_of_sip && READS.iter().any(|verb| name.starts_with(verb));
             for (grant, is_allowed) in [
                 ("none", false),
-                ("read", reads),
+                ("read", reads && !is_for_admins(name)),
                 ("call", name == "CreateSIPParticipant"),
             ] {
                 let path = format!("/twirp/{}/{name}", service.full_name());
@@ -70,12 +103,42 @@ fn credentials(node: &Node, role: &str) -> [String; 3] {
     let secret = created["secret"].as_str().expect("a secret");
     let claims = json!({
         "iss": id, "apikey": id, "exp": 4_000_000_000_u64, "permissions": ["allow_join"], "sip": {"admin": true, "call": true},
-        "video": {"roomCreate": true, "roomList": true, "roomRecord": true, "roomAdmin": true, "room": "r", "agent": true},
+        "video": {"roomCreate": true, "roomList": true, "roomRecord": true, "roomAdmin": true, "room": "r",
+            "destinationRoom": "d", "agent": true},
     });
     let key = EncodingKey::from_secret(secret.as_bytes());
     let token = encode(&Header::default(), &claims, &key).expect("a token");
     let basic = STANDARD.encode(format!("{id}:{secret}"));
     [format!("Bearer {token}"), token, format!("Basic {basic}")]
+}
+
+#[test]
+fn every_method_has_a_column_for_each_role() {
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &[]);
+    let pool = DescriptorPool::decode(tandem_wire::DESCRIPTORS).expect("descriptors");
+    let body = json!({"room": "r", "room_name": "r", "destination_room": "d", "participant_identity": "i"});
+    let mut wrong = Vec::new();
+    for (rank, role) in ROLES.into_iter().enumerate() {
+        let [bearer, _, _] = credentials(&node, role);
+        for service in pool.services() {
+            for method in service.methods() {
+                let name = method.name();
+                let path = format!("/twirp/{}/{name}", service.full_name());
+                let (status, answer) = node.post_as(&bearer, &path, &body);
+                let least = least_role(service.name(), name);
+                let is_right = if ROLES[..=rank].contains(&least) {
+                    status != 401 && status != 403
+                } else {
+                    status == 403 && answer["meta"]["required_role"] == least
+                };
+                if answer["code"] != "bad_route" && !is_right {
+                    wrong.push(format!("{name} for {role}: {status}"));
+                }
+            }
+        }
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
 /// The status with which a node answers the WebSocket handshake of an agent worker.
@@ -95,7 +158,7 @@ fn worker_status(node: &Node, authorization: &str) -> String {
 #[test]
 fn roles_bound_workers_hidden_numbers_and_calls() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), &[]);
+    let node = Node::serve(&write_node_config(data.path(), "", ""));
     let mut rule = direct("meeting", "");
     rule["dispatch_rule"]["hide_phone_number"] = true.into();
     node.sip_api("CreateSIPDispatchRule", &rule);
