@@ -2,6 +2,7 @@
 
 use tandem_control_plane::{ControlPlane, VaultKey};
 use tandem_model::VaultKeyId;
+use tandem_trust::check_sender;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::vault_keys_server::VaultKeys;
 use tonic::{Request, Response, Status};
@@ -44,6 +45,7 @@ impl VaultKeys for VaultKeysService {
         &self,
         request: Request<wire::SendVaultKeyRequest>,
     ) -> Result<Response<wire::SendVaultKeyResponse>, Status> {
+        check_sender(&request, request.get_ref().node_id)?;
         let request = request.into_inner();
         let id = VaultKeyId(request.key_id);
         let key = self.plane.vault().ring().get(id).cloned();

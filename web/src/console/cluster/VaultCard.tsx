@@ -63,8 +63,7 @@ function Vault({status: {key_id, resealing, keys, nodes}}: {status: VaultStatus}
 }
 
 export function VaultCard() {
-  // The node asks every member, so this is not loaded at each poll. A rotation makes a revision.
-  const status = useQuery("revision", () => admin("GetVaultStatus", {}));
+  const status = useQuery("live", () => admin("GetVaultStatus", {}));
   return (
     <Card title="Vault key" aside={may.value.operate && <RotateButton />}>
       <Loaded query={status}>{(data) => <Vault status={data} />}</Loaded>
