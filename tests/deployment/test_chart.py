@@ -185,7 +185,7 @@ class Pods(unittest.TestCase):
         us.pods[scaled].exec(f"tandem rule create --direct lobby --pin 1234 --numbers +1700 --api-key {key['key']['id']} --api-secret {key['secret']}")
 
     def test_gateways_come_and_go(self):
-        values = {"replicas": 2, "voters": 1, "gateways": {"max": 5}, "config": {"cluster": {"remove_gateways_after": "3s"}}}
+        values = {"replicas": 2, "voters": 1, "gateways": {"max": 5}, "config": {"cluster": {"remove_gateways_after": "5s"}}}
         release = self.install("one", values)
         former = release.add_gateway()
         release.wait_for("readinessProbe")

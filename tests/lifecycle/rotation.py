@@ -73,11 +73,11 @@ def await_audio(carriers):
 
 def rotate_vault(world, load):
     node = world.voters[1]
-    old_key = (node.storage / "vault.key").read_text()
+    old_key = node.run("vault", "export", "--data-dir", node.storage)
     with timed("vault rotate"):
         node.run("vault", "rotate")
     load.go_on()
-    new_key = (node.storage / "vault.key").read_text()
+    new_key = node.run("vault", "export", "--data-dir", node.storage)
     node.run("backup", "after.backup")
     # The backup has passwords from before and after the rotation. A node starts only if its key opens one of them.
     assert restored_trunks(world, new_key), "the new key does not open the backup"
