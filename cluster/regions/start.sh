@@ -30,8 +30,9 @@ if [ -f vault.key ] && [ -d "data/$region/log" ]; then
     exec "$tandem" serve --config "$region.toml"
 fi
 
-# If any node has a log, the cluster exists, and this node must not found a second one.
-if ! ls -d data/*/log >/dev/null 2>&1; then
+# If any node has a log, the cluster exists, and this node must not found a second one. Its own log is from a
+# founding that was cut short.
+if [ -d "data/$region/log" ] || ! ls -d data/*/log >/dev/null 2>&1; then
     exec "$tandem" serve --init --cluster-name local --config "$config"
 fi
 

@@ -94,7 +94,7 @@ if [ $# -gt 0 ]; then
 fi
 
 # A node from before there were join tokens keeps its id, its certificate and its vault key.
-if [ -d "$DATA/log" ] && [ ! -f "$DATA/member.toml" ]; then
+if [ -d "$DATA/log" ] && [ ! -f "$DATA/node-secret" ]; then
     export NODE_ID=$((FIRST_NODE_ID + ordinal))
     configure former.toml
     exec tandem serve --config "$CONFIG"
@@ -107,7 +107,8 @@ fi
 
 member=
 if [ ! -f "$DATA/member.toml" ]; then
-    await_cluster
+    # A node that joins has this file before its log. So a log without it is from a founding that was cut short.
+    [ -d "$DATA/log" ] || await_cluster
     [ -n "$member" ] || exec tandem serve --config "$CONFIG" --init --cluster-name "$CLUSTER_NAME"
 elif [ "$role" = gateway ]; then
     prepare_return
