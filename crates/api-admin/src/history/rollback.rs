@@ -10,7 +10,7 @@ use tandem_control_plane::Vault;
 use tandem_control_plane::history::{Filter, History, ObjectKey};
 use tandem_dispatch::policy_tests::check_change;
 use tandem_model::Revision;
-use tandem_provisioning::{Command, Rollback, check_expected};
+use tandem_provisioning::{Command, Event, Rollback, check_expected};
 use tandem_wire::admin as wire;
 
 use super::from_wire::{filter, last_change, point, revision};
@@ -180,6 +180,13 @@ impl Target {
         if entry.envelope.audit_entry().is_some() {
             let text = format!(
                 "revision {undone} is a download or an erasure, which cannot be undone: find the change with `tandem history`"
+            );
+            return Err(ApiError::invalid(text).with("field", "undo"));
+        }
+        let mut events = entry.envelope.events.iter();
+        if events.any(|event| matches!(event, Event::ApiKey(_))) {
+            let text = format!(
+                "revision {undone} changes an API key, which a rollback never does: use `tandem key`"
             );
             return Err(ApiError::invalid(text).with("field", "undo"));
         }

@@ -72,6 +72,8 @@ fn revoked_key_fails_in_every_api_and_locks_nobody_out() {
 
     key.revoke(node.http);
     assert_eq!([statuses(&node), statuses(&node)], [[401; 3]; 2]);
+    let undone = Key::configured().ask(node.http, "Rollback", &json!({"undo": 2}));
+    assert_eq!(undone.1["meta"]["field"], "undo");
     admin(node.http, "Rollback", &json!({"to": "1"}));
     drop(node);
     let node = Node::serve(&config);
