@@ -59,8 +59,9 @@ impl Channels {
             Ok(connect_lazy(&endpoint, address, timeout, self.trust()))
         };
         let mut pool = self.pool();
-        pool.follow_generation(self.trust().map_or(0, Trust::generation));
-        let channel = pool.channel(address, purpose, Instant::now(), open);
+        let now = Instant::now();
+        pool.follow_generation(self.trust().map_or(0, Trust::generation), now);
+        let channel = pool.channel(address, purpose, now, open);
         channel.map_err(|error: tonic::transport::Error| {
             PeerError::Unreachable(format!("{address:?} cannot be called: {error}"))
         })

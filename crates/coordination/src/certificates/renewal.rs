@@ -103,7 +103,10 @@ impl Renewal {
             let is_cut_off = self.heard_leader_at.elapsed() >= SILENCE;
             let asks = outcome.is_ok() && (self.is_due() || is_cut_off);
             if asks {
-                outcome = self.ask_voters().await;
+                outcome = tokio::select! {
+                    outcome = self.ask_voters() => outcome,
+                    failure = self.keep_signing_own() => Err(failure),
+                };
             }
             let pause = if asks || outcome.is_err() {
                 RETRY_INTERVAL
@@ -154,6 +157,16 @@ impl Renewal {
             Ok(issued) => self.install(issued).await,
             // Not a voter.
             Err(_) => Ok(()),
+        }
+    }
+
+    /// A voter that does not answer must not let this one's certificate expire meanwhile.
+    async fn keep_signing_own(&self) -> Failure {
+        loop {
+            sleep(RETRY_INTERVAL).await;
+            if let Err(failure) = self.sign_own().await {
+                return failure;
+            }
         }
     }
 
