@@ -1,9 +1,12 @@
 # The chart's settings, which `config` overrides. start.sh fills in the variables.
-node: {roles: "@ROLES@", region: "{{ .Values.region }}"}
+{{- $domain := .Values.nodeDomain | default (include "tandem.domain" .) }}
+node: {id: "@NODE_ID@", roles: "@ROLES@", region: "{{ .Values.region }}"}
 cluster:
+  name: "{{ include "tandem.clusterName" . }}"
   listen: "{{ .Values.bind }}:7883"
-  advertised: "$NODE_HOST:7883"
-  advertised_http: "$NODE_HOST:7880"
+  advertised: "$POD_NAME.{{ $domain }}:7883"
+  advertised_http: "$POD_NAME.{{ $domain }}:7880"
+  tls: {ca: /etc/tandem/secret/ca.pem, cert: /etc/tandem/secret/node.pem, key: /etc/tandem/secret/node.key}
 http: {listen: "{{ .Values.bind }}:7880"}
 grpc: {listen: "{{ .Values.bind }}:7882"}
 {{- if .Values.ingress.enabled }}
@@ -22,7 +25,6 @@ sip:
     - {transport: udp, address: "{{ .Values.bind }}:5060"}
     - {transport: tcp, address: "{{ .Values.bind }}:5060"}
 storage: {dir: /var/lib/tandem/data}
-{{- if include "tandem.secret" . }}
+secrets: {key_env: TANDEM_VAULT_KEY}
 api:
   keys: {$LIVEKIT_API_KEY: $LIVEKIT_API_SECRET}
-{{- end }}

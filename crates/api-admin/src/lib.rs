@@ -4,7 +4,6 @@
 //! several of them use. Read `methods.rs` first.
 
 mod apply;
-mod audit_to_wire;
 mod call_stream;
 mod call_to_wire;
 mod calls;
@@ -14,8 +13,6 @@ mod explain;
 mod export;
 mod hidden_numbers;
 mod history;
-mod join_tokens;
-mod keys;
 mod media_streams;
 mod methods;
 mod objects;
@@ -24,9 +21,7 @@ mod records;
 mod regions;
 mod route_sets;
 mod trunk_health;
-mod trust_to_wire;
 mod usage;
-mod vault;
 mod watch;
 mod webhooks;
 

@@ -9,7 +9,6 @@
 //! little. Read [`methods`] and [`commands`] first.
 
 mod answer;
-pub mod audit;
 pub mod auth;
 pub mod blocking;
 pub mod call;
@@ -20,9 +19,7 @@ pub mod error;
 pub mod events;
 pub mod forward;
 mod handles;
-pub mod hidden_numbers;
-pub mod key_lookup;
-pub mod keys;
+pub mod key_limits;
 pub mod listen;
 pub mod messages;
 pub mod methods;

@@ -1,7 +1,6 @@
 //! Recordings: those of LiveKit's `Egress` service, under VideoSDK's names.
 
 use serde::{Deserialize, Serialize};
-use tandem_api_base::auth::Grant;
 use tandem_api_base::{ApiError, Code};
 use tandem_api_livekit::EgressService;
 use tandem_model::Timestamp;
@@ -41,7 +40,6 @@ impl Recordings {
         request: &RestRequest<'_>,
         body: Body<'_, NewRecording>,
     ) -> Outcome<Recording> {
-        request.context.caller.check(Grant::RoomRecord)?;
         let object = body.object()?;
         let new: NewRecording = object.read()?;
         let file = wire::EncodedFileOutput {
@@ -72,7 +70,6 @@ impl Recordings {
         request: &RestRequest<'_>,
         body: Body<'_, RecordingName>,
     ) -> Outcome<Message> {
-        request.context.caller.check(Grant::RoomRecord)?;
         let RecordingName { room_id, id } = body.parse()?;
         let list = wire::ListEgressRequest {
             room_name: room_id.clone(),

@@ -72,7 +72,7 @@ impl Findings {
         self.read(|report| Some(report.key_check))
     }
 
-    pub(crate) fn read<T>(&self, read: impl FnOnce(&LeaderReport) -> Option<T>) -> Option<T> {
+    fn read<T>(&self, read: impl FnOnce(&LeaderReport) -> Option<T>) -> Option<T> {
         self.0.borrow().as_ref().and_then(read)
     }
 }

@@ -38,9 +38,7 @@ impl Routing {
         &self.catalog
     }
 
-    /// The index of [`Self::catalog`].
-    #[must_use]
-    pub fn matcher(&self) -> &Matcher {
+    pub(crate) fn matcher(&self) -> &Matcher {
         &self.matcher
     }
 

@@ -11,7 +11,6 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 
 use crate::archive::Archive;
-use crate::cipher::RecordingKeys;
 use crate::config::MAX_RECORDINGS;
 use crate::index::Index;
 use crate::participant::Participant;
@@ -56,18 +55,18 @@ pub struct RecorderOwner {
 }
 
 impl Recorder {
-    /// `keys` encrypt files and the passwords of buckets. Nothing is written until the owner runs.
+    /// `key` encrypts files and the passwords of buckets. Nothing is written until the owner runs.
     #[must_use]
     pub fn new(
         config: RecorderConfig,
-        keys: RecordingKeys,
+        key: [u8; 32],
         rooms: Rooms,
         events: Arc<dyn RecordingEvents>,
         shared: Arc<dyn SharedIndex>,
     ) -> (Self, RecorderOwner) {
         let (sender, sessions) = mpsc::channel(MAX_RECORDINGS);
         let recorder = Self {
-            archive: Arc::new(Archive::new(config, keys, events, shared)),
+            archive: Arc::new(Archive::new(config, key, events, shared)),
             rooms,
             live: Arc::default(),
             sessions: sender,

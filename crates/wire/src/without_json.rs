@@ -2,10 +2,7 @@
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de, ser};
 
-use crate::internal::{
-    FindRecordingsReply, FindRecordingsRequest, RecordAuditReply, RecordAuditRequest,
-    RecordedCalls, RecordingIds,
-};
+use crate::internal::{FindRecordingsReply, FindRecordingsRequest, RecordedCalls, RecordingIds};
 
 const REFUSAL: &str = "this message has no JSON form: use protobuf";
 
@@ -28,8 +25,6 @@ macro_rules! refuse_json {
 refuse_json!(
     FindRecordingsReply,
     FindRecordingsRequest,
-    RecordAuditReply,
-    RecordAuditRequest,
     RecordedCalls,
     RecordingIds
 );

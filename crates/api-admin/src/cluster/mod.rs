@@ -1,6 +1,5 @@
 //! The cluster's members: status, adding, promoting, demoting and removing.
 
-mod authority;
 mod drain;
 
 use std::sync::Arc;
@@ -17,7 +16,6 @@ use tandem_coordination::nodes::{HEARTBEAT_EXPIRY, Nodes};
 use tandem_wire::admin as wire;
 use tokio::time::timeout;
 
-pub(crate) use self::authority::AuthorityService;
 use crate::regions::RegionService;
 
 pub(super) type Outcome = Result<Answer<wire::ClusterStatusResponse>, ApiError>;
@@ -33,7 +31,6 @@ pub(crate) struct ClusterService {
     commands: Commands,
     forwarder: Forwarder,
     regions: RegionService,
-    authority: AuthorityService,
 }
 
 impl ClusterService {
@@ -44,7 +41,6 @@ impl ClusterService {
             commands: handles.commands.clone(),
             forwarder: handles.forwarder.clone(),
             regions: RegionService::new(handles),
-            authority: AuthorityService::new(handles),
         }
     }
 
@@ -212,7 +208,7 @@ impl ClusterService {
         let cluster = self.plane.cluster();
         let alone = Member::default();
         let own = cluster.map_or(&alone, |cluster| &cluster.own);
-        let mut response = wire::ClusterStatusResponse {
+        wire::ClusterStatusResponse {
             cluster: cluster
                 .map(|cluster| cluster.name.clone())
                 .unwrap_or_default(),
@@ -238,10 +234,7 @@ impl ClusterService {
                 roles: roles_to_wire(own.roles),
                 countries: self.regions.countries_of(status.node_id),
             }),
-            ..wire::ClusterStatusResponse::default()
-        };
-        self.authority.complete(&mut response);
-        response
+        }
     }
 }
 

@@ -160,7 +160,7 @@ impl ExplainService {
             .filter(|_| verdict.code != "challenge");
         let call = Attempt {
             authenticated,
-            ..attempt(record, self.plane.vault())
+            ..attempt(record)
         };
         let routed = routing.decide(&call);
         let mut explained = to_wire::explanation(&routed, routing.explain(&call, &routed));

@@ -132,8 +132,7 @@ pub(crate) enum Applied {
 
 impl ApiError {
     /// A write that was not applied, and may be retried.
-    #[must_use]
-    pub fn not_applied(message: impl Into<String>) -> Self {
+    pub(crate) fn not_applied(message: impl Into<String>) -> Self {
         Self::new(Code::Unavailable, message).with("applied", "no")
     }
 
@@ -177,7 +176,6 @@ impl From<Refusal> for ApiError {
             Refusal::Conflict { other, .. } => Self::invalid(text)
                 .with("reason", "conflict")
                 .with("conflicts_with", other),
-Refusal::ApiKeys { reason, .. } => Self::new(Code::FailedPrecondition, text).with("reason", reason),
 Refusal::PolicyTests { .. } => Self::new(Code::FailedPrecondition, text)
 .with("reason", "policy-tests")
 .with("remedy", "correct the change, or change the tests with it: `tandem apply --require-tests`"),
@@ -219,7 +217,6 @@ impl From<ExecuteError> for ApiError {
                 NotApplied::NotLeader { .. }
                 | NotApplied::NoQuorum
                 | NotApplied::Stopped
-                | NotApplied::VaultKeyMissing { .. }
                 | NotApplied::DiskFull,
             ) => Self::not_applied(error.to_string()),
             ExecuteError::Unknown(_) => Self::unknown(error.to_string()),
@@ -255,9 +252,6 @@ impl From<MembershipError> for ApiError {
             MembershipError::NoMember(_) => Self::new(Code::NotFound, text),
             MembershipError::LastVoter(_)
             | MembershipError::NoVoter(_)
-            | MembershipError::GatewayOnly(_)
-            | MembershipError::NoCertificate(_)
-            | MembershipError::MayNotVote(_)
             | MembershipError::NotAdmitted { .. }
             | MembershipError::NothingToRepair
             | MembershipError::CannotKeep { .. }

@@ -17,7 +17,6 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use prost::Message;
-use tandem_api_base::audit::Audit;
 use tandem_api_base::auth::Grant;
 use tandem_api_base::call::Call;
 use tandem_api_base::context::Context;
@@ -28,11 +27,7 @@ use tandem_api_base::messages::from_wire::room_name;
 use tandem_api_base::shutdown::until;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
 use tandem_call_store::CallStore;
-use tandem_control_plane::ControlPlane;
-use tandem_provisioning::AuditedAction;
-use tandem_recorder::{
-    FilePart, Filter, Recorder, Recording, RecordingError, RecordingId, RecordingKeys, Status,
-};
+use tandem_recorder::{FilePart, Filter, Recorder, Recording, RecordingError, RecordingId, Status};
 use tandem_rooms::Cluster;
 use tandem_wire::livekit as wire;
 use tokio::sync::watch;
@@ -54,8 +49,6 @@ type Outcome<T = wire::EgressInfo> = Result<Answer<T>, ApiError>;
 /// The methods of `livekit.Egress`. A recording is on the node of its room, and stays there.
 #[derive(Clone)]
 pub struct EgressService {
-    plane: ControlPlane,
-    audit: Audit,
     rooms: Cluster,
     forwarder: Forwarder,
     endpoints: Endpoints,
@@ -77,13 +70,10 @@ impl EgressService {
     ) -> (Self, BoxFuture<'static, ()>) {
         let vault = handles.plane.vault();
         let rooms = handles.rooms.here();
-        let keys = RecordingKeys::new({
-            let vault = vault.clone();
-            move || vault.recording_keys()
-        });
+        let key = vault.recording_key();
         let links = Arc::new(Links::new(
             config.public_url.as_deref().unwrap_or(own_url),
-            vault.clone(),
+            &key,
         ));
         let events = Arc::new(EgressWebhooks {
             queue,
@@ -91,7 +81,7 @@ impl EgressService {
         });
         let shared = Arc::new(StoredIndex(store.clone()));
         let (recorder, owner) =
-            Recorder::new(config.recorder.clone(), keys, rooms.clone(), events, shared);
+            Recorder::new(config.recorder.clone(), key, rooms.clone(), events, shared);
         let index = ClusterIndex::new(handles, recorder.clone(), store);
         let orphans = Orphans::new(index.clone());
         let automatic = Automatic {
@@ -102,8 +92,6 @@ impl EgressService {
             endpoints: handles.endpoints.clone(),
         };
         let service = Self {
-            plane: handles.plane.clone(),
-            audit: handles.audit.clone(),
             rooms: handles.rooms.clone(),
             forwarder: handles.forwarder.clone(),
             endpoints: handles.endpoints.clone(),
@@ -129,11 +117,10 @@ impl EgressService {
         &self.index
     }
 
-    /// The key or person that a link to a recording was issued to; empty if it names none. `None` if the signature is not
-    /// valid at `now`, in seconds since 1970.
+    /// Whether the signature of a link is valid for a recording at `now`, in seconds since 1970.
     #[must_use]
-    pub fn verify_link(&self, id: &str, signature: &str, now: u64) -> Option<String> {
-        self.links.verify(id, signature, now)
+    pub fn link_allows(&self, id: &str, signature: &str, now: u64) -> bool {
+        self.links.allows(id, signature, now)
     }
 
     pub(crate) async fn start_egress(
@@ -183,7 +170,7 @@ impl EgressService {
             context,
             "StopEgress",
             &request,
-            stopped.map(|one| self.shown(context, &one)),
+            stopped.map(|one| self.shown(&one)),
         )
         .await
     }
@@ -199,7 +186,7 @@ impl EgressService {
             context,
             "PauseEgress",
             &request,
-            paused.map(|one| self.shown(context, &one)),
+            paused.map(|one| self.shown(&one)),
         )
         .await
     }
@@ -211,19 +198,13 @@ impl EgressService {
         request: wire::DeleteEgressRequest,
     ) -> Outcome {
         let id = permitted_id(context, &request.egress_id)?;
-        // The node that the client has asked makes the audit entry.
-        if !context.is_forwarded && has_ended(&self.get_egress(context, &request.egress_id).await?)
-        {
-            let action = AuditedAction::RecordingDeleted(id.to_string().into());
-            self.audit.record(context.actor(), action).await?;
-        }
         let error = match self.delete_at_node(context, &request).await {
             Ok(answer) => return Ok(answer),
             Err(error) => error,
         };
         let orphan = self.orphans.find(context, id, error).await?;
         self.orphans.delete(&orphan).await?;
-        Ok(self.shown(context, &orphan).into())
+        Ok(self.shown(&orphan).into())
     }
 
     /// Deletes a recording at the node that has it in its own index.
@@ -240,29 +221,13 @@ impl EgressService {
             context,
             "DeleteEgress",
             request,
-            deleted.map(|one| self.shown(context, &one)),
+            deleted.map(|one| self.shown(&one)),
         )
         .await
     }
 
     /// `ReadEgress`: one part of a recording's file, and the position of the next.
-    pub(crate) async fn read_egress(
-        &self,
-        context: &Context,
-        request: wire::ReadEgressRequest,
-    ) -> Outcome<wire::ReadEgressResponse> {
-        let id = permitted_id(context, &request.egress_id)?;
-        let part = self.read_part(context, request).await?;
-        // For any position, because a client need not begin with the first part.
-        if !context.is_forwarded {
-            let action = AuditedAction::RecordingDownloaded(id.to_string().into());
-            self.audit.record(context.actor(), action).await?;
-        }
-        Ok(part)
-    }
-
-    /// Like `ReadEgress`, but the audit entry is left to the calling code.
-    pub async fn read_part(
+    pub async fn read_egress(
         &self,
         context: &Context,
         request: wire::ReadEgressRequest,
@@ -300,11 +265,11 @@ impl EgressService {
                 .ask_other_nodes((SERVICE, "ListEgress"), &call),
             self.orphans.list(context, filter)
         );
-        let mut items: Vec<_> = own.iter().map(|one| self.shown(context, one)).collect();
+        let mut items: Vec<_> = own.iter().map(|one| self.shown(one)).collect();
         for reply in replies {
             items.extend(reply.read::<wire::ListEgressResponse>()?.items);
         }
-        items.extend(orphans.iter().map(|one| self.shown(context, one)));
+        items.extend(orphans.iter().map(|one| self.shown(one)));
         Ok(page(items).into())
     }
 
@@ -314,7 +279,7 @@ impl EgressService {
         request: &wire::ListEgressRequest,
     ) -> Outcome<wire::ListEgressResponse> {
         let id = permitted_id(context, &request.egress_id)?;
-        let page_of = |one: Recording| page(vec![self.shown(context, &one)]);
+        let page_of = |one: Recording| page(vec![self.shown(&one)]);
         let own = self.recorder.get(id).await.map(page_of);
         match self
             .or_other_node(context, "ListEgress", request, own)
@@ -367,7 +332,7 @@ impl EgressService {
                 recording.error.unwrap_or_default(),
             ));
         }
-        Ok(self.shown(context, &recording).into())
+        Ok(self.shown(&recording).into())
     }
 
     /// This node's result, unless another node has the recording.
@@ -388,21 +353,9 @@ impl EgressService {
         Ok(reply.await?.read::<T>()?.into())
     }
 
-    fn shown(&self, context: &Context, recording: &Recording) -> wire::EgressInfo {
-        // Every node must accept the link, and earlier releases refuse one with a name.
-        let issued_to = if self.plane.has_older_member() {
-            ""
-        } else {
-            context.caller.key()
-        };
-        egress_info(recording, &self.links, issued_to)
+    fn shown(&self, recording: &Recording) -> wire::EgressInfo {
+        egress_info(recording, &self.links)
     }
-}
-
-/// Other recordings cannot be deleted.
-fn has_ended(info: &wire::EgressInfo) -> bool {
-    use wire::EgressStatus::{EgressComplete, EgressFailed};
-    matches!(info.status(), EgressComplete | EgressFailed)
 }
 
 fn part_to_wire(part: FilePart) -> wire::ReadEgressResponse {

@@ -9,12 +9,7 @@ use wire::egress_info::Request;
 
 use super::links::Links;
 
-/// The link names `issued_to`, which is empty for a webhook.
-pub(super) fn egress_info(
-    recording: &Recording,
-    links: &Links,
-    issued_to: &str,
-) -> wire::EgressInfo {
+pub(super) fn egress_info(recording: &Recording, links: &Links) -> wire::EgressInfo {
     let id = recording.id.to_string();
     let labels = &recording.labels;
     let started_at = recording.started_at.cast_signed();
@@ -36,8 +31,7 @@ pub(super) fn egress_info(
         Status::Complete => wire::EgressStatus::EgressComplete,
         Status::Failed => wire::EgressStatus::EgressFailed,
     };
-    let download_url =
-        (recording.size > 0).then(|| links.url(&id, issued_to, get_current_timestamp()));
+    let download_url = (recording.size > 0).then(|| links.url(&id, get_current_timestamp()));
     wire::EgressInfo {
         egress_id: id,
         room_id: labels.room_sid.clone(),

@@ -1,6 +1,5 @@
 //! Tests of the servers over sockets, with tokens.
 
-mod audit;
 mod auth;
 mod backup;
 mod call_stream;
@@ -15,7 +14,6 @@ mod outbound;
 mod paging;
 mod refusals;
 mod regions;
-mod roles;
 mod rooms;
 mod support;
 mod transport;

@@ -126,13 +126,12 @@ impl Servers {
             media,
         );
         let config = ApiConfig {
-            oidc: None,
             http: any,
             grpc: any,
             access: tandem_api::AccessConfig {
                 keys: [(
                     LIMITED_KEY.to_owned(),
-                    tandem_model::KeyLimits {
+                    tandem_api::KeyLimits {
                         denies_changes: true,
                         ..Default::default()
                     },
@@ -147,7 +146,6 @@ impl Servers {
             max_body: MAX_BODY,
             timeout: TIMEOUT,
             reveal_secrets,
-            audit_dir: dir.path().join("audit"),
             recordings: RecordingsConfig {
                 recorder: RecorderConfig {
                     dir: dir.path().join("recordings"),

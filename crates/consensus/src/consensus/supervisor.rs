@@ -123,8 +123,7 @@ impl Supervisor {
             term: status.term,
             revision: status.revision.0,
             journal: Some(context.hashes.newest()),
-            key_check: context.key_check(),
-            rotated_key_checks: context.rotated_key_checks(),
+            key_check: context.profile.key_check,
             obstacle: status.write_obstacle.unwrap_or_default(),
             findings,
         }
@@ -228,7 +227,7 @@ impl Answer {
         let fault = if description.disk != self.id.disk.0 {
             check_admissible(context, node, description).err()
         } else {
-            (!context.knows_key(description.key_check)).then_some(NotAdmitted::OtherKey)
+            (description.key_check != context.profile.key_check).then_some(NotAdmitted::OtherKey)
         };
         Finding {
             node_id: node,

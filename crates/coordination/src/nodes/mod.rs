@@ -1,7 +1,6 @@
 //! The state of the cluster's nodes, from their heartbeats.
 
 mod capacity;
-mod certificate;
 mod close_watch;
 mod detector;
 mod from_wire;
@@ -28,7 +27,6 @@ use tokio::sync::watch;
 use crate::lock;
 
 pub use capacity::Capacity;
-pub use certificate::CertificateReport;
 pub use close_watch::CloseWatch;
 use close_watch::CloseWatches;
 pub use links::{Link, Links};
@@ -245,7 +243,6 @@ impl Nodes {
             uptime: self.process.started_at.elapsed(),
             disk: *lock(&self.disk),
             shares_trunks: true,
-            certificate: CertificateReport::own(&self.plane),
         }
     }
 

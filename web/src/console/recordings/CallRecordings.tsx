@@ -43,9 +43,7 @@ export function CallRecordings({ids}: {ids: string[]}) {
       {may.value.listen ? (
         ids.map((id) => <CallRecording key={id} id={id} />)
       ) : (
-        <span class="text-body-secondary">
-          This call was recorded. Listening needs the grant video.roomRecord and the role application.
-        </span>
+        <span class="text-body-secondary">This call was recorded. Listening needs the grant video.roomRecord.</span>
       )}
     </Card>
   );

@@ -196,9 +196,7 @@ pub(super) fn referred_request(
         node.new_call_id(),
         dial,
         room,
-        hides_number
-            .then(|| node.services.plane.vault().pseudonym_key())
-            .as_ref(),
+        hides_number.then(|| node.services.plane.vault().pseudonym_key()),
         catalog.revision(),
     );
     let bridge = call

@@ -155,8 +155,7 @@ fn request(
         dial,
         record.room?,
         call.hides_number()
-            .then(|| node.services.plane.vault().pseudonym_key())
-            .as_ref(),
+            .then(|| node.services.plane.vault().pseudonym_key()),
         catalog.revision(),
     );
     request.owner = call.fallback_owner();
