@@ -30,7 +30,7 @@ lint:
     ENUM_VALUE_PREFIX:
       - proto/tandem/internal/v1/media.proto
       - proto/tandem/internal/v1/webrtc.proto
-    # Its imports bring three more files into the generated Rust module.
+    # Its imports bring more files into the generated Rust module.
     IMPORT_USED:
       - proto/tandem/internal/v1/nodes.proto
 breaking:

@@ -4,20 +4,30 @@ image:
   tag: ""
   pullSecrets: []
 
-# The number of nodes. Each needs a host of its own, and handles calls and rooms.
-# Before you lower it, run `tandem cluster remove ID` for the last nodes. The id is the pod's number plus firstNodeId.
+# The number of nodes with a volume. Each needs a host of its own, and handles calls and rooms.
+# Before you take away a voter, run `tandem cluster remove ID` for it. `tandem cluster status` shows the id of each pod.
 replicas: 3
 # The first nodes also vote: 1, 3 or 5. With `join`, 0 to 4, so that the whole cluster has an odd number.
 voters: 3
 region: local
 
+# Further nodes without a volume or a vote, whose number follows their load. Each needs a host of its own too.
+gateways:
+  # 0 turns them off.
+  max: 0
+  min: 1
+  # The average use of `resources.requests.cpu` above which pods are added.
+  cpuPercent: 50
+
 # The URL of the API of a cluster that these nodes join. If it is empty, they create a cluster. See README.md.
 join: ""
+# With `join`: a Secret whose `token` is a join token. Without it, each pod creates its own with the key of existingSecret.
+joinTokenSecret: ""
 # The same in all regions; by default the name of the release.
 clusterName: ""
-# The id of the first pod. Each region needs a range of its own, such as 1, 101 and 201. Never change it later.
+# Only for volumes from before there were join tokens: the id of the first pod. Keep the value that you had.
 firstNodeId: 1
-# Other nodes reach a pod at POD.nodeDomain. By default it is a name that only this Kubernetes cluster knows.
+# Other nodes reach a pod with a volume at POD.nodeDomain. By default it is a name that only this Kubernetes cluster knows.
 nodeDomain: ""
 # For the headless Service of the pods, such as the annotation with which ExternalDNS publishes nodeDomain.
 nodeServiceAnnotations: {}
@@ -62,8 +72,8 @@ drainSeconds: 600
 config: {}
 env: []
 
-# A Secret with ca.pem, node.pem, node.key, vault.key, api-key and api-secret. By default, the chart creates one and keeps
-# it. Tools that render without a cluster, such as Argo CD, need this setting: they would get new keys each time.
+# A Secret with api-key and api-secret, the operator's key. Unless joinTokenSecret is set, the chart creates one and keeps
+# it. Tools that render without a cluster, such as Argo CD, need this setting: they would get a new key each time.
 existingSecret: ""
 
 storage:

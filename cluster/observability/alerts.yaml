@@ -46,6 +46,16 @@ groups:
           description: >-
             A voter with a new disk returns as a learner. Find it with `tandem cluster status`, then run
             `tandem cluster promote ID`. See "Replace a disk" in docs/replicated-log.md.
+      # A certificate of seven days is renewed when three and a half are left.
+      - alert: TandemCertificateExpiring
+        expr: tandem_certificate_expiry_timestamp_seconds - time() < 2 * 86400
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The certificate of {{ $labels.instance }} expires in less than two days.
+          description: >-
+            Calls continue. `tandem cluster status` at that node names the cause: it reaches no voter, or its clock is
+            wrong. A file of [cluster.tls] does not renew itself. See docs/certificates.md.
       - alert: TandemLogStopped
         expr: tandem_log_stopped == 1
         labels: {severity: critical}

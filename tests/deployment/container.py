@@ -1,8 +1,10 @@
 """Runs commands as a container engine would: in the image's files, as its user, with only the given mounts."""
 
+import contextlib
 import json
 import os
 import shlex
+import signal
 import subprocess
 import tempfile
 import time
@@ -69,7 +71,7 @@ class Container:
         self._host = host
         self._log = new_directory() / "log"
         with self._log.open("w") as log:
-            self._process = subprocess.Popen(self._wrap(command), stdout=log, stderr=log)
+            self._process = subprocess.Popen(self._wrap(command), stdout=log, stderr=log, start_new_session=True)
 
     def _wrap(self, command):
         variables = [IMAGE["ENV"], *(f"{name}={value}" for name, value in self._env.items())]
@@ -86,8 +88,14 @@ class Container:
         assert done.returncode == 0, f"{line}: {done.stderr}\n{self.log()}"
         return done.stdout
 
+    def succeeds(self, command):
+        return subprocess.run(self._wrap(command), capture_output=True, timeout=TIMEOUT_SECONDS).returncode == 0
+
     def members(self):
         return json.loads(self.exec("tandem cluster status --json"))["members"]
+
+    def wait_for_voters(self, count):
+        until(lambda: sum(member["is_voter"] for member in self.members()) == count, f"{count} voters")
 
     def log(self):
         return self._log.read_text()
@@ -95,8 +103,8 @@ class Container:
     def wait(self):
         return self._process.wait(TIMEOUT_SECONDS)
 
-    def succeed(self):
-        assert self.wait() == 0, self.log()
+    def wait_for_log(self, text):
+        until(lambda: text in self.log(), f"{text!r} in the log")
 
     def wait_for_page(self, url):
         def answers():
@@ -108,7 +116,10 @@ class Container:
     def stop(self):
         self._process.terminate()
         self.wait()
+        self.kill()
 
     def kill(self):
-        self._process.kill()
+        """Ends all processes of the container."""
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(self._process.pid, signal.SIGKILL)
         self.wait()

@@ -25,6 +25,10 @@ def render(name, values):
     return [manifest for manifest in yaml.safe_load_all(done.stdout) if manifest]
 
 
+def of_kind(manifests, kind):
+    return [manifest for manifest in manifests if manifest["kind"] == kind]
+
+
 def ip(line):
     subprocess.run(["ip", *line.split()], check=True)
 
@@ -65,63 +69,96 @@ class Network:
 
 
 class Release:
-    """A release in a Kubernetes cluster of its own. `secret` has the data of its `existingSecret`, in Base64."""
+    """A release in a Kubernetes cluster of its own. `secrets` has the data of further Secrets by their names, as text."""
 
-    def __init__(self, test, network, name, values, secret=None):
+    def __init__(self, test, network, name, values, secrets=None):
         self._test = test
         self._network = network
         self._name = name
+        self._values = values
         self._manifests = render(name, values)
-        self.secret = secret or self._find("Secret")["data"]
-        spec = self._find("StatefulSet")["spec"]
-        self.hosts = {f"{name}-{number}": network.add_host() for number in range(spec["replicas"])}
-        names = {f"{pod}.{spec['serviceName']}.{NAMESPACE}.svc": host for pod, host in self.hosts.items()}
-        self._hosts_file = network.hosts_file(names)
+        self.secrets = dict(secrets or {})
+        for secret in of_kind(self._manifests, "Secret"):
+            self.secrets[name] = {key: base64.b64decode(data).decode() for key, data in secret["data"].items()}
+        self._private_names = {}
+        self._hosts_file = network.hosts_file(self._private_names)
         self._claims = {}
+        self._gateway_numbers = itertools.count()
+        self.hosts = {}
         self.pods = {}
-        self._roll_out(values)
 
-    def upgrade(self, values):
-        self._manifests = render(self._name, values)
-        self._roll_out(values)
-
-    def run_job(self):
-        return self._start(self._find("Job"), "job", host=None)
-
-    def wait_for(self, probe):
-        for pod in self.pods:
-            self._wait_for_pod(pod, probe)
-
-    def _roll_out(self, values):
-        if domain := values.get("nodeDomain"):
-            self._network.publish({f"{pod}.{domain}": host for pod, host in self.hosts.items()})
-        for pod, host in reversed(self.hosts.items()):
+    def install(self):
+        """Starts the pods of the StatefulSet, or replaces them one by one."""
+        spec = self._find("StatefulSet")["spec"]
+        pods = [f"{self._name}-{number}" for number in range(spec["replicas"])]
+        for pod in pods:
+            if pod not in self.hosts:
+                self.hosts[pod] = self._network.add_host()
+            self._private_names[f"{pod}.{spec['serviceName']}.{NAMESPACE}.svc"] = self.hosts[pod]
+            # The Service leads to the last pod.
+            self._private_names[f"{self._name}.{NAMESPACE}.svc"] = self.hosts[pod]
+        domain = self._values.get("nodeDomain")
+        self._network.publish({f"{pod}.{domain}": self.hosts[pod] for pod in pods if domain})
+        for pod in reversed(pods):
             former = self.pods.get(pod)
             if former:
                 former.stop()
-            self.pods[pod] = self._start(self._find("StatefulSet"), pod, host)
+            self.start(pod)
             if former:
-                self._wait_for_pod(pod, "readinessProbe")
+                self.wait_for_pod(pod)
+        return self
 
-    def _wait_for_pod(self, pod, probe):
+    def upgrade(self, values):
+        self._values = values
+        self._manifests = render(self._name, values)
+        self.install()
+
+    def add_gateway(self, host=None):
+        """Starts a pod of the Deployment as the autoscaler would, by default on a new host, and returns its name."""
+        pod = f"{self._name}-gateways-5d8f7-{next(self._gateway_numbers)}"
+        self.hosts[pod] = host or self._network.add_host()
+        self.pods[pod] = self._start(self._find("Deployment"), pod)
+        return pod
+
+    def start(self, pod):
+        """Starts a pod of the StatefulSet."""
+        self.pods[pod] = self._start(self._find("StatefulSet"), pod)
+
+    def claim(self, pod):
+        """The directory of a pod's volume."""
+        return self._claims.setdefault(pod, new_directory(f"0:{self._group()}", 0o2775))
+
+    def lose_volume(self, pod):
+        self.pods[pod].kill()
+        del self._claims[pod]
+
+    def wait_for(self, probe):
+        for pod in self.pods:
+            self.wait_for_pod(pod, probe)
+
+    def wait_for_pod(self, pod, probe="readinessProbe"):
         (container,) = self._find("StatefulSet")["spec"]["template"]["spec"]["containers"]
         request = container[probe]["httpGet"]
         ports = {port["name"]: port["containerPort"] for port in container["ports"]}
         self.pods[pod].wait_for_page(f"http://{self.hosts[pod]}:{ports[request['port']]}{request['path']}")
 
     def _find(self, kind):
-        (manifest,) = [manifest for manifest in self._manifests if manifest["kind"] == kind]
+        (manifest,) = of_kind(self._manifests, kind)
         return manifest
 
-    def _start(self, workload, pod, host):
+    def _group(self):
+        """Volumes belong to root, so the pod's user gets access only through `fsGroup`."""
+        return self._find("StatefulSet")["spec"]["template"]["spec"].get("securityContext", {}).get("fsGroup", 0)
+
+    def _start(self, workload, pod):
         spec = workload["spec"]["template"]["spec"]
         (container,) = spec["containers"]
         mounts = [Mount(self._hosts_file, "/etc/hosts")]
         for mount in container["volumeMounts"]:
             source = self._volume(spec, pod, mount["name"])
             mounts.append(Mount(source, mount["mountPath"], mount.get("readOnly", False)))
-        env = self._env(container, {"metadata.name": pod, "status.podIP": host})
-        started = Container(container["command"] + container.get("args", []), env, mounts, host)
+        env = self._env(container, {"metadata.name": pod, "status.podIP": self.hosts[pod]})
+        started = Container(container["command"] + container.get("args", []), env, mounts, self.hosts[pod])
         self._test.addCleanup(started.kill)
         return started
 
@@ -129,8 +166,10 @@ class Release:
         env = {}
         for variable in container["env"]:
             match variable:
-                case {"valueFrom": {"secretKeyRef": {"key": key}}}:
-                    value = base64.b64decode(self.secret[key]).decode()
+                case {"valueFrom": {"secretKeyRef": {"name": name, "key": key, "optional": True}}} if key not in self.secrets[name]:
+                    continue
+                case {"valueFrom": {"secretKeyRef": {"name": name, "key": key}}}:
+                    value = self.secrets[name][key]
                 case {"valueFrom": {"fieldRef": {"fieldPath": path}}}:
                     value = fields[path]
                 case _:
@@ -139,17 +178,15 @@ class Release:
         return env
 
     def _volume(self, spec, pod, name):
-        """Volumes belong to root, so the pod's user gets access only through `fsGroup`."""
-        group = spec.get("securityContext", {}).get("fsGroup", 0)
-        directory = new_directory(f"0:{group}", 0o2775)
+        directory = new_directory(f"0:{self._group()}", 0o2775)
         match next((volume for volume in spec["volumes"] if volume["name"] == name), None):
             case None:
-                return self._claims.setdefault(f"{name}-{pod}", directory)
+                return self.claim(pod)
             case {"configMap": _}:
                 for file, text in self._find("ConfigMap")["data"].items():
                     (directory / file).write_text(text)
-            case {"secret": {"defaultMode": mode}}:
-                for file, data in self.secret.items():
-                    (directory / file).write_bytes(base64.b64decode(data))
+            case {"secret": {"secretName": secret, "defaultMode": mode}}:
+                for file, text in self.secrets[secret].items():
+                    (directory / file).write_text(text)
                     (directory / file).chmod(mode)
         return directory

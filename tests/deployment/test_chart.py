@@ -1,6 +1,6 @@
 """The Helm chart: its manifests against the published schemas, and its pods as running nodes."""
 
-import base64
+import json
 import socket
 import subprocess
 import tomllib
@@ -10,19 +10,18 @@ import cloud
 import jsonschema
 import kubernetes_validate
 import yaml
-from container import REPOSITORY, TIMEOUT_SECONDS, until
-from release import CHART, GATEWAY, Network, Release, render
+from container import IMAGE, REPOSITORY, TIMEOUT_SECONDS, Container, Mount, new_directory, until
+from release import CHART, GATEWAY, Network, Release, of_kind, render
 
 KUBERNETES_VERSIONS = ["1.30", "1.37"]
 JOINING = {
     "join": "https://sip.example.com",
-    "clusterName": "eu",
-    "existingSecret": "copy",
+    "joinTokenSecret": "join",
     "region": "us",
     "nodeDomain": "us.example.com",
-    "firstNodeId": 101,
     "replicas": 1,
     "voters": 0,
+    "gateways": {"max": 20},
 }
 PUBLISHED = {
     "ingress": {"enabled": True, "host": "sip.example.com", "className": "traefik", "tlsSecret": "sip"},
@@ -43,10 +42,6 @@ def strict(schema):
     if "items" in schema:
         strict(schema["items"])
     return schema
-
-
-def of_kind(manifests, kind):
-    return [manifest for manifest in manifests if manifest["kind"] == kind]
 
 
 def scraped_port(manifests):
@@ -90,6 +85,20 @@ def answer_of(host):
         return response
 
 
+def addresses(pod):
+    """The address of each member, and whether it votes."""
+    return {member["address"]: member["is_voter"] for member in pod.members()}
+
+
+def former_secret():
+    """A Secret as the chart created it before there were join tokens."""
+    directory = new_directory(IMAGE["USER"])
+    script = "tandem cluster cert ca --dir . && tandem cluster cert node node --dir ."
+    assert Container(["sh", "-c", script], {}, [Mount(directory, IMAGE["WORKDIR"])]).wait() == 0
+    files = {name: (directory / name).read_text() for name in ["ca.pem", "node.pem", "node.key"]}
+    return files | {"vault.key": "ab" * 32, "api-key": "admin", "api-secret": "s" * 48}
+
+
 class Manifests(unittest.TestCase):
     def test_lint(self):
         subprocess.run(["helm", "lint", "--strict", "--quiet", CHART], check=True)
@@ -109,14 +118,23 @@ class Manifests(unittest.TestCase):
         self.assertEqual(scraped_port(render("eu", monitored)), 7880)
         self.assertEqual(scraped_port(render("eu", moved)), 9100)
 
+    def test_more_replicas_restart_no_pod(self):
+        def pod(values):
+            return of_kind(render("eu", values), "StatefulSet")[0]["spec"]["template"]
+
+        self.assertEqual(pod({}), pod({"replicas": 4}))
+        self.assertNotEqual(pod({}), pod({"nodeDomain": "eu.example.com"}))
+
     def test_refused_values(self):
         refused = {
             "voters is 0": {"voters": 0},
             "voters is 5": JOINING | {"voters": 5},
             "firstNodeId is 0": {"firstNodeId": 0},
             'join is "eu"': JOINING | {"join": "eu"},
-            "clusterName is empty": JOINING | {"clusterName": ""},
-            "existingSecret is empty": JOINING | {"existingSecret": ""},
+            "join is empty": JOINING | {"join": ""},
+            "joinTokenSecret is empty": JOINING | {"joinTokenSecret": ""},
+            "replicas is 0": {"replicas": 0},
+            "gateways.min is 3": {"gateways": {"min": 3, "max": 2}},
             "nodeDomain is empty": JOINING | {"nodeDomain": ""},
             "ingress.host is empty": {"ingress": {"enabled": True}},
             'publicIp.source is "azure"': {"publicIp": {"source": "azure"}},
@@ -134,46 +152,102 @@ class Pods(unittest.TestCase):
         cls.network = Network()
         cloud.start()
 
-    def install(self, name, values, secret=None):
-        return Release(self, self.network, name, values, secret)
+    def install(self, name, values, secrets=None):
+        return Release(self, self.network, name, values, secrets).install()
 
     def test_second_region(self):
         eu = self.install("eu", {"region": "eu"})
-        eu.run_job().succeed()
         eu.wait_for("readinessProbe")
         first = eu.pods["eu-0"]
+        first.wait_for_voters(3)
         first.exec(f"tandem trunk in create --name main --numbers +1900 --allowed-addresses {GATEWAY}")
         first.exec("tandem rule create --direct echo")
 
         # The steps of the chart's README.
         eu.upgrade({"region": "eu", "nodeDomain": "eu.example.com"})
-        eu.run_job().succeed()
-        for pod in eu.pods.values():
-            pod.exec("""sh -c 'tandem cluster join "$LIVEKIT_URL"'""")
+        first = eu.pods["eu-0"]
+        expected = {f"eu-{number}.eu.example.com:7883": True for number in range(3)}
+        until(lambda: addresses(first) == expected, "the new names")
+        token = first.exec("tandem cluster token create --uses 100000 --ttl 365d")
         joining = JOINING | {"join": "http://eu-0.eu.example.com:7880", "publicIp": {"source": "aws"}}
-        us = self.install("us", joining, eu.secret)
-        us.run_job().succeed()
+        us = self.install("us", joining, {"join": {"token": token}})
+        scaled = us.add_gateway()
         us.wait_for("readinessProbe")
 
-        until(lambda: "echo" in us.pods["us-0"].exec("tandem rule list"), "the rule")
-        us.pods["us-0"].exec("tandem rule create --direct lobby --pin 1234 --numbers +1700")
-        answer = answer_of(us.hosts["us-0"])
-        self.assertIn("SIP/2.0 200", answer)
-        self.assertIn(f"c=IN IP4 {cloud.public_ip(us.hosts['us-0'])}\r\n", answer)
+        for host in us.hosts.values():
+            answer = answer_of(host)
+            self.assertIn("SIP/2.0 200", answer)
+            self.assertIn(f"c=IN IP4 {cloud.public_ip(host)}\r\n", answer)
+        expected |= {"us-0.us.example.com:7883": False, f"{us.hosts[scaled]}:7883": False}
+        self.assertEqual(addresses(first), expected)
+        # The region has no key of its own, and accepts those of the log.
+        key = json.loads(first.exec("tandem key create --role editor -o json"))
+        us.pods[scaled].exec(f"tandem rule create --direct lobby --pin 1234 --numbers +1700 --api-key {key['key']['id']} --api-secret {key['secret']}")
 
-        clashing = self.install("ap", joining | {"nodeDomain": "ap.example.com", "firstNodeId": 2, "publicIp": {}}, eu.secret)
-        job = clashing.run_job()
-        self.assertEqual(job.wait(), 1)
-        self.assertIn("another firstNodeId", job.log())
+    def test_gateways_come_and_go(self):
+        values = {"replicas": 2, "voters": 1, "gateways": {"max": 5}, "config": {"cluster": {"remove_gateways_after": "5s"}}}
+        release = self.install("one", values)
+        former = release.add_gateway()
+        release.wait_for("readinessProbe")
+        voter = release.pods["one-0"]
 
-        members = [f"{member['node_id']} {member['address']} {member['is_voter']}" for member in eu.pods["eu-0"].members()]
-        expected = [
-            "1 eu-0.eu.example.com:7883 True",
-            "2 eu-1.eu.example.com:7883 True",
-            "3 eu-2.eu.example.com:7883 True",
-            "101 us-0.us.example.com:7883 False",
-        ]
-        self.assertEqual(members, expected)
+        release.pods[former].kill()
+        successor = release.add_gateway(release.hosts[former])
+        release.wait_for_pod(successor)
+        self.assertEqual(len(voter.members()), 3)
+
+        release.pods[successor].kill()
+        release.pods["one-1"].kill()
+        until(lambda: len(voter.members()) == 1, "the removal of the gateways")
+
+        # This gateway has kept its volume, but not its token.
+        release.start("one-1")
+        voter.exec("tandem rule create --direct lobby")
+        release.wait_for_pod("one-1")
+        until(lambda: "lobby" in release.pods["one-1"].exec("tandem rule list"), "the rule")
+
+    def test_first_pod_without_its_volume(self):
+        release = self.install("eu", {})
+        release.wait_for("readinessProbe")
+        release.pods["eu-0"].wait_for_voters(3)
+        release.pods["eu-0"].exec("tandem rule create --direct lobby --pin 1234")
+        before = addresses(release.pods["eu-0"])
+        for pod in release.pods.values():
+            pod.kill()
+        release.lose_volume("eu-0")
+
+        release.start("eu-0")
+        release.pods["eu-0"].wait_for_log("no cluster is founded before eu-1")
+        release.start("eu-1")
+        release.start("eu-2")
+
+        release.wait_for("readinessProbe")
+        first = release.pods["eu-0"]
+        self.assertIn("lobby", first.exec("tandem rule list"))
+        until(lambda: addresses(first) == before, "the vote of the first pod")
+        self.assertEqual([member["node_id"] for member in first.members()], [2, 3, 4])
+
+    def test_volume_from_before_join_tokens(self):
+        values = {"replicas": 1, "voters": 1, "existingSecret": "former", "firstNodeId": 7}
+        release = Release(self, self.network, "one", values, {"former": former_secret()})
+        # The directory of a log makes the pod use the former settings, with which it then waits for `cluster init`.
+        (release.claim("one-0") / "data/log").mkdir(parents=True)
+        subprocess.run(["chown", "-R", IMAGE["USER"], release.claim("one-0") / "data"], check=True)
+        release.install().wait_for("startupProbe")
+        release.pods["one-0"].exec("tandem cluster init")
+        release.pods["one-0"].exec("tandem rule create --direct lobby --pin 1234")
+        gateways = values | {"gateways": {"max": 1}}
+        release.upgrade(gateways)
+        gateway = release.add_gateway()
+        release.pods[gateway].wait_for_log("authority rotate")
+
+        release.pods["one-0"].exec("tandem cluster authority rotate")
+
+        release.wait_for_pod(gateway)
+        release.upgrade(gateways)
+        release.pods["one-0"].exec("tandem rule create --direct desk --numbers +1700")
+        until(lambda: "desk" in release.pods[gateway].exec("tandem rule list"), "the rule")
+        self.assertEqual([member["node_id"] for member in release.pods[gateway].members()], [7, 8])
 
     def test_ingress_hides_the_metrics(self):
         values = PUBLISHED | {"replicas": 1, "voters": 1}
@@ -185,13 +259,13 @@ class Pods(unittest.TestCase):
         self.assertEqual(http_status(f"http://{host}:{scraped_port(render('one', values))}/metrics"), "200")
 
     def test_own_secret_and_settings(self):
-        secret = of_kind(render("one", {}), "Secret")[0]["data"]
-        secret["api-secret"] = base64.b64encode(b'with "quotes", \\ & $POD_IP').decode()
+        secret = {"api-key": "admin", "api-secret": 'with "quotes", \\ & $POD_IP'}
         values = {"replicas": 1, "existingSecret": "own", "bind": "$POD_IP", "config": {"limits": {"calls": 100}}}
-        release = self.install("one", values, secret)
+        release = self.install("one", values, {"own": secret})
 
-        release.run_job().succeed()
+        release.wait_for("readinessProbe")
 
+        release.pods["one-0"].wait_for_voters(1)
         self.assertEqual(tomllib.loads(release.pods["one-0"].exec("cat /tmp/one-0.toml"))["limits"], {"calls": 100})
 
     def check_public_ip(self, source):

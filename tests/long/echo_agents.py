@@ -12,7 +12,7 @@ import subprocess
 import threading
 
 from workers import AGENT_NAME, Proxy, worker_environment
-from world import HTTP_PORT, ROOT, until
+from world import DEV_KEY, HTTP_PORT, ROOT, until
 
 # A worker imports hundreds of modules and starts several processes.
 WORKER_START_SECONDS = 180
@@ -46,14 +46,15 @@ def regional_address(world, region):
 
 
 @contextlib.contextmanager
-def worker(world, region, events_file):
+def worker(world, region, events_file, key=DEV_KEY):
     """Runs a worker at the phones' host of a region. Its agents share its process group, and end with it."""
     assert PYTHON.exists(), f"{PYTHON} does not exist: run tests/setup"
     with regional_address(world, region) as url:
         with open(world.folder / f"worker-{region}.log", "w") as log, world.phone_hosts[region].inside():
             # Real agents have machines of their own. Here each takes a sixth of a core, and must not starve the nodes.
             command = ["nice", "-n", "15", PYTHON, "-B", ROOT / "tests/agents/agent.py", "start"]
-            process = subprocess.Popen(command, env=worker_environment(url, events_file),
+            environment = worker_environment(url, events_file) | {"LIVEKIT_API_KEY": key.name, "LIVEKIT_API_SECRET": key.secret}
+            process = subprocess.Popen(command, env=environment,
                                        cwd=world.folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
         try:
             yield

@@ -37,6 +37,15 @@ DEADLINE_SECONDS = 60
 LOG_LINES_AFTER_FAILURE = 25
 
 
+@dataclass(frozen=True)
+class ApiKey:
+    name: str
+    secret: str
+
+
+DEV_KEY = ApiKey("devkey", "secret")
+
+
 def prepare(profile):
     """Prepares a program to create worlds. Unless TANDEM names a binary, they run the one of this Cargo profile."""
     os.environ["TANDEM"] = os.path.abspath(os.environ.get("TANDEM", ROOT / "target" / profile / "tandem"))
@@ -56,14 +65,14 @@ def until(expectation, attempt, seconds=DEADLINE_SECONDS):
     return found
 
 
-def token(**grants):
+def token(key=DEV_KEY, **grants):
     def encoded(octets):
         return base64.urlsafe_b64encode(octets).rstrip(b"=")
 
     video = {"agent": True, "roomCreate": True, "roomList": True, **grants}
-    claims = {"iss": "devkey", "exp": int(time.time()) + 600, "sip": {"admin": True, "call": True}, "video": video}
+    claims = {"iss": key.name, "exp": int(time.time()) + 600, "sip": {"admin": True, "call": True}, "video": video}
     signed = b".".join(encoded(json.dumps(part).encode()) for part in ({"alg": "HS256"}, claims))
-    return (signed + b"." + encoded(hmac.digest(b"secret", signed, "sha256"))).decode()
+    return (signed + b"." + encoded(hmac.digest(key.secret.encode(), signed, "sha256"))).decode()
 
 
 def data_parent():
@@ -135,8 +144,8 @@ class Node(Host):
         """Starts the binary on this host. Commands that need a node use this one."""
         environment = os.environ | {
             "LIVEKIT_URL": self.url,
-            "LIVEKIT_API_KEY": "devkey",
-            "LIVEKIT_API_SECRET": "secret",
+            "LIVEKIT_API_KEY": self.world.key.name,
+            "LIVEKIT_API_SECRET": self.world.key.secret,
             "VAULT_KEY": "ab" * 32,
         }
         with self.inside():
@@ -166,9 +175,16 @@ class Node(Host):
             assert self.process.poll() is None, f"{self} has ended with status {self.process.returncode}"
             return self.get("/healthz")
 
-        with open(self.log_file, "a") as log:
-            self.process = self.spawn(["serve", "--config", self.config_file], stdout=log, stderr=log)
+        self.launch()
         until(f"{self} starts", is_up)
+
+    def launch(self):
+        """Starts the node without waiting."""
+        with open(self.log_file, "a") as log:
+            self.process = self.spawn(["serve", *self.options()], stdout=log, stderr=log)
+
+    def options(self):
+        return ["--config", self.config_file]
 
     def stop(self):
         self.process.terminate()
@@ -196,9 +212,9 @@ class Node(Host):
     def log_lines(self):
         return self.log_file.read_text(errors="replace").splitlines()
 
-    def request(self, method, path, body=None, timeout=20, grants=None):
+    def request(self, method, path, body=None, timeout=20, grants=None, key=None):
         """Sends a request from the node's own host, so that it also works while the host is cut off."""
-        headers = {"Authorization": f"Bearer {token(**(grants or {}))}", "Content-Type": "application/json"}
+        headers = {"Authorization": f"Bearer {token(key or self.world.key, **(grants or {}))}", "Content-Type": "application/json"}
         connection = http.client.HTTPConnection(self.ip, HTTP_PORT, timeout=timeout)
         try:
             with self.inside():
@@ -309,13 +325,17 @@ class World:
     KEEP=1 keeps the logs and the data.
     """
 
+    node_class = Node
+    # The key of all requests and commands.
+    key = DEV_KEY
+
     def __init__(self, layout, spares=None, round_trips=DISTANT_MS, sections="", **cluster_settings):
         self.layout = layout
         self.sections = sections
         self.cluster_settings = cluster_settings
         self.serials = itertools.count()
         self.folder = Path(tempfile.mkdtemp(prefix="tandem-regions-", dir=data_parent()))
-        self.nodes = [Node(self, number, roles) for number, roles in (layout | (spares or {})).items()]
+        self.nodes = [self.node_class(self, number, roles) for number, roles in (layout | (spares or {})).items()]
         # Host x9 of each region is for phones.
         self.phone_hosts = {region: Host(tens * 10 + 9) for tens, region in REGIONS.items()}
         self.network = Network([*self.nodes, *self.phone_hosts.values()], round_trips)

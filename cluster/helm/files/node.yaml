@@ -1,12 +1,9 @@
 # The chart's settings, which `config` overrides. start.sh fills in the variables.
-{{- $domain := .Values.nodeDomain | default (include "tandem.domain" .) }}
-node: {id: "@NODE_ID@", roles: "@ROLES@", region: "{{ .Values.region }}"}
+node: {roles: "@ROLES@", region: "{{ .Values.region }}"}
 cluster:
-  name: "{{ include "tandem.clusterName" . }}"
   listen: "{{ .Values.bind }}:7883"
-  advertised: "$POD_NAME.{{ $domain }}:7883"
-  advertised_http: "$POD_NAME.{{ $domain }}:7880"
-  tls: {ca: /etc/tandem/secret/ca.pem, cert: /etc/tandem/secret/node.pem, key: /etc/tandem/secret/node.key}
+  advertised: "$NODE_HOST:7883"
+  advertised_http: "$NODE_HOST:7880"
 http: {listen: "{{ .Values.bind }}:7880"}
 grpc: {listen: "{{ .Values.bind }}:7882"}
 {{- if .Values.ingress.enabled }}
@@ -25,6 +22,7 @@ sip:
     - {transport: udp, address: "{{ .Values.bind }}:5060"}
     - {transport: tcp, address: "{{ .Values.bind }}:5060"}
 storage: {dir: /var/lib/tandem/data}
-secrets: {key_env: TANDEM_VAULT_KEY}
+{{- if include "tandem.secret" . }}
 api:
   keys: {$LIVEKIT_API_KEY: $LIVEKIT_API_SECRET}
+{{- end }}

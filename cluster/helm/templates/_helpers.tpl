@@ -19,21 +19,19 @@
 {{ include "tandem.config" . | fromYaml | dig "metrics" "listen" ":7880" | splitList ":" | last }}
 {{- end }}
 
+{{/* The name of the Secret with the API key. It is empty for a release that has only a join token. */}}
 {{- define "tandem.secret" -}}
-{{ .Values.existingSecret | default .Release.Name }}
+{{ .Values.existingSecret | default (ternary .Release.Name "" (empty .Values.joinTokenSecret)) }}
 {{- end }}
 
-{{/* Ends in the list of variables, so that a container can add its own. */}}
-{{- define "tandem.container" -}}
-image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
-securityContext:
-  runAsNonRoot: true
-  readOnlyRootFilesystem: true
-  allowPrivilegeEscalation: false
-  capabilities: {drop: [ALL]}
-env:
-  - {name: LIVEKIT_API_KEY, valueFrom: {secretKeyRef: {name: {{ include "tandem.secret" . }}, key: api-key}}}
-  - {name: LIVEKIT_API_SECRET, valueFrom: {secretKeyRef: {name: {{ include "tandem.secret" . }}, key: api-secret}}}
+{{/* Settings by section as a TOML file. */}}
+{{- define "tandem.tomlFile" -}}
+{{- range $section, $keys := . }}
+[{{ $section }}]
+{{- range $key, $value := $keys }}
+{{ toJson $key }} = {{ include "tandem.toml" (list $value) }}
+{{- end }}
+{{- end }}
 {{- end }}
 
 {{/* The only item of a list as a TOML value. Helm's toToml would write whole numbers as floats. */}}

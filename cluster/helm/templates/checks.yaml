@@ -3,24 +3,31 @@
   {{- if not (regexMatch "^https?://" .Values.join) }}
     {{- fail (printf "join is %q: set it to the URL of the cluster's API, such as https://sip.example.com" .Values.join) }}
   {{- end }}
-  {{- if not .Values.clusterName }}
-    {{- fail "clusterName is empty: with join, set it to the name that `tandem cluster status` shows" }}
+  {{- if not (or .Values.joinTokenSecret .Values.existingSecret) }}
+    {{- fail "joinTokenSecret is empty: with join, name a Secret whose `token` is from `tandem cluster token create`, or set existingSecret" }}
   {{- end }}
-  {{- if not .Values.existingSecret }}
-    {{- fail "existingSecret is empty: with join, copy the Secret of the first region, and name it here" }}
-  {{- end }}
-  {{- if not .Values.nodeDomain }}
-    {{- fail "nodeDomain is empty: with join, set it to a domain in which the other regions find these pods" }}
+  {{- if and (int .Values.replicas) (not .Values.nodeDomain) }}
+    {{- fail "nodeDomain is empty: with join, set it to a domain in which the other regions find these pods, or set replicas to 0" }}
   {{- end }}
   {{- if not (has (int .Values.voters) (until 5)) }}
     {{- fail (printf "voters is %v: with join, set it to 0 to 4" .Values.voters) }}
   {{- end }}
+{{- else if .Values.joinTokenSecret }}
+  {{- fail "join is empty: with joinTokenSecret, set it to the URL of the cluster's API" }}
+{{- else if lt (int .Values.replicas) 1 }}
+  {{- fail (printf "replicas is %v: without join, set it to 1 or more" .Values.replicas) }}
 {{- else if not (has (int .Values.voters) (list 1 3 5)) }}
   {{- fail (printf "voters is %v: set it to 1, 3 or 5" .Values.voters) }}
 {{- end }}
 
 {{- if lt (int .Values.firstNodeId) 1 }}
   {{- fail (printf "firstNodeId is %v: set it to 1 or more" .Values.firstNodeId) }}
+{{- end }}
+
+{{- with .Values.gateways }}
+  {{- if and .max (or (lt (int .min) 1) (gt (int .min) (int .max))) }}
+    {{- fail (printf "gateways.min is %v: set it to 1 to gateways.max, which is %v" .min .max) }}
+  {{- end }}
 {{- end }}
 
 {{- with .Values.publicIp }}

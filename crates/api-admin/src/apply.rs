@@ -13,7 +13,7 @@ use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
 use tandem_control_plane::{ControlPlane, Vault};
 use tandem_dispatch::policy_tests::check_change;
 use tandem_model::Revision;
-use tandem_provisioning::{Catalog, Command, Draft, Event, Object, Refusal};
+use tandem_provisioning::{Catalog, Command, Draft, Event, Object, Refusal, check_expected};
 use tandem_wire::admin as wire;
 
 use crate::explain::from_wire::policy_tests;
@@ -57,7 +57,7 @@ impl DraftService {
         let expected = request.expected_revision.map(Revision);
         context.expected_revision = expected.or(context.expected_revision);
         let catalog = self.plane.catalog();
-        self.check_expected(&context, catalog.revision())?;
+        self.check_expected(&context, &catalog)?;
         let base = Arc::clone(&catalog);
         let message = request.draft.unwrap_or_default();
         // Planned here to report all problems at once. The log decides the draft again, against its pending changes.
@@ -113,18 +113,13 @@ impl DraftService {
     }
 
     /// Refuses to plan against another revision than the expected one. The log checks again when it decides.
-    fn check_expected(&self, context: &Context, actual: Revision) -> Result<(), Refusal> {
+    fn check_expected(&self, context: &Context, catalog: &Catalog) -> Result<(), Refusal> {
         // A repeated request has advanced the revision itself.
         let is_repeat = context
             .event_id
             .as_ref()
             .is_some_and(|id| self.plane.has_recorded(id));
-        match context.expected_revision {
-            Some(expected) if expected != actual && !is_repeat => {
-                Err(Refusal::RevisionMismatch { expected, actual })
-            }
-            Some(_) | None => Ok(()),
-        }
+        check_expected(catalog, context.expected_revision.filter(|_| !is_repeat))
     }
 
     /// Each warning once, for the first rule that has it.

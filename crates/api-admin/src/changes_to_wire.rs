@@ -7,6 +7,9 @@ use tandem_provisioning::{Envelope, Event};
 use tandem_wire::admin as wire;
 use tandem_wire::admin::change_event::Kind;
 
+use crate::audit_to_wire::audit_entry;
+use crate::join_tokens::to_wire::join_change;
+use crate::keys;
 use crate::regions::country_route;
 use crate::route_sets::to_wire::route_set;
 
@@ -50,15 +53,20 @@ fn kind(writer: &Writer<'_>, event: &Event) -> Kind {
         Event::CountryRouteDeleted(destination) => {
             Kind::CountryRouteDeleted(destination.to_string())
         }
+        Event::Trust(event) => Kind::TrustChanged(crate::trust_to_wire::change(event)),
         Event::WebhookCreated(one) => Kind::WebhookCreated(webhook(one)),
         Event::WebhookUpdated(one) => Kind::WebhookUpdated(webhook(one)),
         Event::WebhookDeleted(id) => Kind::WebhookDeleted(id.to_string()),
+        Event::Joining(event) => Kind::Joining(join_change(event)),
         Event::AccountCreated(one) => Kind::AccountCreated(writer.account(one)),
         Event::AccountUpdated(one) => Kind::AccountUpdated(writer.account(one)),
         Event::AccountDeleted(id) => Kind::AccountDeleted(id.to_string()),
+        Event::Audited(entry) => Kind::Audited(audit_entry(entry)),
+        Event::ApiKey(event) => keys::to_wire::event(event),
         Event::PolicyTestsSet(tests) => Kind::PolicyTestsSet(wire::PolicyTests {
             tests: tests.iter().map(policy_test).collect(),
         }),
+        Event::Vault(event) => Kind::Vault(crate::vault::change(event)),
         Event::WebhookKeySet(key) => Kind::WebhookKeySet(wire::WebhookKey {
             public_key: key.public.to_string(),
         }),

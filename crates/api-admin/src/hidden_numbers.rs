@@ -2,13 +2,9 @@
 
 use prost::Message;
 use tandem_api_base::auth::{Caller, Grant};
+use tandem_api_base::hidden_numbers::{MIN_SEARCHED_LEN, masked};
 use tandem_call_log::{CallRecord, Direction};
 use tandem_wire::admin as wire;
-
-/// The characters at the end of a number that stay, as in the name of its participant.
-const SHOWN_CHARS: usize = 4;
-/// Shorter numbers are not looked for in other texts, where they would match parts of times and ids.
-const MIN_SEARCHED_LEN: usize = 7;
 
 /// Whether the requester must not learn hidden numbers.
 pub(crate) fn hides_numbers(caller: &Caller) -> bool {
@@ -61,7 +57,7 @@ impl HiddenNumber {
             Direction::Inbound => (&mut call.from, &mut call.from_uri),
             Direction::Outbound => (&mut call.to, &mut call.to_uri),
         };
-        *number = self.masked();
+        *number = masked(&self.number);
         uri.clear();
         call
     }
@@ -85,22 +81,11 @@ impl HiddenNumber {
         // The mask has the length of the number, so the lengths in the encoded message stay right.
         let original = message.encode_to_vec();
         let mut octets = original.clone();
-        let mask = self.masked();
+        let mask = masked(&self.number);
         for at in memchr::memmem::find_iter(&original, &self.number) {
             octets[at..at + mask.len()].copy_from_slice(mask.as_bytes());
         }
         M::decode(octets.as_slice()).unwrap_or_default()
-    }
-
-    /// As many octets as the number has. A short number shows nothing.
-    fn masked(&self) -> String {
-        let hidden = self.number.len().saturating_sub(SHOWN_CHARS);
-        let shown = self
-            .number
-            .get(hidden..)
-            .filter(|_| self.number.len() >= MIN_SEARCHED_LEN);
-        let shown = shown.unwrap_or_default();
-        "*".repeat(self.number.len() - shown.len()) + shown
     }
 }
 

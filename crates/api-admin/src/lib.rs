@@ -4,6 +4,7 @@
 //! several of them use. Read `methods.rs` first.
 
 mod apply;
+mod audit_to_wire;
 mod call_stream;
 mod call_to_wire;
 mod calls;
@@ -13,6 +14,8 @@ mod explain;
 mod export;
 mod hidden_numbers;
 mod history;
+mod join_tokens;
+mod keys;
 mod media_streams;
 mod methods;
 mod objects;
@@ -21,7 +24,9 @@ mod records;
 mod regions;
 mod route_sets;
 mod trunk_health;
+mod trust_to_wire;
 mod usage;
+mod vault;
 mod watch;
 mod webhooks;
 

@@ -9,33 +9,41 @@ use tandem_webhooks::Webhooks;
 use crate::CallStreams;
 use crate::apply::DraftService;
 use crate::calls::CallLogService;
-use crate::cluster::ClusterService;
+use crate::cluster::{AuthorityService, ClusterService};
 use crate::explain::ExplainService;
 use crate::export::ExportService;
 use crate::history::HistoryService;
+use crate::join_tokens::JoinTokenService;
+use crate::keys::{KeyList, KeyService};
 use crate::media_streams::MediaStreamService;
 use crate::records::{ErasureService, Records, StatsService};
 use crate::regions::RegionService;
 use crate::route_sets::RouteSetService;
 use crate::trunk_health::TrunkHealthService;
 use crate::usage::UsageService;
+use crate::vault::VaultService;
 use crate::webhooks::WebhookService;
 
 /// The operator's services, which share the name `tandem.admin.v1.Admin`.
 pub struct AdminMethods {
     calls: CallLogService,
     cluster: ClusterService,
+    authority: AuthorityService,
     drafts: DraftService,
     erasure: ErasureService,
     explain: ExplainService,
     export: ExportService,
     history: HistoryService,
+    key_list: KeyList,
+    keys: KeyService,
+    join_tokens: JoinTokenService,
     media_streams: MediaStreamService,
     regions: RegionService,
     route_sets: RouteSetService,
     stats: StatsService,
     trunk_health: TrunkHealthService,
     usage: UsageService,
+    vault: VaultService,
     webhooks: WebhookService,
 }
 
@@ -55,17 +63,22 @@ impl AdminMethods {
         Self {
             calls: CallLogService::new(handles, records.clone(), explain.clone()),
             cluster: ClusterService::new(handles),
+            authority: AuthorityService::new(handles),
             drafts: DraftService::new(handles),
             erasure: ErasureService::new(handles, records, call_streams),
             explain,
             export: ExportService::new(handles),
             history: HistoryService::new(handles),
+            key_list: KeyList::new(handles),
+            keys: KeyService::new(handles),
+            join_tokens: JoinTokenService::new(handles),
             media_streams: MediaStreamService::new(handles),
             regions: RegionService::new(handles),
             route_sets: RouteSetService::new(handles),
             stats: StatsService::new(handles, store),
             trunk_health: TrunkHealthService::new(handles),
             usage: UsageService::new(handles),
+            vault: VaultService::new(handles),
             webhooks: WebhookService::new(handles, webhooks),
         }
     }
@@ -105,6 +118,13 @@ method_table! {
         AnyNode "ListCountryRoutes" => regions.list_country_routes,
         AnyNode "ListTrunkHealth" => trunk_health.list_trunk_health,
         AnyNode "ListUsage" => usage.list_usage,
+        AnyNode "GetVaultStatus" => vault.get_vault_status,
+        Leader "RotateVaultKey" => vault.rotate_vault_key,
+        Leader "CreateKey" => keys.create_key,
+        AnyNode "ListKeys" => key_list.list_keys,
+        Leader "UpdateKey" => keys.update_key,
+        Leader "RevokeKey" => keys.revoke_key,
+        Internal "GetLeaderRevision" => keys.get_leader_revision,
         Leader "DeleteCountryRoute" => regions.delete_country_route,
         AnyNode "ExplainPlacement" => regions.explain_placement,
         AnyNode "ListHistory" => history.list_history,
@@ -119,6 +139,10 @@ method_table! {
         Leader "ClusterRemove" => cluster.cluster_remove,
         Leader "ClusterTransferLeader" => cluster.cluster_transfer_leader,
         AnyNode "ClusterRepair" => cluster.cluster_repair,
+        Leader "RotateAuthority" => authority.rotate_authority,
+        Leader "CreateJoinToken" => join_tokens.create_join_token,
+        AnyNode "ListJoinTokens" => join_tokens.list_join_tokens,
+        Leader "RevokeJoinToken" => join_tokens.revoke_join_token,
         AnyNode "Drain" => cluster.drain,
         AnyNode "Undrain" => cluster.undrain,
     }

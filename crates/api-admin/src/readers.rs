@@ -5,6 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use tandem_api_base::context::Context;
+use tandem_api_base::keys::{KeyFault, KeyLease, KeyLeases};
 use tandem_api_base::{ApiError, Code};
 use tokio::sync::watch;
 use tokio::time::{Sleep, sleep};
@@ -53,12 +54,25 @@ impl Ending {
         code: Code::Unauthenticated,
         text: "the token has expired, so send a new one",
     };
+
+    fn of_key(fault: KeyFault) -> Self {
+        let text = match fault {
+            KeyFault::Unknown | KeyFault::Revoked => "the API key is revoked, so use another one",
+            KeyFault::Expired => "the API key has expired, so use another one",
+            KeyFault::Demoted => "the role of the API key was lowered",
+        };
+        Self {
+            code: Code::Unauthenticated,
+            text,
+        }
+    }
 }
 
 /// All readers of one stream on this node.
 #[derive(Clone)]
 pub(crate) struct Readers {
     bounds: WatchBounds,
+    leases: KeyLeases,
     stopped: watch::Receiver<bool>,
     slots: Arc<Mutex<Vec<Arc<Slot>>>>,
 }
@@ -77,13 +91,19 @@ pub(crate) struct Reader {
     slot: Arc<Slot>,
     /// When the reader's token ends.
     expires_at: Option<Instant>,
+    key: KeyLease,
 }
 
 impl Readers {
     /// All streams end when `stopped` is set.
-    pub(crate) fn new(bounds: WatchBounds, stopped: watch::Receiver<bool>) -> Self {
+    pub(crate) fn new(
+        bounds: WatchBounds,
+        leases: KeyLeases,
+        stopped: watch::Receiver<bool>,
+    ) -> Self {
         Self {
             bounds,
+            leases,
             stopped,
             slots: Arc::default(),
         }
@@ -96,6 +116,9 @@ impl Readers {
             slot: self.take_slot()?,
             readers: self.clone(),
             expires_at: time_left.and_then(|left| Instant::now().checked_add(left)),
+            key: self
+                .leases
+                .lease(context.caller.key(), context.caller.role()),
         })
     }
 
@@ -154,6 +177,7 @@ impl Reader {
             // A dropped sender stops the server as well.
             _ = stopped.wait_for(|stopped| *stopped) => Ending::SHUTDOWN,
             () = reached(self.expires_at) => Ending::EXPIRED,
+            fault = self.key.ended() => Ending::of_key(fault),
         }
     }
 

@@ -1,11 +1,10 @@
 //! The usage of trunks, API keys and accounts.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
-use tandem_api_base::key_limits::KeyLimits;
+use tandem_api_base::keys::LimitsByKey;
 use tandem_api_base::messages::options::shown_limits;
 use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::{Answer, Handles, Outcome};
@@ -22,7 +21,7 @@ const KINDS: [&str; 3] = ["key", "trunk", "account"];
 pub(crate) struct UsageService {
     plane: ControlPlane,
     usage: Arc<Usage>,
-    key_limits: Arc<BTreeMap<String, KeyLimits>>,
+    key_limits: LimitsByKey,
 }
 
 impl UsageService {
@@ -56,7 +55,7 @@ impl UsageService {
             let limits = options.as_ref()?.limits.if_set()?;
             Some(self.usage_of(&QuotaOwner::Trunk(id.clone()), limits))
         });
-        let keys = self.key_limits.iter().map(|(key, limits)| {
+        let keys = self.key_limits.all().into_iter().map(|(key, limits)| {
             self.usage_of(&QuotaOwner::Key(key.as_str().into()), &limits.usage)
         });
         let accounts = catalog

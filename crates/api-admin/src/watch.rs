@@ -9,7 +9,7 @@ use std::task::{Context as Waker, Poll, ready};
 
 use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
-use tandem_api_base::{ApiError, Code};
+use tandem_api_base::{ApiError, Code, Handles};
 use tandem_control_plane::{Changes, ControlPlane};
 use tandem_model::Revision;
 use tandem_wire::admin as wire;
@@ -49,10 +49,10 @@ pub struct Watch {
 
 impl Watchers {
     /// All watches end when `stopped` is set.
-    pub fn new(plane: ControlPlane, bounds: WatchBounds, stopped: watch::Receiver<bool>) -> Self {
+    pub fn new(handles: &Handles, bounds: WatchBounds, stopped: watch::Receiver<bool>) -> Self {
         Self {
-            plane,
-            readers: Readers::new(bounds, stopped),
+            plane: handles.plane.clone(),
+            readers: Readers::new(bounds, handles.key_leases.clone(), stopped),
         }
     }
 

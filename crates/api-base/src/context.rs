@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use percent_encoding::percent_decode_str;
 use tandem_control_plane::once;
 use tandem_model::{EventId, Revision};
-use tandem_provisioning::Origin;
+use tandem_provisioning::{Actor, Origin};
 
 use crate::ApiError;
 use crate::auth::Caller;
@@ -62,6 +62,15 @@ pub struct Context {
 }
 
 impl Context {
+    /// The requester, as the history names it.
+    #[must_use]
+    pub fn actor(&self) -> Actor {
+        Actor {
+            key: self.caller.key().into(),
+            origin: self.origin.clone(),
+        }
+    }
+
     /// Sets the time at which the client stops waiting, from now.
     pub fn with_timeout(self, timeout: Duration) -> Self {
         Self {

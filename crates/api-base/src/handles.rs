@@ -1,18 +1,20 @@
 //! The handles from which the services are built.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use tandem_control_plane::ControlPlane;
 use tandem_coordination::Coordination;
+use tandem_model::SigningKeys;
 use tandem_rooms::Cluster;
 use tandem_sip_proto::RefusedNetworks;
 use tandem_streams::Streams;
 
+use crate::audit::Audit;
 use crate::commands::Commands;
 use crate::endpoints::Endpoints;
 use crate::forward::Forwarder;
-use crate::key_limits::KeyLimits;
+use crate::key_lookup::KeyLookup;
+use crate::keys::{KeyLeases, KeyRing, KeyUses, LimitsByKey};
 use crate::secrets::Secrets;
 use crate::signer::SigningKeyGenerator;
 use crate::warnings::{KnownWorkers, RuleWarnings};
@@ -29,6 +31,8 @@ pub struct Handles {
     pub streams: Streams,
     /// Writes to the catalog.
     pub commands: Commands,
+    /// Records downloads and erasures.
+    pub audit: Audit,
     /// Requests to other nodes.
     pub forwarder: Forwarder,
     /// Conversions of objects with secrets.
@@ -41,8 +45,18 @@ pub struct Handles {
     pub endpoints: Endpoints,
     /// The keys for the first webhook.
     pub signing_keys: SigningKeyGenerator,
-    /// Has an entry for every API key.
-    pub key_limits: Arc<BTreeMap<String, KeyLimits>>,
+    /// The API keys, without those that are configured only for VideoSDK's API.
+    pub key_ring: KeyRing,
+    /// The limits of every API key.
+    pub key_limits: LimitsByKey,
+    /// The last use of API keys at this node.
+    pub key_uses: KeyUses,
+    /// Ends streams with their API key.
+    pub key_leases: KeyLeases,
+    /// Waits for API keys that this node does not have yet.
+    pub key_lookup: KeyLookup,
+    /// The API keys that sign callbacks, media streams and webhooks in LiveKit's form.
+    pub callback_keys: SigningKeys,
     /// Addresses that outbound trunks must not have.
     pub refused: RefusedNetworks,
 }

@@ -9,6 +9,7 @@
 //! little. Read [`methods`] and [`commands`] first.
 
 mod answer;
+pub mod audit;
 pub mod auth;
 pub mod blocking;
 pub mod call;
@@ -19,7 +20,9 @@ pub mod error;
 pub mod events;
 pub mod forward;
 mod handles;
-pub mod key_limits;
+pub mod hidden_numbers;
+pub mod key_lookup;
+pub mod keys;
 pub mod listen;
 pub mod messages;
 pub mod methods;

@@ -8,7 +8,9 @@ use axum::response::{IntoResponse, Response};
 use bytes::{Buf, Bytes};
 use http::{Extensions, HeaderMap, StatusCode, Uri};
 use http_body_util::{BodyExt as _, LengthLimitError, Limited};
+use tandem_provisioning::{Actor, Origin};
 
+use crate::auth::Caller;
 use crate::context::NO_TEXT;
 use crate::{ApiError, Code};
 
@@ -43,6 +45,15 @@ pub struct ClientAddress(pub IpAddr);
 /// The [`ClientAddress`] of a request.
 pub fn client_address(extensions: &Extensions) -> Option<IpAddr> {
     extensions.get::<ClientAddress>().map(|client| client.0)
+}
+
+/// The requester of a download, as the history names it.
+pub fn actor(caller: &Caller, extensions: &Extensions, headers: &HeaderMap) -> Actor {
+    let origin = |client| Origin::new(client, &caller.identity, header(headers, "user-agent"));
+    Actor {
+        key: caller.key().into(),
+        origin: client_address(extensions).map(origin),
+    }
 }
 
 /// The token of clients that cannot set headers.

@@ -24,12 +24,6 @@ impl Secrets {
         }
     }
 
-    /// Whether administrators see passwords.
-    #[must_use]
-    pub fn reveals_passwords(&self) -> bool {
-        self.reveals_passwords
-    }
-
     /// Converts requests, and seals their secrets.
     #[must_use]
     pub fn reader(&self) -> Reader<'_> {

@@ -3,6 +3,7 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use tandem_api_base::auth::{Caller, Keys};
+use tandem_api_base::keys::KeyFault;
 use tandem_api_base::{ApiError, Code};
 
 /// Why a request has no caller.
@@ -12,6 +13,8 @@ pub enum Unauthorized {
     Missing,
     /// The key is unknown, or the secret is wrong.
     Wrong,
+    /// The key is revoked or has expired.
+    Ended(KeyFault),
 }
 
 /// Authenticates by an `Authorization` value.
@@ -22,7 +25,16 @@ pub fn caller(keys: &Keys, authorization: &str) -> Result<Caller, Unauthorized> 
     let credentials = decode(authorization).ok_or(Unauthorized::Missing)?;
     let (key, secret) = credentials.split_once(':').ok_or(Unauthorized::Missing)?;
     keys.caller_by_secret(key, secret)
-        .ok_or(Unauthorized::Wrong)
+        .map_err(|fault| match fault {
+            KeyFault::Unknown => Unauthorized::Wrong,
+            KeyFault::Expired | KeyFault::Revoked | KeyFault::Demoted => Unauthorized::Ended(fault),
+        })
+}
+
+/// The API key that an `Authorization` value names, whatever its secret.
+#[must_use]
+pub fn named_key(authorization: &str) -> Option<String> {
+    Some(decode(authorization)?.split_once(':')?.0.to_owned())
 }
 
 fn decode(authorization: &str) -> Option<String> {
@@ -40,6 +52,7 @@ impl From<Unauthorized> for ApiError {
                 "Authorization is missing: send an API key and its secret by Basic authentication"
             }
             Unauthorized::Wrong => "the API key or its secret is wrong",
+            Unauthorized::Ended(fault) => return fault.into(),
         };
         Self::new(Code::Unauthenticated, text)
     }

@@ -1,11 +1,12 @@
 //! Places, changes and reads the calls of this node.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::other_nodes::unknown_call;
-use tandem_api_base::key_limits::KeyLimits;
+use tandem_api_base::hidden_numbers::for_role_of;
+use tandem_api_base::keys::LimitsByKey;
 use tandem_api_base::{ApiError, Code, Handles};
 use tandem_api_livekit::CallService;
 use tandem_call_log::{CallRecord, CallState};
@@ -29,7 +30,7 @@ pub(crate) struct Calls {
     rooms: Cluster,
     gateway: Arc<LocalGateway>,
     service: CallService,
-    key_limits: Arc<BTreeMap<String, KeyLimits>>,
+    key_limits: LimitsByKey,
 }
 
 impl Calls {
@@ -49,6 +50,7 @@ impl Calls {
         context: &Context,
         form: &mut Form,
     ) -> Result<CallResource, ApiError> {
+        context.caller.check(Grant::SipCall)?;
         let key = context.caller.key();
         let mut request = from_wire::new_call(form)?;
         let from = request.sip_number.clone();
@@ -65,7 +67,8 @@ impl Calls {
     }
 
     pub(crate) fn fetch(&self, context: &Context, sid: &str) -> Result<CallResource, ApiError> {
-        Ok(CallResource::of(&self.record(sid)?, context.caller.key()))
+        let record = self.record(context, sid)?;
+        Ok(CallResource::of(&record, context.caller.key()))
     }
 
     pub(crate) async fn update(
@@ -74,8 +77,9 @@ impl Calls {
         sid: &str,
         form: &mut Form,
     ) -> Result<CallResource, ApiError> {
+        context.caller.check(Grant::SipCall)?;
         let update = from_wire::update(form)?;
-        let mut record = self.record(sid)?;
+        let mut record = self.record(context, sid)?;
         match update {
             // The call may go on at another node, which has taken it over.
             _ if record.state == CallState::Ended => return Err(not_found()),
@@ -120,10 +124,7 @@ impl Calls {
 
     /// The first outbound trunk that lists a number, preferring those that the key may use.
     fn trunk_of(&self, from: &PhoneNumber, key: &str) -> Result<TrunkId, ApiError> {
-        let allowed = self
-            .key_limits
-            .get(key)
-            .map_or(&[][..], |limits| &limits.trunks);
+        let allowed = self.key_limits.of(key).trunks;
         let is_unlisted = |id: &&TrunkId| !allowed.iter().any(|one| one == id.as_str());
         let catalog = self.plane.catalog();
         let trunks = catalog.outbound_trunks_of_number(from);
@@ -143,10 +144,12 @@ impl Calls {
             .draw_local(draw, |name| RoomName::try_new(name).ok())
     }
 
-    fn record(&self, sid: &str) -> Result<CallRecord, ApiError> {
+    /// The record as the requester may see it.
+    fn record(&self, context: &Context, sid: &str) -> Result<CallRecord, ApiError> {
         let id = CallId::try_new(sid).ok();
-        id.and_then(|id| self.plane.calls().get(&id))
-            .ok_or_else(not_found)
+        let record = id.and_then(|id| self.plane.calls().get(&id));
+        let record = record.ok_or_else(not_found)?;
+        Ok(for_role_of(&context.caller, record))
     }
 }
 

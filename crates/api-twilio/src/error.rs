@@ -4,6 +4,7 @@ use axum::response::{IntoResponse, Response};
 use http::StatusCode;
 use http::header::CONTENT_TYPE;
 use serde_json::json;
+use tandem_api_base::auth::REQUIRED_ROLE;
 use tandem_api_base::{ApiError, Code};
 
 /// The entry of [`ApiError::meta`] in which a [`Fault`] travels between nodes.
@@ -62,6 +63,9 @@ fn status_and_code(error: &ApiError) -> (StatusCode, u32) {
         Code::BadRoute | Code::Unimplemented => (StatusCode::METHOD_NOT_ALLOWED, 20_004),
         Code::ResourceExhausted => (StatusCode::TOO_MANY_REQUESTS, 20_429),
         Code::Unavailable => (StatusCode::SERVICE_UNAVAILABLE, 20_503),
+        Code::PermissionDenied if error.meta.contains_key(REQUIRED_ROLE) => {
+            (StatusCode::FORBIDDEN, 20_403)
+        }
         Code::PermissionDenied => (StatusCode::BAD_REQUEST, Fault::CallNotAllowed as u32),
         Code::InvalidArgument
         | Code::Malformed

@@ -1,12 +1,10 @@
 //! Authenticates requests by VideoSDK's tokens: JWTs that are signed with the secret of an API key.
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
-
-use jsonwebtoken::DecodingKey;
 use serde::Deserialize;
 use tandem_api_base::auth::{Caller, is_signed_by, unverified, verified};
+use tandem_api_base::keys::KeyRing;
 use tandem_api_base::{ApiError, Code};
+use tandem_control_plane::StoredKeys;
 
 /// The version of management tokens; the claim may be absent.
 const VERSION: u64 = 2;
@@ -15,9 +13,9 @@ const MANAGEMENT: &str = "crawler";
 /// Management tokens need one of these permissions.
 const PERMISSIONS: [&str; 2] = ["allow_join", "allow_mod"];
 
-/// API keys and secrets for VideoSDK's API. LiveKit's API has separate ones.
+/// API keys and secrets for VideoSDK's API. It shares those of the log with LiveKit's API, but not the configured ones.
 #[derive(Clone)]
-pub struct VideoSdkKeys(Arc<BTreeMap<String, DecodingKey>>);
+pub struct VideoSdkKeys(KeyRing);
 
 #[derive(Deserialize)]
 struct Issuer {
@@ -37,31 +35,42 @@ struct Claims {
 }
 
 impl VideoSdkKeys {
-    /// Takes pairs of API key and secret.
+    /// Takes the configured pairs of API key and secret.
     #[must_use]
     pub fn new(secrets: impl IntoIterator<Item = (String, String)>) -> Self {
-        let keys = secrets
-            .into_iter()
-            .map(|(key, secret)| (key, DecodingKey::from_secret(secret.as_bytes())));
-        Self(Arc::new(keys.collect()))
+        Self(KeyRing::new(secrets))
     }
 
-    /// Whether this key exists.
+    /// Adds the keys of the log.
+    #[must_use]
+    pub fn with_store(self, stored: StoredKeys) -> Self {
+        Self(self.0.with_store(stored))
+    }
+
+    /// The keys themselves.
+    #[must_use]
+    pub fn ring(&self) -> &KeyRing {
+        &self.0
+    }
+
+    /// Whether this key exists, and can be used.
     pub(crate) fn has(&self, key: &str) -> bool {
-        self.0.contains_key(key)
+        self.0.role(key).is_ok()
     }
 
-    /// The API keys, without their secrets.
-    pub fn names(&self) -> impl Iterator<Item = &String> {
-        self.0.keys()
+    /// The API key that a token names, which may be forged.
+    #[must_use]
+    pub fn named_by(token: &str) -> Option<String> {
+        unverified(token).ok().map(|issuer: Issuer| issuer.apikey)
     }
 
     /// Whether one of the keys has signed a token, which may still be invalid.
     pub fn has_signed(&self, token: &str) -> bool {
-        let key = unverified::<Issuer>(token)
-            .ok()
-            .and_then(|issuer| self.0.get(&issuer.apikey));
-        key.is_some_and(|key| is_signed_by(token, key))
+        let name = Self::named_by(token);
+        name.is_some_and(|name| {
+            self.0
+                .may_have_signed(&name, |key| is_signed_by(token, key))
+        })
     }
 
     /// Authenticates by an `Authorization` value, which is the token without a prefix.
@@ -77,11 +86,11 @@ impl VideoSdkKeys {
         }
         // The token names its own key, so that claim must be read before the signature can be checked.
         let issuer: Issuer = unverified(token).map_err(refused)?;
-        let key = self.0.get(&issuer.apikey);
-        let key = key.ok_or_else(|| refused("invalid API key".to_owned()))?;
-        let claims: Claims = verified(token, key).map_err(refused)?;
+        let role = self.0.role(&issuer.apikey)?;
+        let key = self.0.decoding_key(&issuer.apikey)?;
+        let claims: Claims = verified(token, &key).map_err(refused)?;
         claims.check()?;
-        Ok(Caller::of_video_sdk(issuer.apikey))
+        Ok(Caller::of_video_sdk(issuer.apikey, role))
     }
 }
 

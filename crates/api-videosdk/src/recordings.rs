@@ -1,6 +1,7 @@
 //! Recordings: those of LiveKit's `Egress` service, under VideoSDK's names.
 
 use serde::{Deserialize, Serialize};
+use tandem_api_base::auth::Grant;
 use tandem_api_base::{ApiError, Code};
 use tandem_api_livekit::EgressService;
 use tandem_model::Timestamp;
@@ -40,6 +41,7 @@ impl Recordings {
         request: &RestRequest<'_>,
         body: Body<'_, NewRecording>,
     ) -> Outcome<Recording> {
+        request.context.caller.check(Grant::RoomRecord)?;
         let object = body.object()?;
         let new: NewRecording = object.read()?;
         let file = wire::EncodedFileOutput {
@@ -70,6 +72,7 @@ impl Recordings {
         request: &RestRequest<'_>,
         body: Body<'_, RecordingName>,
     ) -> Outcome<Message> {
+        request.context.caller.check(Grant::RoomRecord)?;
         let RecordingName { room_id, id } = body.parse()?;
         let list = wire::ListEgressRequest {
             room_name: room_id.clone(),

@@ -7,6 +7,9 @@ use std::path::PathBuf;
 /// Why the servers cannot start.
 #[derive(Debug, thiserror::Error)]
 pub enum ServeError {
+    /// The audit entries that wait on this node cannot be read.
+    #[error("cannot read the folder audit in storage.dir: {0}")]
+    Audit(#[source] io::Error),
     /// The address cannot be bound.
     #[error("cannot listen on {address}: {source}")]
     Bind {

@@ -23,16 +23,15 @@ mod webhooks;
 
 pub use config::access::{AccessConfig, ClientLimits};
 pub use config::webhooks::LiveKitWebhooks;
-pub use config::{ApiConfig, Options};
+pub use config::{ApiConfig, OidcConfig, Options};
 pub use error::ServeError;
 pub use methods::METHODS;
 pub use serve::{Running, serve, serve_with};
 
 pub use tandem_api_accounts::SipServers;
 pub use tandem_api_admin::{WatchBounds, check_objects};
-pub use tandem_api_base::auth::Keys;
+pub use tandem_api_base::auth::{Keys, PERSON_PREFIX};
 pub use tandem_api_base::forward::service::ForwardService;
-pub use tandem_api_base::key_limits::KeyLimits;
 pub use tandem_api_livekit::{CallLayout, RecordingsConfig};
 pub use tandem_api_videosdk::VideoSdkKeys;
 pub use tandem_signalling::{IceServers, RelayedParticipants};

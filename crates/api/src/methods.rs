@@ -5,9 +5,12 @@ use std::sync::{Arc, LazyLock};
 use tandem_api_accounts::AccountMethods;
 use tandem_api_admin::{AdminMethods, CallStreams};
 use tandem_api_base::ApiError;
+use tandem_api_base::audit::AuditMethods;
 use tandem_api_base::call::{Call, MethodName, Reply};
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::forward::answer::{EventStream, LocalMethods};
+use tandem_api_base::key_lookup::KeyLookup;
+use tandem_api_base::keys::KeyRing;
 use tandem_api_base::methods::dispatcher::Dispatcher;
 use tandem_api_livekit::LiveKitMethods;
 use tandem_api_twilio::Twilio;
@@ -26,6 +29,7 @@ pub static METHODS: LazyLock<Vec<MethodName<'static>>> = LazyLock::new(|| {
         AccountMethods::METHODS,
         AdminMethods::METHODS,
         CallStreams::METHODS,
+        AuditMethods::METHODS,
     ];
     parts
         .into_iter()
@@ -37,6 +41,8 @@ pub static METHODS: LazyLock<Vec<MethodName<'static>>> = LazyLock::new(|| {
 /// The methods that other nodes can call on this one.
 pub(crate) struct NodeMethods {
     pub(crate) forwarder: Forwarder,
+    pub(crate) key_ring: KeyRing,
+    pub(crate) key_lookup: KeyLookup,
     pub(crate) dispatcher: Arc<Dispatcher>,
     pub(crate) videosdk: VideoSdk,
     pub(crate) twilio: Twilio,
@@ -55,6 +61,12 @@ impl LocalMethods for NodeMethods {
         method: &str,
         call: Call,
     ) -> Option<Result<Reply, ApiError>> {
+        let caller = &call.context.caller;
+        self.key_lookup.for_node(caller.key()).await;
+        // The other node may be behind, and a revoked key must not write through it.
+        if let Err(fault) = self.key_ring.check_accepted(caller.key(), caller.role()) {
+            return Some(Err(fault.into()));
+        }
         // The REST APIs are not in the table of methods, and have service names of their own between nodes.
         if service == SERVICE {
             return Some(self.videosdk.serve_for_node(method, call).await);

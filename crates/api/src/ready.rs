@@ -34,6 +34,11 @@ impl Readiness {
         if self.is_draining.load(Ordering::Relaxed) || self.coordination.nodes().is_draining() {
             return Some("draining".to_owned());
         }
+        if let Some(key) = self.coordination.plane().vault().ring().missing() {
+            return Some(format!(
+                "not ready: no member has sent the vault key {key} yet"
+            ));
+        }
         let missing_step = if self.coordination.plane().has_log() {
             self.catching_up.missing_step(&status)
         } else {

@@ -9,11 +9,14 @@ use futures::future::BoxFuture;
 use tandem_api_accounts::{AccountMethods, SipServers};
 use tandem_api_admin::{AdminMethods, CallStreams, RecordsOwner, RecordsService, Watchers};
 use tandem_api_base::Handles;
+use tandem_api_base::audit::{Audit, AuditMethods, Outbox as AuditOutbox};
 use tandem_api_base::commands::Commands;
 use tandem_api_base::endpoints::Endpoints;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::forward::answer::LocalMethods;
 use tandem_api_base::forward::service::ForwardService;
+use tandem_api_base::key_lookup::KeyLookup;
+use tandem_api_base::keys::{KeyLeases, KeyUses, LimitsByKey};
 use tandem_api_base::listen::grpc::serve_grpc;
 use tandem_api_base::listen::http::serve_http;
 use tandem_api_base::methods::dispatcher::Dispatcher;
@@ -25,6 +28,7 @@ use tandem_api_livekit::{CallRecordings, EgressService, LiveKitMethods};
 use tandem_api_twilio::Twilio;
 use tandem_api_videosdk::VideoSdk;
 use tandem_coordination::Coordination;
+use tandem_oidc::Provider;
 use tandem_rooms::Cluster;
 use tandem_signalling::{Agents, DispatchService, Signalling};
 use tandem_sip_proto::OwnPort;
@@ -41,10 +45,11 @@ use tonic::transport::Server;
 use tonic::transport::server::Router as GrpcRouter;
 use tonic_health::pb::health_server::HealthServer;
 
+use crate::access::callers::Callers;
 use crate::access::limiter::Limiter;
 use crate::access::middleware::limit;
 use crate::access::sites;
-use crate::config::{ApiConfig, Options};
+use crate::config::{ApiConfig, OidcConfig, Options};
 use crate::error::ServeError;
 use crate::grpc::health::HealthService;
 use crate::grpc::services::{self, Grpc};
@@ -123,11 +128,13 @@ async fn start(
     metrics: MetricsPage,
     options: Options,
 ) -> Result<Running, ServeError> {
+    let mut config = config.with_stored_keys(coordination.plane().stored_keys());
     // Bound before any task starts, so that a port in use leaves nothing to stop.
     let listeners = Listeners::bind(&config).await?;
     let http = listeners.http.address();
     let grpc = listeners.grpc.address();
     let metrics_address = listeners.metrics.as_ref().map(FairListener::address);
+    let outbox = AuditOutbox::open(config.audit_dir.clone()).map_err(ServeError::Audit)?;
     let (stop, stopped) = watch::channel(false);
     let mut tasks = JoinSet::new();
 
@@ -146,6 +153,13 @@ async fn start(
         options.forward_timeout,
     );
     tasks.spawn(leader_connection);
+    let (audit, audit_sender) = Audit::new(
+        outbox,
+        coordination.plane().clone(),
+        forwarder.clone(),
+        stopped.clone(),
+    );
+    tasks.spawn(audit_sender);
     let agents = Agents::new(
         coordination.clone(),
         rooms.here().clone(),
@@ -159,7 +173,7 @@ async fn start(
         [http, grpc],
         coordination,
         rooms,
-        forwarder,
+        Writers { forwarder, audit },
         &agents,
     );
 
@@ -194,6 +208,7 @@ async fn start(
             Box::new(LiveKitMethods::new(&handles, egress.clone())),
             Box::new(DispatchService::new(&handles, agents)),
             Box::new(call_streams.clone()),
+            Box::new(AuditMethods::new(handles.plane.clone())),
             Box::new(AccountMethods::new(&handles, sip_servers.clone())),
             Box::new(AdminMethods::new(
                 &handles,
@@ -208,17 +223,24 @@ async fn start(
     let videosdk = VideoSdk::new(&handles, egress.clone(), config.videosdk_keys.clone());
     let twilio = Twilio::new(&handles, config.keys.clone());
 
+    let provider = config.oidc.take();
+    let provider = provider.map(|oidc| start_provider(oidc, &mut tasks, stopped.clone()));
+
     let is_draining = Arc::new(AtomicBool::new(false));
+    let callers = Callers::new(config.keys.clone(), provider);
+    let limiter = Limiter::new(&config, &handles, callers.clone(), notifier.events.clone());
     let state = Http {
         plane: handles.plane.clone(),
-        commands: handles.commands,
+        commands: handles.commands.clone(),
+        audit: handles.audit.clone(),
         dispatcher: Arc::clone(&dispatcher),
         egress,
         videosdk: videosdk.clone(),
         twilio: twilio.clone(),
-        watchers: Watchers::new(handles.plane.clone(), options.watch, stopped.clone()),
+        watchers: Watchers::new(&handles, options.watch, stopped.clone()),
         call_streams,
-        keys: config.keys.clone(),
+        callers,
+        key_leases: handles.key_leases.clone(),
         metrics,
         limits: RequestLimits {
             max_body: config.max_body,
@@ -231,13 +253,15 @@ async fn start(
         &config,
         state,
         signalling.routes(),
-        &notifier,
+        limiter,
         &mut tasks,
         stopped,
     )?;
 
     let served: Arc<dyn LocalMethods> = Arc::new(NodeMethods {
         forwarder: handles.forwarder,
+        key_ring: handles.key_ring,
+        key_lookup: handles.key_lookup,
         dispatcher,
         videosdk,
         twilio,
@@ -263,6 +287,28 @@ async fn start(
     })
 }
 
+/// The handles that send to the leader. Each has a task that is already running.
+struct Writers {
+    forwarder: Forwarder,
+    audit: Audit,
+}
+
+/// Nothing waits for the provider, so a node also starts while that is away.
+fn start_provider(
+    config: OidcConfig,
+    tasks: &mut JoinSet<()>,
+    mut stopped: watch::Receiver<bool>,
+) -> Provider {
+    let (provider, fetching) = Provider::new(config.settings, config.client);
+    tasks.spawn(async move {
+        tokio::select! {
+            () = fetching => {}
+            _ = stopped.wait_for(|is_stopped| *is_stopped) => {}
+        }
+    });
+    provider
+}
+
 /// `own_addresses` are those of the servers, which no trunk may have.
 fn handles(
     config: &ApiConfig,
@@ -270,7 +316,7 @@ fn handles(
     own_addresses: [SocketAddr; 2],
     coordination: Coordination,
     rooms: Cluster,
-    forwarder: Forwarder,
+    writers: Writers,
     agents: &Agents,
 ) -> Handles {
     let plane = coordination.plane().clone();
@@ -279,7 +325,8 @@ fn handles(
     let networks = has_own_rooms.then(|| config.recordings.recorder.networks.clone());
     let workers = has_own_rooms.then(|| Arc::new(agents.clone()) as Arc<dyn KnownWorkers>);
     let endpoints = Endpoints::new(networks, plane.vault().clone());
-    let key_limits = Arc::new(config.limits_by_key());
+    let key_limits = LimitsByKey::new(config.limits_by_key(), plane.stored_keys());
+    let key_uses = KeyUses::default();
     let refused = config
         .refused
         .clone()
@@ -287,7 +334,7 @@ fn handles(
     Handles {
         commands: Commands::new(
             plane.clone(),
-            Arc::clone(&key_limits),
+            key_limits.clone(),
             refused.clone(),
             endpoints.clone(),
             options.wait_timeout,
@@ -297,10 +344,16 @@ fn handles(
         workers,
         streams: config.streams.clone(),
         signing_keys: SigningKeyGenerator::default(),
+        key_ring: config.keys.ring().clone(),
+        key_leases: KeyLeases::new(plane.stored_keys(), key_uses.clone()),
+        key_lookup: KeyLookup::new(plane.clone(), writers.forwarder.clone(), key_limits.clone()),
+        callback_keys: config.callback_keys(plane.stored_keys()),
+        key_uses,
         plane,
         coordination,
         rooms,
-        forwarder,
+        forwarder: writers.forwarder,
+        audit: writers.audit,
         endpoints,
         key_limits,
         refused,
@@ -352,17 +405,15 @@ impl Running {
 
 fn grpc_services(
     config: &ApiConfig,
-    dispatcher: Arc<Dispatcher>,
-    watchers: Watchers,
-    call_streams: CallStreams,
+    state: &Http,
     health: HealthService,
     limiter: Arc<Limiter>,
 ) -> Result<GrpcRouter, ServeError> {
     let service = Grpc {
-        dispatcher,
-        watchers,
-        call_streams,
-        keys: config.keys.clone(),
+        dispatcher: Arc::clone(&state.dispatcher),
+        watchers: state.watchers.clone(),
+        call_streams: state.call_streams.clone(),
+        callers: state.callers.clone(),
         timeout: config.timeout,
         max_message: config.max_body,
     };
@@ -426,20 +477,12 @@ impl Listeners {
         config: &ApiConfig,
         state: Http,
         signalling: axum::Router,
-        notifier: &NotifierOwner,
+        limiter: Arc<Limiter>,
         tasks: &mut JoinSet<()>,
         stopped: watch::Receiver<bool>,
     ) -> Result<(), ServeError> {
-        let limiter = Limiter::new(config, notifier.events.clone());
         let health = HealthService::new(state.readiness.clone(), stopped.clone());
-        let grpc = grpc_services(
-            config,
-            Arc::clone(&state.dispatcher),
-            state.watchers.clone(),
-            state.call_streams.clone(),
-            health,
-            Arc::clone(&limiter),
-        )?;
+        let grpc = grpc_services(config, &state, health, Arc::clone(&limiter))?;
         let app = router(
             state.clone(),
             signalling,

@@ -27,7 +27,8 @@ mod view;
 pub use args::Common;
 pub use client::{Client, ClientError, Connection};
 pub use commands::{
-    AdminCommand, CheckObjects, RecordingCommand, TelephonyCommand, VersionArgs, save_recording,
+    AdminCommand, CheckObjects, RecordingCommand, TelephonyCommand, VaultCommand, VersionArgs,
+    save_recording,
 };
 pub use fault::{Exit, Fault, Mistake};
 pub use output::table::record;

@@ -31,8 +31,6 @@ pub struct ConsensusConfig {
 /// The properties of a node that its log depends on.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub struct Profile {
-    /// A number that is equal on nodes with the same vault key. A leader admits no node with another one.
-    pub key_check: u64,
     /// Whether the node routes calls. It then applies a change only after it has synced that the change is committed,
     /// so that a restart without a leader never brings back an older catalog.
     pub routes_calls: bool,

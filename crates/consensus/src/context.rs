@@ -8,6 +8,7 @@ use openraft::async_runtime::watch::WatchReceiver;
 use crate::config::{Profile, Timing};
 use crate::findings::Findings;
 use crate::freshness::Freshness;
+use crate::generated::raft::LeaderReport;
 use crate::hashes::JournalHashes;
 use crate::lead::{self, Lead};
 use crate::network::Network;
@@ -16,7 +17,7 @@ use crate::pace::Pace;
 use crate::runtime::Scope;
 use crate::schema::MemberLevels;
 use crate::snapshot::SnapshotDir;
-use crate::state_machine::{Published, Raft};
+use crate::state_machine::{Observer, Published, Raft};
 use crate::store::{DiskSpace, Journal};
 use crate::submit::NotApplied;
 use crate::types::{RaftId, StoredMembership};
@@ -32,6 +33,7 @@ pub(crate) struct NodeContext {
     pub(crate) id: RaftId,
     pub(crate) cluster: Arc<str>,
     pub(crate) profile: Profile,
+    pub(crate) observer: Arc<dyn Observer>,
     pub(crate) timing: Timing,
     pub(crate) raft: Raft,
     pub(crate) network: Network,
@@ -56,6 +58,27 @@ impl NodeContext {
 
     pub(crate) fn leader(&self) -> Option<RaftId> {
         lead::leader(&self.raft.metrics().borrow_watched())
+    }
+
+    /// The id of the vault key that this node seals with.
+    pub(crate) fn key_check(&self) -> u64 {
+        self.observer.vault_key().0
+    }
+
+    /// The ids of all vault keys that the cluster has used; empty before the first rotation.
+    pub(crate) fn rotated_key_checks(&self) -> Vec<u64> {
+        let catalog = self.published.catalog.load();
+        catalog.rotations().keys().map(|key| key.0).collect()
+    }
+
+    /// Whether a vault key belongs to this cluster. A member with an earlier one gets the later ones from the others.
+    pub(crate) fn knows_key(&self, check: u64) -> bool {
+        check == self.key_check() || self.rotated_key_checks().contains(&check)
+    }
+
+    /// Whether this node's vault key belongs to the cluster of a leader.
+    pub(crate) fn shares_key(&self, report: &LeaderReport) -> bool {
+        self.knows_key(report.key_check) || report.rotated_key_checks.contains(&self.key_check())
     }
 
     pub(crate) fn confirm_timeout(&self) -> Duration {

@@ -235,7 +235,8 @@ impl Decider {
         let metrics = self.context.raft.server_metrics();
         let membership = Arc::clone(&metrics.borrow_watched().membership_config);
         let members = membership.nodes().map(|(id, _)| id.node);
-        self.context.levels.check(members, envelope)
+        let joining = self.speculative.joining();
+        self.context.levels.check(members, joining, envelope)
     }
 
     /// The term for the next decisions, with the speculative catalog of that term.

@@ -46,7 +46,7 @@ pub(crate) fn describe_self(context: &NodeContext, request: DescribeRequest) -> 
     let membership = (!is_admitted).then(|| membership_to_wire(context.membership().membership()));
     Description {
         disk: context.id.disk.0,
-        key_check: context.profile.key_check,
+        key_check: context.key_check(),
         journal: Some(context.hashes.newest()),
         journal_differs: agrees == Some(false)
             || context.hashes.is_unreadable()
@@ -66,7 +66,7 @@ fn accept_report(context: &NodeContext, report: LeaderReport) {
     }
     // The leader reports every second, and the error is logged only once.
     let is_new = context.findings.leader_key_check() != Some(report.key_check);
-    if is_new && report.key_check != context.profile.key_check {
+    if is_new && !context.shares_key(&report) {
         tracing::error!(
             "the cluster has another vault key: give this node the cluster's key, and restart it"
         );
@@ -95,7 +95,7 @@ pub(crate) fn check_admissible(
     node: NodeId,
     description: &Description,
 ) -> Result<(), NotAdmitted> {
-    if description.key_check != context.profile.key_check {
+    if !context.knows_key(description.key_check) {
         return Err(NotAdmitted::OtherKey);
     }
     let membership = context.membership();

@@ -72,7 +72,7 @@ impl Findings {
         self.read(|report| Some(report.key_check))
     }
 
-    fn read<T>(&self, read: impl FnOnce(&LeaderReport) -> Option<T>) -> Option<T> {
+    pub(crate) fn read<T>(&self, read: impl FnOnce(&LeaderReport) -> Option<T>) -> Option<T> {
         self.0.borrow().as_ref().and_then(read)
     }
 }

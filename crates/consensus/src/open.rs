@@ -87,6 +87,7 @@ impl Opening {
             id,
             cluster: config.cluster.as_str().into(),
             profile: config.profile,
+            observer: Arc::clone(&self.observer),
             timing: config.timing,
             raft,
             network,

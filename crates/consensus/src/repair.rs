@@ -120,7 +120,7 @@ pub(crate) fn save_journal(dir: &Path, cluster: &str) -> io::Result<SavedJournal
     let last = gap.map_or(journal.last(), |gap| Revision(gap.first.saturating_sub(1)));
     let path = dir.join(BACKUP);
     let mut file = File::create(&path)?;
-    let written = Backup::new(&journal, last, cluster).write_to(&mut file);
+    let written = Backup::new(&journal, last, cluster, None).write_to(&mut file);
     if let Err(error) = written.and_then(|()| file.sync_all()) {
         fs::remove_file(&path)?;
         return Err(error);

@@ -14,7 +14,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use prost::Message;
 use sha2::{Digest, Sha256};
 use tandem_model::{EventId, Revision};
-use tandem_provisioning::{Catalog, Event};
+use tandem_provisioning::{Catalog, Event, KeyEvent};
 
 use crate::codec;
 use crate::generated::raft as wire;
@@ -233,7 +233,8 @@ impl SnapshotFile {
                 None
             })
         });
-        let catalog = Catalog::restored(Revision(head.revision), objects);
+        let catalog = Catalog::restored(Revision(head.revision), objects)
+            .with_revisions_since_change(head.revisions_since_change);
         if let Some(error) = failure {
             return Err(error);
         }
@@ -257,15 +258,21 @@ fn objects(catalog: &Catalog) -> impl Iterator<Item = Event> {
     let routes = catalog.country_routes().cloned();
     let key = catalog.webhook_key().cloned().into_iter();
     let webhooks = catalog.webhooks().cloned();
+    let rotations = catalog.rotations().events().map(Box::new);
     let tests = Some(catalog.policy_tests()).filter(|tests| !tests.is_empty());
+    let api_keys = catalog.api_keys().iter().cloned().map(KeyEvent::Created);
     inbound
         .map(Event::InboundTrunkCreated)
         .chain(outbound.map(Event::OutboundTrunkCreated))
         .chain(catalog.route_sets().cloned().map(Event::RouteSetCreated))
         .chain(rules.map(Event::DispatchRuleCreated))
         .chain(routes.map(Event::CountryRouteSet))
+        .chain(catalog.trust().events().map(Event::Trust))
         .chain(key.map(Event::WebhookKeySet))
+        .chain(rotations.map(Event::Vault))
         .chain(webhooks.map(Event::WebhookCreated))
+        .chain(catalog.joining().events().map(Event::Joining))
+        .chain(api_keys.map(Event::ApiKey))
         .chain(
             catalog
                 .accounts()
@@ -287,6 +294,7 @@ fn head_to_wire(
         membership_log_id: membership.log_id().as_ref().map(entry::log_id_to_wire),
         membership: Some(entry::membership_to_wire(membership.membership())),
         revision: catalog.revision().0,
+        revisions_since_change: catalog.revisions_since_change(),
         event_ids,
     }
 }

@@ -6,11 +6,12 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use arc_swap::ArcSwap;
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use futures::{Stream, StreamExt};
 use openraft::storage::{ApplyResponder, EntryResponder, RaftStateMachine};
 use openraft::{EntryPayload, OptionalSend, RaftSnapshotBuilder, Snapshot};
-use tandem_model::{EventId, Revision};
-use tandem_provisioning::{Catalog, Envelope};
+use tandem_model::{EventId, Revision, VaultKeyId};
+use tandem_provisioning::{Catalog, Envelope, Event};
 use tokio::sync::watch;
 
 use crate::codec;
@@ -34,6 +35,17 @@ pub trait Observer: Send + Sync + 'static {
 
     /// Called when the whole catalog was replaced: at start, and by a snapshot from another node.
     fn installed(&self, catalog: &Arc<Catalog>);
+
+    /// The vault key that this node seals with. A leader admits no node with a key that the cluster has never used.
+    fn vault_key(&self) -> VaultKeyId {
+        VaultKeyId(0)
+    }
+
+    /// Awaited before a rotation to this key is applied, so that the node opens its secrets at all times. Must end
+    /// even if the key never arrives.
+    fn wait_for_key(&self, _key: VaultKeyId) -> BoxFuture<'_, ()> {
+        Box::pin(async {})
+    }
 }
 
 /// State that the state machine shares with the rest of the crate.
@@ -268,6 +280,13 @@ impl StateMachine {
     }
 }
 
+/// The key of the last rotation in these entries. It opens those of the earlier ones.
+fn last_rotation<'a>(groups: impl Iterator<Item = &'a Group>) -> Option<VaultKeyId> {
+    let records = groups.flat_map(Group::records);
+    let events = records.flat_map(|record| &record.envelope.events);
+    Some(events.filter_map(Event::rotation).last()?.key)
+}
+
 fn answer(responder: Option<ApplyResponder<TypeConfig>>, revision: Revision) {
     if let Some(responder) = responder {
         responder.send(Applied { revision });
@@ -299,6 +318,9 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
             if let (Some(watermark), Some(applied)) = (&self.watermark, self.applied) {
                 // Otherwise a gateway could restart with an older catalog than the one it has routed calls by.
                 watermark.await_committed(applied).await?;
+            }
+            if let Some(key) = last_rotation(groups.iter().map(|(group, _)| group)) {
+                self.observer.wait_for_key(key).await;
             }
             if !groups.is_empty() {
                 self.apply_and_answer(groups)?;
@@ -351,6 +373,9 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
         if stored != *meta {
             let text = format!("the snapshot is of {stored}, not of {meta}");
             return Err(io::Error::new(io::ErrorKind::InvalidData, text));
+        }
+        if let Some(key) = catalog.rotations().key() {
+            self.observer.wait_for_key(key).await;
         }
         self.catalog = catalog;
         self.applied = stored.last_log_id;

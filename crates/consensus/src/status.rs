@@ -123,7 +123,9 @@ impl Status {
     fn from_metrics(context: &NodeContext, metrics: &RaftMetrics<TypeConfig>) -> Self {
         let heard_quorum = metrics.last_quorum_acked.map(|acked| acked.age());
         let gap = context.journal.gaps().borrow().first();
-        let leader_key_check = context.findings.leader_key_check();
+        let shares_key = context
+            .findings
+            .read(|report| Some(context.shares_key(report)));
         Self {
             node_id: metrics.id.node,
             disk: metrics.id.disk,
@@ -139,7 +141,7 @@ impl Status {
             staleness: heard_quorum.map(unaware_for),
             revision_lag: 0,
             write_obstacle: None,
-            has_other_key: leader_key_check.is_some_and(|check| check != context.profile.key_check),
+            has_other_key: shares_key == Some(false),
             is_slow: context.pace.is_slow(),
             // A tenth of the interval is left for the follower's work.
             max_round_trip: context.pace.stretch(context.timing.heartbeat) * 9 / 10,

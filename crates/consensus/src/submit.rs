@@ -3,7 +3,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use tandem_model::{EventId, Revision};
+use tandem_model::{EventId, Revision, VaultKeyId};
 use tandem_provisioning::{Catalog, Envelope};
 use tokio::sync::oneshot;
 use tracing::Span;
@@ -72,6 +72,12 @@ pub enum NotApplied {
         node: NodeId,
         /// The first part of the change that is too new, by its name in `tandem.events.v1`.
         field: &'static str,
+    },
+    /// The change has a secret, and the leader cannot seal it.
+    #[error("this node has not received the vault key {key} yet: see `tandem vault status`")]
+    VaultKeyMissing {
+        /// The key in use.
+        key: VaultKeyId,
     },
     /// The envelope exceeds the limit of the log; split the change.
     #[error("the change has {bytes} bytes, and the maximum is {max}: split it")]

@@ -39,6 +39,7 @@ async fn restored_node_has_catalog_history_and_secrets() {
     let (catalog, history) = (consensus.catalog(), journal(&consensus));
     close(consensus, owner).await;
     let expected = Summary {
+        vault_key: Some(tandem_model::VaultKeyId(0)),
         cluster: CLUSTER.to_owned(),
         revision: Revision(310),
         bytes: backup.bytes().len() as u64,

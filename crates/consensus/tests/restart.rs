@@ -14,7 +14,7 @@ use tandem_model::{
     RouteSet, RouteSetSpec, RouteTarget, Sealed, Stamps, Timestamp, Webhook, WebhookEvent,
     WebhookId, WebhookKey, WebhookSpec, WebhookUrl,
 };
-use tandem_provisioning::{Catalog, Event};
+use tandem_provisioning::{AuditEntry, AuditedAction, Catalog, Event};
 use tempfile::tempdir;
 
 #[tokio::test]
@@ -244,6 +244,32 @@ async fn snapshot_has_country_routes_and_webhooks() {
     assert_eq!(catalog.policy_tests()[..], tests[..]);
     assert_eq!(catalog.webhook(&webhook.id), Some(&webhook));
     assert!(catalog.accounts().iter().eq([&account]));
+    close(consensus, owner).await;
+}
+
+#[tokio::test]
+async fn snapshot_keeps_the_count_of_trailing_audit_entries() {
+    let dir = tempdir().expect("a directory");
+    let (consensus, owner) = open(dir.path(), Arc::default()).await.expect("opens");
+    record(&consensus, 1..=3).await;
+    let entry = AuditEntry {
+        action: AuditedAction::CallsErased(0),
+        at: Timestamp { unix_nanos: 7 },
+        node_id: 1,
+    };
+    let events = vec![Event::Audited(entry)];
+    let decide = |_: &Catalog| -> Result<_, &'static str> { Ok(envelope(events)) };
+    consensus.submit(decide).await.expect("recorded");
+    owner.snapshot().await;
+    while !dir.path().join("snapshot/catalog").exists() {
+        tokio::task::yield_now().await;
+    }
+    close(consensus, owner).await;
+
+    let seen = Arc::new(RecordingObserver::default());
+    let (consensus, owner) = open(dir.path(), Arc::clone(&seen)).await.expect("opens");
+    assert_eq!((seen.installed(), seen.applied()), (1, Vec::new()));
+    assert_eq!(consensus.catalog().revisions_since_change(), 1);
     close(consensus, owner).await;
 }
 

@@ -3,17 +3,20 @@
 mod support;
 
 use std::collections::BTreeMap;
+use std::path::Path;
 use std::sync::Arc;
+use std::time::Duration;
 
 use futures::StreamExt;
 use rcgen::{BasicConstraints, CertificateParams, IsCa, Issuer, KeyPair};
-use support::cluster::{Listening, serve};
 use support::{CLUSTER, RecordingObserver, STEADY, create_trunk};
 use tandem_consensus::peers::{Hello, PeerError, Peers, Purpose, SCHEMA, wire};
-use tandem_consensus::rpc::Channels;
+use tandem_consensus::rpc::{Channels, server};
 use tandem_consensus::{Consensus, ConsensusConfig, Member, Profile, Retention, Role, Start};
 use tandem_model::Revision;
-use tonic::transport::{Certificate, ClientTlsConfig, Identity, ServerTlsConfig};
+use tandem_tcp_io::{FairListener, PortLimits};
+use tandem_trust::{CertificateFiles, Directory, GateLayer, Trust, TrustConfig};
+use tonic::transport::{Certificate, ClientTlsConfig, Endpoint, Server};
 
 const NAME: &str = "tandem-node";
 
@@ -31,40 +34,36 @@ impl Authority {
         Self { params, key }
     }
 
-    fn certificate(&self) -> Certificate {
-        let signed = self.params.self_signed(&self.key).expect("signed");
-        Certificate::from_pem(signed.pem())
+    fn certificate(&self) -> String {
+        self.params.self_signed(&self.key).expect("signed").pem()
     }
 
-    fn identity(&self) -> Identity {
+    /// A node that trusts this authority, and has a certificate of `signer`.
+    fn node(&self, signer: &Self, dir: &Path) -> Trust {
         let params = CertificateParams::new(vec![NAME.to_owned()]).expect("a name");
         let key = KeyPair::generate().expect("a key");
-        let issuer = Issuer::from_params(&self.params, &self.key);
+        let issuer = Issuer::from_params(&signer.params, &signer.key);
         let signed = params.signed_by(&key, &issuer).expect("signed");
-        Identity::from_pem(signed.pem(), key.serialize_pem())
-    }
-
-    fn server(&self) -> ServerTlsConfig {
-        let tls = ServerTlsConfig::new().identity(self.identity());
-        tls.client_ca_root(self.certificate())
-    }
-
-    /// A client that trusts this authority and presents the given identity.
-    fn client(&self, identity: Option<Identity>) -> Channels {
-        let tls = ClientTlsConfig::new().domain_name(NAME);
-        let tls = tls.ca_certificate(self.certificate());
-        Channels::new(Some(match identity {
-            Some(identity) => tls.identity(identity),
-            None => tls,
-        }))
+        let files = CertificateFiles::from_pem(
+            self.certificate().as_bytes(),
+            signed.pem().as_bytes(),
+            key.serialize_pem().as_bytes(),
+        );
+        let config = TrustConfig {
+            directory: Directory::new(dir.join("trust")),
+            files: Some(files.expect("usable")),
+            lifetime: Duration::ZERO,
+        };
+        Trust::open(config).expect("opens")
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn client_certificate_is_required() {
     let (authority, other) = (Authority::new(), Authority::new());
-    let known = authority.client(Some(authority.identity()));
     let dir = tempfile::tempdir().expect("a directory");
+    let trust = authority.node(&authority, dir.path());
+    let known = Channels::new(Some(trust.clone()));
     let config = ConsensusConfig {
         dir: dir.path().to_owned(),
         node_id: 1,
@@ -77,7 +76,15 @@ async fn client_certificate_is_required() {
     let observer = Arc::new(RecordingObserver::default());
     let opened = Consensus::open(config, observer, Arc::new(known.clone())).await;
     let (consensus, owner) = opened.expect("opens");
-    let Listening { address, serving } = serve(&consensus, Some(authority.server())).await;
+    let any_port = ([127, 0, 0, 1], 0).into();
+    let listener = FairListener::bind(any_port, "cluster", PortLimits::default()).await;
+    let listener = listener.expect("a port");
+    let address = listener.address();
+    let serving = Server::builder()
+        .layer(GateLayer(trust.clone()))
+        .add_service(server(&consensus))
+        .serve_with_incoming(trust.incoming(listener));
+    let serving = tokio::spawn(serving);
     let member = Member {
         address: address.to_string(),
         ..Member::default()
@@ -99,9 +106,8 @@ async fn client_certificate_is_required() {
     let journal = wire::JournalRequest { first: 1, last: 1 };
     let strangers = [
         Channels::new(None),
-        authority.client(None),
-        authority.client(Some(other.identity())),
-        other.client(Some(authority.identity())),
+        Channels::new(Some(authority.node(&other, dir.path()))),
+        Channels::new(Some(other.node(&authority, dir.path()))),
     ];
     for stranger in strangers {
         let peer = stranger.peer(hello.clone(), &member, Purpose::Bulk);
@@ -115,6 +121,18 @@ async fn client_certificate_is_required() {
             "{read:?}"
         );
     }
+    let anonymous = ClientTlsConfig::new()
+        .domain_name(NAME)
+        .ca_certificate(Certificate::from_pem(authority.certificate()));
+    let endpoint = Endpoint::from_shared(format!("https://{address}")).expect("an address");
+    let channel = endpoint
+        .tls_config(anonymous)
+        .expect("usable")
+        .connect_lazy();
+    let request = tonic::codegen::http::Request::new(tonic::body::Body::empty());
+    let answer = tower::ServiceExt::oneshot(channel, request).await;
+    assert!(answer.is_err(), "the handshake ends without a certificate");
+
     let peer = known.peer(hello, &member, Purpose::Bulk);
     let chunks = peer.fetch_journal(journal).await.expect("served");
     assert_eq!(chunks.count().await, 1);

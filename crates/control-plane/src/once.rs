@@ -9,7 +9,8 @@ use tandem_model::{
     Account, AccountSpec, Auth, EventId, RuleDirection, SealedPin, WebhookId, WebhookSpec,
 };
 use tandem_provisioning::{
-    Actor, Catalog, Command, Draft, Envelope, Event, Facts, Object, RoutingRuleUpdate, decide,
+    Actor, Catalog, Command, Draft, Envelope, Event, Facts, KeyCommand, KeyEvent, Object,
+    RoutingRuleUpdate, decide,
 };
 
 use crate::Vault;
@@ -83,14 +84,19 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
         Command::SetPolicyTests(tests) => recorded
             .events
             .contains(&Event::PolicyTestsSet(tests[..].into())),
+        Command::Audit(_) => recorded.audit_entry().is_some(),
         Command::ReleaseNumber(_) => true,
         Command::CreateRouteSet(spec) => event.route_set().is_some_and(|set| set.spec == **spec),
         Command::ReplaceRouteSet(id, spec) => event
             .route_set()
             .is_some_and(|set| set.id == *id && set.spec == **spec),
         Command::DeleteRouteSet(id) => matches!(event, Event::RouteSetDeleted(gone) if gone == id),
+        Command::Trust(_) => matches!(event, Event::Trust(_)),
         Command::CreateWebhook(spec, _) => is_webhook(recorded, None, spec),
         Command::ReplaceWebhook(id, spec) => is_webhook(recorded, Some(id), spec),
+        Command::Joining(command) => {
+            matches!(event, Event::Joining(event) if command.may_have_led_to(event))
+        }
         Command::DeleteWebhook(id) => matches!(event, Event::WebhookDeleted(gone) if gone == id),
         Command::CreateAccount(spec) => event
             .account()
@@ -100,6 +106,8 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
             .is_some_and(|one| one.id == *id && is_account(vault, one, spec)),
         Command::UpdateAccount(id, _) => event.account().is_some_and(|one| one.id == *id),
         Command::DeleteAccount(id) => matches!(event, Event::AccountDeleted(gone) if gone == id),
+        Command::Vault(_) => event.rotation().is_some(),
+        Command::ApiKey(command) => is_key_change(command, event),
         Command::Apply(draft) => is_drafted(vault, draft, recorded),
         Command::Rollback(rollback) => rollback.may_have_led_to(&recorded.events),
         Command::All(commands) => {
@@ -113,6 +121,21 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
         Command::DeleteDispatchRule(id) => {
             matches!(event, Event::DispatchRuleDeleted(gone) if gone == id)
         }
+    }
+}
+
+/// The secret is not compared, because each attempt to create a key makes a new one.
+fn is_key_change(command: &KeyCommand, event: &Event) -> bool {
+    let Event::ApiKey(event) = event else {
+        return false;
+    };
+    match (command, event) {
+        (KeyCommand::Create(spec, _), KeyEvent::Created(key)) => key.spec == **spec,
+        (KeyCommand::Update(id, change, _), KeyEvent::Updated { key, before }) => {
+            key.id == *id && change.applied_to(before) == key.spec
+        }
+        (KeyCommand::Revoke(id, _), KeyEvent::Revoked(key)) => key.id == *id,
+        _ => false,
     }
 }
 

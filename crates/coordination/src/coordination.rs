@@ -7,6 +7,7 @@ use tandem_call_log::trunks::TrunkStates;
 use tandem_control_plane::ControlPlane;
 use tokio::task::JoinSet;
 
+use crate::certificates::Certificates;
 use crate::failover::{CallCopies, HandOver, Replication};
 use crate::lines::Lines;
 use crate::nodes::Nodes;
@@ -17,6 +18,7 @@ use crate::pacing::Pacer;
 use crate::phones::{PhoneRegistry, PhoneWriter};
 use crate::sip_relay::SipRelay;
 use crate::usage::{Usage, UsageOwner};
+use crate::vault_keys::VaultKeys;
 
 /// The handles of one node. Clones share them.
 ///
@@ -27,6 +29,7 @@ pub struct Coordination(Arc<Handles>);
 struct Handles {
     plane: ControlPlane,
     nodes: Arc<Nodes>,
+    certificates: Option<Certificates>,
     usage: Arc<Usage>,
     phones: Arc<PhoneRegistry>,
     sip_relay: Arc<SipRelay>,
@@ -39,6 +42,7 @@ struct Handles {
     lines: Arc<Lines>,
     pacer: Arc<Pacer>,
     trunk_chooser: Arc<TrunkChooser>,
+    vault_keys: Arc<VaultKeys>,
 }
 
 /// Owns the tasks that count usage, store and ring phones, and relay SIP.
@@ -48,6 +52,8 @@ pub struct CoordinationOwner {
     phone_writer: PhoneWriter,
     /// Those of lines and pacing.
     trunk_tasks: JoinSet<()>,
+    vault_tasks: JoinSet<()>,
+    certificate_tasks: JoinSet<()>,
     sip_relay: Arc<SipRelay>,
     ringer: Arc<Ringer>,
 }
@@ -59,7 +65,11 @@ impl Coordination {
         dir: &Path,
         metrics: Arc<dyn PlacementMetrics>,
     ) -> (Self, CoordinationOwner) {
+        let mut vault_tasks = JoinSet::new();
+        let vault_keys = VaultKeys::start(plane.clone(), &mut vault_tasks);
         let nodes = Arc::new(Nodes::new(plane.clone()));
+        let mut certificate_tasks = JoinSet::new();
+        let certificates = Certificates::start(&nodes, &mut certificate_tasks);
         let usage = Arc::new(Usage::open(Arc::clone(&nodes), dir.join("usage")).await);
         let phones = Arc::new(PhoneRegistry::new(Arc::clone(&nodes)));
         let sip_relay = Arc::new(SipRelay::new(Arc::clone(&nodes)));
@@ -104,10 +114,13 @@ impl Coordination {
             sip_relay: Arc::clone(&sip_relay),
             ringer: Arc::clone(&ringer),
             trunk_tasks,
+            vault_tasks,
+            certificate_tasks,
         };
         let handles = Handles {
             plane,
             nodes,
+            certificates,
             usage,
             phones,
             sip_relay,
@@ -120,6 +133,7 @@ impl Coordination {
             trunk_chooser,
             lines,
             pacer,
+            vault_keys,
         };
         (Self(Arc::new(handles)), owner)
     }
@@ -134,6 +148,12 @@ impl Coordination {
     #[must_use]
     pub fn nodes(&self) -> &Arc<Nodes> {
         &self.0.nodes
+    }
+
+    /// The certificates of the nodes; `None` without TLS between them.
+    #[must_use]
+    pub fn certificates(&self) -> Option<&Certificates> {
+        self.0.certificates.as_ref()
     }
 
     /// The calls that count for quotas.
@@ -208,6 +228,12 @@ impl Coordination {
         &self.0.trunk_chooser
     }
 
+    /// The vault keys of the members.
+    #[must_use]
+    pub fn vault_keys(&self) -> &Arc<VaultKeys> {
+        &self.0.vault_keys
+    }
+
     /// The state of the outbound trunks that this node monitors.
     #[must_use]
     pub fn trunk_states(&self) -> &TrunkStates {
@@ -219,9 +245,11 @@ impl CoordinationOwner {
     /// Saves the usage and the phones, and ends the tasks. Call it before the control plane is shut down.
     pub async fn shutdown(mut self) {
         self.trunk_tasks.shutdown().await;
+        self.vault_tasks.shutdown().await;
         self.usage.shutdown().await;
         self.phone_writer.shutdown().await;
         self.sip_relay.shutdown().await;
         self.ringer.shutdown().await;
+        self.certificate_tasks.shutdown().await;
     }
 }

@@ -108,7 +108,7 @@ impl Matcher {
     }
 
     /// Updates the index with the events of one envelope, and adopts its revision. [`Self::share_accounts`] must
-    /// follow.
+    /// follow. An event of the vault needs the catalog: pass the result of [`Catalog::inbound_changes_to`] in its place.
     pub fn apply(&mut self, revision: Revision, events: &[Event]) {
         for event in events {
             match event {
@@ -128,12 +128,17 @@ impl Matcher {
                 | Event::RouteSetDeleted(_)
                 | Event::CountryRouteSet(_)
                 | Event::CountryRouteDeleted(_)
+                | Event::Trust(_)
                 | Event::WebhookCreated(_)
                 | Event::WebhookUpdated(_)
                 | Event::WebhookDeleted(_)
+                | Event::Joining(_)
+                | Event::Vault(_)
                 | Event::AccountCreated(_)
                 | Event::AccountUpdated(_)
                 | Event::AccountDeleted(_)
+                | Event::Audited(_)
+                | Event::ApiKey(_)
                 | Event::PolicyTestsSet(_)
                 | Event::WebhookKeySet(_) => {}
             }

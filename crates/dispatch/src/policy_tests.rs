@@ -95,7 +95,9 @@ pub fn run(routing: &Routing, test: &PolicyTest) -> (Routed, Vec<String>) {
 pub fn check_change(recent: &Routing, catalog: &Catalog, events: &[Event]) -> Result<(), Refusal> {
     let sets_tests = |event| matches!(event, &Event::PolicyTestsSet(_));
     let has_tests = !catalog.policy_tests().is_empty() || events.iter().any(sets_tests);
-    if !has_tests || events.is_empty() {
+    // An audit entry must be recorded even while a test fails.
+    let changes_nothing = matches!(events, [] | [Event::Audited(_)]);
+    if !has_tests || changes_nothing {
         return Ok(());
     }
     let routing = recent.with_catalog(catalog.assuming(events));

@@ -38,7 +38,9 @@ impl Routing {
         &self.catalog
     }
 
-    pub(crate) fn matcher(&self) -> &Matcher {
+    /// The index of [`Self::catalog`].
+    #[must_use]
+    pub fn matcher(&self) -> &Matcher {
         &self.matcher
     }
 

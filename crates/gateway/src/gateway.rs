@@ -70,16 +70,15 @@ pub struct Gateway {
 }
 
 impl Gateway {
-    /// Creates a gateway without calls. `key` seals its nonces.
+    /// Creates a gateway without calls.
     #[must_use]
     pub fn new(
         config: GatewayConfig,
         services: Services,
         command_sender: CommandSender<GatewayCommand>,
-        key: [u8; 32],
     ) -> Self {
         let cluster = Cluster::alone(services.rooms.clone());
-        Self::for_threads(config, services, cluster, key)(command_sender)
+        Self::for_threads(config, services, cluster)(command_sender)
     }
 
     /// Lets calls enter the rooms of other nodes, too. By default, all rooms are on this node.
@@ -94,12 +93,12 @@ impl Gateway {
         config: GatewayConfig,
         services: Services,
         cluster: Cluster,
-        key: [u8; 32],
     ) -> impl FnMut(CommandSender<GatewayCommand>) -> Self {
         let config = Arc::new(config);
         let trunk_monitor = TrunkMonitor::new(&services.coordination);
         let shared = Arc::new(Shared::new(trunk_monitor));
-        let shared_auth = Arc::new(SharedAuth::new(key, config.edge.lockout));
+        let nonce_key = services.plane.vault().key().digest_nonce_key();
+        let shared_auth = Arc::new(SharedAuth::new(nonce_key, config.edge.lockout));
         move |sender: CommandSender<GatewayCommand>| {
             relay::attach(sender.clone(), &services);
             Self {

@@ -107,7 +107,7 @@ impl Node {
         let sip = tandem_sip_io::start(
             tandem_sip_io::Config::new(vec![listener]),
             |command_sender, _| {
-                Gateway::new(config, services, command_sender, [1; 32]).in_cluster(cluster.clone())
+                Gateway::new(config, services, command_sender).in_cluster(cluster.clone())
             },
         );
         let sip = sip.expect("a port");

@@ -73,6 +73,20 @@ impl HttpClient {
         Ok(failure)
     }
 
+    /// Like [`Self::fetch`] for a URL of the operator, but returns the body for every status, as OAuth has its errors there.
+    ///
+    /// # Errors
+    /// [`RequestError`].
+    pub async fn fetch_with_errors(
+        &self,
+        request: Request<Bytes>,
+        max_body: usize,
+    ) -> Result<Response<Bytes>, RequestError> {
+        let response = self.exchange(request, ChosenBy::Operator, max_body).await?;
+        let (head, body) = response.into_parts();
+        Ok(Response::from_parts(head, body.ok_or(RequestError::Body)?))
+    }
+
     /// Opens a connection to the server of an `http` or `https` URL for another protocol, such as WebSocket.
     ///
     /// With `ack_timeout`, the connection fails if the server's host leaves data unacknowledged for that long (RFC 5482).

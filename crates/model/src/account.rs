@@ -76,6 +76,24 @@ impl Account {
 }
 
 impl AccountSpec {
+    /// Changes when the user is changed or the password is set, but not when the password is sealed with another key. All
+    /// nodes and releases compute it alike, without the key.
+    #[must_use]
+    pub fn credentials_hash(&self) -> u64 {
+        fnv(self.user.bytes()) ^ self.password_version()
+    }
+
+    /// The share of the password in [`Self::credentials_hash`]. A password that is sealed again keeps it as its
+    /// [`Sealed::version`].
+    #[must_use]
+    pub fn password_version(&self) -> u64 {
+        let password = self.password.as_ref();
+        password.and_then(Sealed::version).unwrap_or_else(|| {
+            let octets = password.into_iter().flat_map(Sealed::ciphertext).copied();
+            fnv(self.user.bytes().chain(octets)) ^ fnv(self.user.bytes())
+        })
+    }
+
     /// The caller ID: the number, else the user.
     #[must_use]
     pub fn caller_id(&self) -> &str {
@@ -124,4 +142,11 @@ impl AccountOptions {
     pub fn boxed(self) -> Option<Box<Self>> {
         (self != Self::default()).then(|| Box::new(self))
     }
+}
+
+/// FNV-1a.
+fn fnv(octets: impl Iterator<Item = u8>) -> u64 {
+    octets.fold(0xcbf2_9ce4_8422_2325, |hash, octet| {
+        (hash ^ u64::from(octet)).wrapping_mul(0x100_0000_01b3)
+    })
 }

@@ -137,9 +137,19 @@ identifier!(
     "SA_"
 );
 identifier!(
+    /// Names an API key of the log.
+    ApiKeyId,
+    "API"
+);
+identifier!(
     /// Identifies a webhook.
     WebhookId,
     "WH_"
+);
+identifier!(
+    /// Identifies a join token.
+    JoinTokenId,
+    "JT_"
 );
 identifier!(
     /// Identifies a call; also its local SIP tag. Not the SIP `Call-ID` header.
@@ -181,6 +191,16 @@ identifier!(
     TrackId,
     "TR_"
 );
+
+impl ApiKeyId {
+    /// Whether [`Self::from_random`] can return this text.
+    #[must_use]
+    pub fn is_generated(text: &str) -> bool {
+        text.strip_prefix(Self::PREFIX).is_some_and(|suffix| {
+            suffix.len() == IdSuffix::LENGTH && suffix.bytes().all(|byte| ALPHABET.contains(&byte))
+        })
+    }
+}
 
 #[cfg(test)]
 mod tests {

@@ -5,6 +5,7 @@
 
 mod account;
 mod address;
+mod api_key;
 mod asserted;
 mod call_status;
 mod dialtone;
@@ -26,6 +27,7 @@ mod reason;
 mod registration;
 mod residency;
 mod revision;
+mod role;
 mod room;
 mod route;
 mod route_set;
@@ -37,10 +39,12 @@ mod socket_url;
 mod text;
 mod trunk;
 mod usage_limits;
+mod vault_key;
 mod webhook;
 
 pub use account::{Account, AccountOptions, AccountSpec};
 pub use address::{AllowedAddress, InvalidAddress};
+pub use api_key::{ApiKey, ApiKeySpec, KeyLimits, KeyState};
 pub use asserted::AssertedAttribute;
 pub use call_status::{CallStatus, SEND_ONLY_ATTRIBUTE, is_listening};
 pub use dialtone::Dialtone;
@@ -51,8 +55,8 @@ pub use habits::{
 pub use header_rules::{HeaderRules, IncludeHeaders};
 pub use hold::Hold;
 pub use id::{
-    AccountId, CallId, DispatchId, DispatchRuleId, EventId, IdSuffix, InvalidId, JobId,
-    ParticipantSid, RoomSid, TrackId, TrunkId, WebhookId, WorkerId,
+    AccountId, ApiKeyId, CallId, DispatchId, DispatchRuleId, EventId, IdSuffix, InvalidId, JobId,
+    JoinTokenId, ParticipantSid, RoomSid, TrackId, TrunkId, WebhookId, WorkerId,
 };
 pub use media::{CodecChoice, MediaConfig, MediaEncryption};
 pub use number::{InvalidNumber, PhoneNumber, international, normalize};
@@ -76,6 +80,7 @@ pub use reason::ReasonCode;
 pub use registration::Registration;
 pub use residency::Residency;
 pub use revision::{Revision, Stamps, Timestamp};
+pub use role::{Role, UnknownRole};
 pub use room::{
     AGENT_DIALLED_ATTRIBUTE, ANNOUNCEMENT_ATTRIBUTE, AgentDispatch, BRIDGE_ATTRIBUTE,
     InvalidRoomName, OUTLASTS_BRIDGE_ATTRIBUTE, RECORDING_ATTRIBUTE, REFERRER_ATTRIBUTE,
@@ -86,7 +91,7 @@ pub use route_set::{PrefixRoute, RouteSet, RouteSetSpec, RouteTarget};
 pub use rule::{DispatchRule, DispatchRuleSpec, RoomOptions, RuleKind, RuleScope};
 pub use rule_attributes::RuleAttributes;
 pub use secret::{Pin, PinInput, PinTag, Sealed, SealedPin};
-pub use signing_key::{SigningKey, SigningKeys};
+pub use signing_key::{SigningKey, SigningKeyStore, SigningKeys};
 pub use socket_url::{InvalidSocketUrl, SocketUrl};
 pub use text::{Attributes, Headers};
 pub use trunk::{
@@ -94,6 +99,7 @@ pub use trunk::{
     SipTransport,
 };
 pub use usage_limits::{Quota, UsageLimits};
+pub use vault_key::{InvalidVaultKeyId, VaultKeyId};
 pub use webhook::{
     InvalidUrl, UnknownEvent, Webhook, WebhookEvent, WebhookKey, WebhookSpec, WebhookUrl,
 };

@@ -1,6 +1,9 @@
 use std::fmt;
 use std::sync::Arc;
 
+/// The first octet of a sealed secret with a version. Ciphertexts begin with another.
+const VERSIONED: u8 = 2;
+
 /// An encrypted and authenticated secret, as the log and the snapshots store it.
 ///
 /// The node reads the key from a file or the environment; this crate cannot decrypt.
@@ -12,6 +15,27 @@ impl Sealed {
     #[must_use]
     pub fn new(ciphertext: impl AsRef<[u8]>) -> Self {
         Self(ciphertext.as_ref().into())
+    }
+
+    /// Puts a number before the ciphertext, by which the secret is recognised after it has been sealed again.
+    #[must_use]
+    pub fn with_version(&self, version: u64) -> Self {
+        let octets = [&[VERSIONED][..], &version.to_le_bytes(), self.ciphertext()];
+        Self(octets.concat().into())
+    }
+
+    /// The number of [`Self::with_version`].
+    #[must_use]
+    pub fn version(&self) -> Option<u64> {
+        let version = self.0.strip_prefix(&[VERSIONED])?.first_chunk()?;
+        Some(u64::from_le_bytes(*version))
+    }
+
+    /// The octets without a version.
+    #[must_use]
+    pub fn ciphertext(&self) -> &[u8] {
+        let prefix_len = self.version().map_or(0, |_| 1 + size_of::<u64>());
+        &self.0[prefix_len..]
     }
 }
 

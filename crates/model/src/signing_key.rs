@@ -1,21 +1,45 @@
 use std::collections::BTreeMap;
 use std::fmt;
+use std::sync::Arc;
 
 /// An API key with its secret, which signs requests to the servers of applications. `Debug` omits the secret.
 #[derive(Clone, PartialEq, Eq, Default)]
 pub struct SigningKey {
-    name: Box<str>,
-    secret: Box<str>,
+    name: Arc<str>,
+    secret: Arc<str>,
 }
 
-/// The API keys of a node.
+/// The active API keys of the log, which change while a node runs.
+pub trait SigningKeyStore: fmt::Debug + Send + Sync {
+    /// The key with this name.
+    fn named(&self, name: &str) -> Option<SigningKey>;
+
+    /// The newest key that is marked to sign.
+    fn marked(&self) -> Option<SigningKey>;
+
+    /// The oldest key; that of a viewer only if there is no other.
+    fn oldest(&self) -> Option<SigningKey>;
+}
+
+/// The API keys that a node can sign with.
 #[derive(Clone, Default, Debug)]
 pub struct SigningKeys {
-    by_name: BTreeMap<Box<str>, SigningKey>,
-    default: SigningKey,
+    configured: BTreeMap<String, SigningKey>,
+    /// The name of the default key, if the configuration has chosen one.
+    preferred: Option<String>,
+    stored: Option<Arc<dyn SigningKeyStore>>,
 }
 
 impl SigningKey {
+    /// Pairs a name with its secret.
+    #[must_use]
+    pub fn new(name: &str, secret: &str) -> Self {
+        Self {
+            name: name.into(),
+            secret: secret.into(),
+        }
+    }
+
     /// The name, which is the `AccountSid` in Twilio's messages.
     #[must_use]
     pub fn name(&self) -> &str {
@@ -30,30 +54,56 @@ impl SigningKey {
 }
 
 impl SigningKeys {
-    /// Takes pairs of name and secret. Without `default`, the first key in the order of names signs by default.
+    /// Takes the configured pairs of name and secret. `preferred` may also name a key of the log.
     #[must_use]
-    pub fn new(secrets: impl IntoIterator<Item = (String, String)>, default: Option<&str>) -> Self {
-        let mut by_name = BTreeMap::new();
+    pub fn new(
+        secrets: impl IntoIterator<Item = (String, String)>,
+        preferred: Option<&str>,
+    ) -> Self {
+        let mut configured = BTreeMap::new();
         for (name, secret) in secrets {
-            let key = SigningKey {
-                name: name.into(),
-                secret: secret.into(),
-            };
-            by_name.insert(key.name.clone(), key);
+            let key = SigningKey::new(&name, &secret);
+            configured.insert(name, key);
         }
-        let named = default.and_then(|name| by_name.get(name));
-        let default = named.or(by_name.values().next()).cloned();
         Self {
-            by_name,
-            default: default.unwrap_or_default(),
+            configured,
+            preferred: preferred.map(str::to_owned),
+            stored: None,
         }
     }
 
-    /// The key with this name, or else the default key. A node without keys signs with an empty secret.
+    /// Adds the keys of the log.
     #[must_use]
-    pub fn choose(&self, name: Option<&str>) -> &SigningKey {
-        name.and_then(|name| self.by_name.get(name))
-            .unwrap_or(&self.default)
+    pub fn with_store(self, store: impl SigningKeyStore + 'static) -> Self {
+        Self {
+            stored: Some(Arc::new(store)),
+            ..self
+        }
+    }
+
+    /// The key with this name, or else the default key. Without any key, name and secret are empty.
+    #[must_use]
+    pub fn choose(&self, name: Option<&str>) -> SigningKey {
+        name.and_then(|name| self.named(name))
+            .or_else(|| self.default_key())
+            .unwrap_or_default()
+    }
+
+    /// The first of these that is active: the preferred key, the marked key of the log, the first configured key by name,
+    /// and the oldest key of the log.
+    #[must_use]
+    pub fn default_key(&self) -> Option<SigningKey> {
+        let preferred = self.preferred.as_deref();
+        preferred
+            .and_then(|name| self.named(name))
+            .or_else(|| self.stored.as_ref()?.marked())
+            .or_else(|| self.configured.values().next().cloned())
+            .or_else(|| self.stored.as_ref()?.oldest())
+    }
+
+    fn named(&self, name: &str) -> Option<SigningKey> {
+        let configured = self.configured.get(name).cloned();
+        configured.or_else(|| self.stored.as_ref()?.named(name))
     }
 }
 
@@ -72,10 +122,42 @@ mod tests {
         SigningKeys::new(secrets, default)
     }
 
+    /// Has the key `old`, and the marked key if there is one.
+    #[derive(Debug)]
+    struct Store(Option<&'static str>);
+
+    impl SigningKeyStore for Store {
+        fn named(&self, name: &str) -> Option<SigningKey> {
+            self.oldest().filter(|key| key.name() == name)
+        }
+
+        fn marked(&self) -> Option<SigningKey> {
+            Some(SigningKey::new(self.0?, ""))
+        }
+
+        fn oldest(&self) -> Option<SigningKey> {
+            Some(SigningKey::new("old", ""))
+        }
+    }
+
     #[test]
     fn named_key_comes_before_the_default() {
         assert_eq!(keys(Some("b")).choose(Some("c")).secret(), "secret-c");
         assert_eq!(keys(Some("b")).choose(Some("gone")).name(), "b");
         assert_eq!(keys(None).choose(None).name(), "a");
+    }
+
+    #[test]
+    fn order_of_the_default_keys() {
+        for (configured, marked, expected) in [
+            (keys(Some("b")), Some("new"), "b"),
+            (keys(Some("old")), Some("new"), "old"),
+            (keys(Some("revoked")), Some("new"), "new"),
+            (keys(None), None, "a"),
+            (SigningKeys::default(), None, "old"),
+        ] {
+            let keys = configured.with_store(Store(marked));
+            assert_eq!(keys.choose(None).name(), expected);
+        }
     }
 }

@@ -8,6 +8,7 @@ pub mod certificates;
 pub mod cli;
 pub mod config;
 mod dev_certificate;
+pub mod managed;
 pub mod member;
 pub mod private_data;
 pub mod secrets;

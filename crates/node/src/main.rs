@@ -11,7 +11,7 @@ mod run;
 use std::process::ExitCode;
 
 use tandem_node::cli::{self, Command, Fault};
-use tandem_node::config::{self, Config};
+use tandem_node::managed::Prepared;
 
 use crate::run::Mode;
 
@@ -31,15 +31,16 @@ fn main() -> ExitCode {
             })?;
             args.provide_certificate()
                 .map_err(|error| node_fault(&error))?;
-            run_node(&config, Mode::Dev)
+            let managed = None;
+            run_node(Prepared { config, managed }, Mode::Dev)
         }
-        Command::Serve(args) => run_node(&config::load(&args.config)?, Mode::Serve),
+        Command::Serve(args) => run_node(args.prepare()?, Mode::Serve),
     });
     exit.into()
 }
 
-fn run_node(config: &Config, mode: Mode) -> Result<(), Fault> {
-    run::run(config, mode).map_err(|error| node_fault(&error))
+fn run_node(node: Prepared, mode: Mode) -> Result<(), Fault> {
+    run::run(&node.config, node.managed, mode).map_err(|error| node_fault(&error))
 }
 
 fn node_fault(error: &anyhow::Error) -> Fault {

@@ -1,36 +1,35 @@
 //! The server for other nodes, and the connections to them.
 
 use std::net::{SocketAddr, ToSocketAddrs as _};
+use std::pin::Pin;
 use std::time::Duration;
 
-use anyhow::{Context as _, Result};
+use anyhow::{Context as _, Result, anyhow};
 use tandem_api::Running;
-use tandem_consensus::rpc::{Channels, MAX_UNSENT_BYTES};
+use tandem_consensus::rpc::{Channels, MAX_UNSENT_BYTES, connect_lazy};
 use tandem_consensus::{NodeId, Timing};
 use tandem_control_plane::ClusterConfig;
 use tandem_coordination::Coordination;
+use tandem_enrolment::{Admission, EnrolmentService};
 use tandem_node::config::Config;
 use tandem_node::config::sections::{Cluster, Tls};
 use tandem_node::member;
-use tandem_rooms::{Dial, RoomNode, STREAM_BOUND};
+use tandem_rooms::{Dial, REQUEST_TIMEOUT, RoomNode, STREAM_BOUND};
 use tandem_rtp_io::RelayConfig;
 use tandem_tcp_io::{Connection, FairListener, PortLimits};
+use tandem_trust::{CertificateFiles, Directory, GateLayer, Trust, TrustConfig};
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tonic::metadata::MetadataMap;
 use tonic::service::interceptor::InterceptedService;
 use tonic::service::{InterceptorLayer, Routes};
-use tonic::transport::server::TlsConnectInfo;
-use tonic::transport::{Certificate, ClientTlsConfig, Endpoint, Identity, Server, ServerTlsConfig};
+use tonic::transport::{Channel, Endpoint, Server};
 use tonic::{Request, Status};
 
 use crate::node_polling::poll_nodes;
 
 /// Metadata key with the name of the client's cluster.
 const CLUSTER: &str = "tandem-cluster";
-
-/// Name in every node's certificate. Nodes verify the authority, not the host.
-const NODE_NAME: &str = "tandem-node";
 
 /// How long a connection may be quiet before the server pings its client. HTTP/2 pings every connection, also those that
 /// only wait for a job of an agent worker, so this decides what an idle connection costs.
@@ -43,9 +42,6 @@ const KEEP_ALIVE_TIMEOUT: Duration = Duration::from_secs(8);
 /// The HTTP/2 flow-control window of a connection, in octets. It is larger than the 1 MiB of a stream, so that one slow
 /// stream does not stop the others.
 const CONNECTION_WINDOW: u32 = 16 << 20;
-
-/// How long a client may hold a connection without showing a certificate.
-const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The server for other nodes, and the task that polls them.
 pub(crate) struct Peers {
@@ -61,11 +57,13 @@ impl Peers {
         coordination: &Coordination,
         rooms: &tandem_rooms::Cluster,
         api: &Running,
+        joining: &Admission,
     ) -> Result<Option<Self>> {
         let Some(cluster) = &config.cluster else {
             return Ok(None);
         };
-        let services = services(&cluster.name, coordination, rooms, api);
+        let enrolment = EnrolmentService::server(coordination.plane().clone(), joining.clone());
+        let services = services(&cluster.name, coordination, rooms, api).add_service(enrolment);
         let listener = PeerListener::start(cluster.listen, credentials, services).await?;
         let polling = tokio::spawn(poll_nodes(coordination.clone(), rooms.clone()));
         Ok(Some(Self { listener, polling }))
@@ -104,6 +102,8 @@ fn services(
     let lines = InterceptedService::new(coordination.lines().server(), require_cluster.clone());
     let pacing = coordination.pacer().queues().server();
     let pacing = InterceptedService::new(pacing, require_cluster.clone());
+    let vault_keys = coordination.vault_keys().server();
+    let vault_keys = InterceptedService::new(vault_keys, require_cluster.clone());
     // Raft and forwarding need no interceptor, because they check the cluster's name themselves.
     let mut services = Routes::new(coordination.plane().raft_server())
         .add_service(api.forward.clone())
@@ -114,52 +114,42 @@ fn services(
         .add_service(usage)
         .add_service(lines)
         .add_service(pacing)
+        .add_service(vault_keys)
         .add_service(standby)
         .add_service(successor)
         .add_service(nodes)
         .add_service(calls);
+    if let Some(certificates) = coordination.certificates() {
+        services = services.add_service(certificates.server());
+    }
     if let Some(rooms) = rooms.service() {
         services = services.add_service(InterceptedService::new(rooms, require_cluster));
     }
     services
 }
 
-/// TLS settings for connections between nodes; empty without `[cluster.tls]`.
+/// The node's certificate, and the nodes that it accepts.
 pub(crate) struct Credentials {
-    client: Option<ClientTlsConfig>,
-    server: Option<ServerTlsConfig>,
+    /// `None` without TLS between the nodes.
+    trust: Option<Trust>,
 }
 
 impl Credentials {
-    /// Reads the files that the configuration names.
+    /// Reads the files that the configuration names, and those in the data directory.
     pub(crate) fn read(config: &Config) -> Result<Self> {
-        let tls = config
-            .cluster
-            .as_ref()
-            .and_then(|cluster| cluster.tls.as_ref());
-        let Some(Tls { ca, cert, key }) = tls else {
-            return Ok(Self {
-                client: None,
-                server: None,
-            });
+        let directory = Directory::new(config.trust_dir());
+        let cluster = config.cluster.as_ref();
+        let cluster = cluster.filter(|cluster| cluster.tls.is_some() || directory.is_managed());
+        let Some(cluster) = cluster else {
+            return Ok(Self { trust: None });
         };
-        let read = |name: &str, file: &std::path::Path| {
-            std::fs::read(file).with_context(|| format!("cluster.tls.{name} {}", file.display()))
-        };
-        let ca = Certificate::from_pem(read("ca", ca)?);
-        let identity = Identity::from_pem(read("cert", cert)?, read("key", key)?);
-        let client = ClientTlsConfig::new()
-            .ca_certificate(ca.clone())
-            .identity(identity.clone())
-            .domain_name(NODE_NAME);
+        let trust = Trust::open(TrustConfig {
+            directory,
+            files: cluster.tls.as_ref().map(read_files).transpose()?,
+            lifetime: cluster.certificate_lifetime,
+        });
         Ok(Self {
-            client: Some(client),
-            server: Some(
-                ServerTlsConfig::new()
-                    .identity(identity)
-                    .client_ca_root(ca)
-                    .timeout(HANDSHAKE_TIMEOUT),
-            ),
+            trust: Some(trust.context("the node's certificate")?),
         })
     }
 
@@ -167,7 +157,7 @@ impl Credentials {
     pub(crate) fn dial(&self, cluster: &Cluster) -> RoomDial {
         RoomDial {
             cluster: cluster.name.clone(),
-            tls: self.client.clone(),
+            trust: self.trust.clone(),
         }
     }
 
@@ -181,26 +171,39 @@ impl Credentials {
                 ..Timing::default()
             },
             leader_region: cluster.leader_region.clone(),
-            channels: Channels::new(self.client.clone()),
+            channels: Channels::new(self.trust.clone()),
         }
     }
+}
+
+fn read_files(tls: &Tls) -> Result<CertificateFiles> {
+    let read = |name: &str, file: &std::path::Path| {
+        std::fs::read(file).with_context(|| format!("cluster.tls.{name} {}", file.display()))
+    };
+    let ca = read("ca", &tls.ca)?;
+    let cert = read("cert", &tls.cert)?;
+    let key = read("key", &tls.key)?;
+    CertificateFiles::from_pem(&ca, &cert, &key).map_err(|error| anyhow!("cluster.tls.{error}"))
 }
 
 /// Connects to the rooms of other nodes.
 pub(crate) struct RoomDial {
     cluster: String,
-    tls: Option<ClientTlsConfig>,
+    trust: Option<Trust>,
 }
 
 impl Dial for RoomDial {
-    fn endpoint(&self, node: &RoomNode) -> Result<Endpoint, String> {
-        let scheme = if self.tls.is_some() { "https" } else { "http" };
-        Endpoint::from_shared(format!("{scheme}://{}", node.address))
-            .and_then(|endpoint| match &self.tls {
-                Some(tls) => endpoint.tls_config(tls.clone()),
-                None => Ok(endpoint),
-            })
-            .map_err(|error| error.to_string())
+    fn channel(&self, node: &RoomNode, endpoint: &Endpoint) -> Channel {
+        connect_lazy(
+            endpoint,
+            &node.address,
+            REQUEST_TIMEOUT,
+            self.trust.as_ref(),
+        )
+    }
+
+    fn generation(&self) -> u64 {
+        self.trust.as_ref().map_or(0, Trust::generation)
     }
 
     fn introduce(&self, _: NodeId, metadata: &mut MetadataMap) {
@@ -253,7 +256,7 @@ struct PeerListener {
 }
 
 impl PeerListener {
-    /// Serves other nodes. With TLS, clients need a certificate of the cluster's authority.
+    /// Serves other nodes. With TLS, a client needs the certificate of a member, except to get one.
     async fn start(
         listen: SocketAddr,
         credentials: &Credentials,
@@ -267,20 +270,28 @@ impl PeerListener {
             .limit_unsent(MAX_UNSENT_BYTES)
             .context("cluster.listen")?;
         let address = listener.address();
-        let mut server = Server::builder()
+        let server = Server::builder()
             .http2_keepalive_interval(Some(KEEP_ALIVE_INTERVAL))
             .http2_keepalive_timeout(Some(KEEP_ALIVE_TIMEOUT))
             .initial_connection_window_size(CONNECTION_WINDOW)
             // Each relayed participant holds one stream for as long as it is in its room.
             .max_concurrent_streams(STREAM_BOUND);
-        if let Some(tls) = &credentials.server {
-            server = server.tls_config(tls.clone()).context("cluster.tls")?;
-        }
         let (stop, stopped) = watch::channel(false);
-        let serving = server
-            .layer(InterceptorLayer::new(verify_connection))
-            .add_routes(services)
-            .serve_with_incoming_shutdown(listener.into_stream(), wait_for_stop(stopped));
+        let stopped = wait_for_stop(stopped);
+        let serving: Pin<Box<dyn Future<Output = _> + Send>> = match &credentials.trust {
+            Some(trust) => Box::pin(
+                server
+                    .layer(GateLayer(trust.clone()))
+                    .add_routes(services)
+                    .serve_with_incoming_shutdown(trust.incoming(listener), stopped),
+            ),
+            None => Box::pin(
+                server
+                    .layer(InterceptorLayer::new(verify_connection))
+                    .add_routes(services)
+                    .serve_with_incoming_shutdown(listener.into_stream(), stopped),
+            ),
+        };
         let task = tokio::spawn(async move {
             if let Err(error) = serving.await {
                 tracing::error!(%error, "the server for other nodes has failed");
@@ -302,14 +313,9 @@ impl PeerListener {
     }
 }
 
-/// Protects the connections of nodes from eviction. With TLS, only a node gets as far as a request.
+/// Protects the connections of nodes from eviction. Without TLS, every client counts as a node.
 fn verify_connection(request: Request<()>) -> Result<Request<()>, Status> {
-    let extensions = request.extensions();
-    // With TLS, tonic wraps the connection's information in a type of its own.
-    let secure = extensions
-        .get::<TlsConnectInfo<Connection>>()
-        .map(TlsConnectInfo::get_ref);
-    if let Some(connection) = secure.or_else(|| extensions.get()) {
+    if let Some(connection) = request.extensions().get::<Connection>() {
         connection.verify();
     }
     Ok(request)

@@ -41,6 +41,7 @@ pub fn protect(config: &Config) -> io::Result<()> {
         config.call_journal(),
         config.storage.recording_index(),
         config.storage.dir.join("records"),
+        config.storage.dir.join("audit"),
         // A crash while the journal is being replaced leaves this temporary file behind.
         config.call_journal().with_extension("new"),
     ] {

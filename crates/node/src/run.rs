@@ -7,6 +7,7 @@ mod banner;
 mod drain;
 mod livekit;
 mod media;
+mod membership;
 mod own_ports;
 mod rooms;
 mod signalling;
@@ -19,9 +20,11 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail};
 use tandem_api::Running;
+use tandem_enrolment::JoinError;
 use tandem_gateway::{Callbacks, CallbacksOwner, Services};
 use tandem_node::certificates::{Reloader, reload, sip_tls};
 use tandem_node::config::{Config, Threads, sections};
+use tandem_node::managed::Managed;
 use tandem_rooms::RoomMover;
 use tandem_sip_io::{SipIo, Tls};
 use tandem_sip_proto::OwnPort;
@@ -30,6 +33,7 @@ use tandem_telemetry::{LogConfig, LogFormat, TraceExport, instruments};
 use tokio::task::JoinHandle;
 
 use self::media::MediaEngine;
+use self::membership::Membership;
 use self::own_ports::refused_networks;
 use self::rooms::{RoomHost, WebRtc};
 use self::signalling::{LastCalls, Signalling};
@@ -53,7 +57,7 @@ pub(crate) enum Mode {
 }
 
 /// Runs a node until it is stopped.
-pub(crate) fn run(config: &Config, mode: Mode) -> Result<()> {
+pub(crate) fn run(config: &Config, managed: Option<Managed>, mode: Mode) -> Result<()> {
     // Tokio starts one worker for each core that the process may use.
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .enable_all()
@@ -65,16 +69,16 @@ pub(crate) fn run(config: &Config, mode: Mode) -> Result<()> {
         tandem_telemetry::init(&log_config(config)?).context("telemetry")?
     };
     raise_descriptor_limit();
-    let outcome = runtime.block_on(serve(config, mode));
+    let outcome = runtime.block_on(serve(config, managed, mode));
     // Also after a failure: the last spans may show its cause.
     logs.flush();
     outcome
 }
 
-async fn serve(config: &Config, mode: Mode) -> Result<()> {
+async fn serve(config: &Config, managed: Option<Managed>, mode: Mode) -> Result<()> {
     let handles_hangup = mode == Mode::Serve;
     let signals = StartSignals::install(handles_hangup)?;
-    let mut node = Node::start(config).await?;
+    let mut node = Node::start(config, managed).await?;
     // A script may stop the node as soon as it has read the banner.
     let mut signals = signals.handle_stop()?;
     // With port 0 in the configuration, the SIP ports are known only now.
@@ -88,7 +92,7 @@ async fn serve(config: &Config, mode: Mode) -> Result<()> {
             last_calls = node.hand_over(config.sip.drain_deadline) => last_calls,
             () = signals.interrupted() => LastCalls::End,
         },
-        StopReason::Now | StopReason::ThreadLost(_) => LastCalls::End,
+        StopReason::Now | StopReason::ThreadLost(_) | StopReason::Refused(_) => LastCalls::End,
     };
     node.shut_down(last_calls).await?;
     stop.into_result()
@@ -110,12 +114,13 @@ struct Node {
     rooms: RoomHost,
     /// `None` without a cluster.
     peers: Option<Peers>,
+    membership: Membership,
     periodic_tasks: JoinHandle<()>,
 }
 
 impl Node {
     /// Starts each part after those that it uses. SIP comes last, so that no call meets half a node.
-    async fn start(config: &Config) -> Result<Self> {
+    async fn start(config: &Config, managed: Option<Managed>) -> Result<Self> {
         let metrics = instruments::install().context("metrics")?;
         instruments::limit_trunks(config.telemetry.max_trunks);
         // Sounds and the cluster's certificates are read first, so that a bad file is reported before any write.
@@ -140,6 +145,7 @@ impl Node {
         let capture = SipCapture::start(&config.capture).context("the capture")?;
         let http = || config.webhooks.http_client().context("webhooks.ca");
         let keys = config.webhooks.signing_keys(&config.api);
+        let keys = keys.with_store(state.plane().stored_keys());
         let (streams, streams_owner) = Streams::new(
             (&config.streams).into(),
             http()?,
@@ -163,7 +169,17 @@ impl Node {
             metrics.clone(),
         )
         .await?;
-        let peers = Peers::start(config, &credentials, coordination, rooms.all(), &api).await?;
+        let joining = tandem_enrolment::Admission::new(coordination);
+        let peers = Peers::start(
+            config,
+            &credentials,
+            coordination,
+            rooms.all(),
+            &api,
+            &joining,
+        )
+        .await?;
+        let membership = Membership::start(config, managed, coordination, joining).await?;
         // The leader reaches this node through the server for other nodes, so that must run first.
         state.wait_for_recovery().await;
 
@@ -225,6 +241,7 @@ impl Node {
             state,
             rooms,
             peers,
+            membership,
             periodic_tasks,
         })
     }
@@ -249,6 +266,7 @@ impl Node {
                     Request::Drain => break StopReason::Drain,
                     Request::StopNow => break StopReason::Now,
                 },
+                refusal = self.membership.refused() => break StopReason::Refused(refusal),
                 thread = self.lost_thread() => {
                     tracing::error!(thread, "a thread that carries calls has panicked: this node is shutting down");
                     break StopReason::ThreadLost(thread);
@@ -323,6 +341,7 @@ impl Node {
 
         tracing::debug!("stopping the servers");
         self.periodic_tasks.abort();
+        self.membership.shutdown().await;
         self.api.shutdown(SHUTDOWN_TIMEOUT).await;
         self.streams.shutdown(SHUTDOWN_TIMEOUT).await;
         self.callbacks.shutdown(SHUTDOWN_TIMEOUT).await;
@@ -366,6 +385,8 @@ enum StopReason {
     Now,
     /// A SIP, media or WebRTC thread has panicked, and its calls are lost. Only a new process can recover.
     ThreadLost(&'static str),
+    /// The node is no member of its cluster and cannot return, and its last call has ended.
+    Refused(JoinError),
 }
 
 impl Stop {
@@ -373,6 +394,9 @@ impl Stop {
     fn into_result(self) -> Result<()> {
         if let StopReason::ThreadLost(thread) = self.reason {
             bail!("the {thread} thread panicked");
+        }
+        if let StopReason::Refused(refusal) = self.reason {
+            return Err(refusal.into());
         }
         if let Some(cause) = self.log_failure {
             bail!("the log stopped: {cause}");

@@ -1,3 +1,5 @@
+pub(crate) mod secrets;
+
 use std::sync::Arc;
 
 use imbl::OrdMap;
@@ -9,21 +11,29 @@ use tandem_model::{
 };
 
 use crate::claims::{Claim, ClaimIndex, Scope};
+use crate::joining::Joining;
 use crate::numbers::{NumberIndex, contains_number};
-use crate::{Accounts, Change, Envelope, Event, Object, ObjectId};
+use crate::trust::TrustState;
+use crate::vault::Rotations;
+use crate::{Accounts, ApiKeys, Change, Envelope, Event, Object, ObjectId};
 
 /// All trunks, route sets, rules, country routes, webhooks and accounts at one revision. Cloning it is cheap: the maps share structure.
 #[derive(Clone, Default, Debug)]
 pub struct Catalog {
     revision: Revision,
+    revisions_since_change: u64,
     inbound_trunks: OrdMap<TrunkId, Arc<InboundTrunk>>,
     outbound_trunks: OrdMap<TrunkId, Arc<OutboundTrunk>>,
     route_sets: OrdMap<TrunkId, Arc<RouteSet>>,
     dispatch_rules: OrdMap<DispatchRuleId, Arc<DispatchRule>>,
     country_routes: OrdMap<Destination, Arc<CountryRoute>>,
     webhooks: OrdMap<WebhookId, Arc<Webhook>>,
+    joining: Joining,
+    trust: TrustState,
     accounts: Accounts,
+    api_keys: ApiKeys,
     webhook_key: Option<Arc<WebhookKey>>,
+    rotations: Rotations,
     policy_tests: Arc<[PolicyTest]>,
     trunk_claims: ClaimIndex<InboundTrunk>,
     rule_claims: ClaimIndex<DispatchRule>,
@@ -37,6 +47,12 @@ impl Catalog {
     #[must_use]
     pub fn revision(&self) -> Revision {
         self.revision
+    }
+
+    /// How many of the latest revisions change no setting; see [`Envelope::is_bookkeeping`].
+    #[must_use]
+    pub fn revisions_since_change(&self) -> u64 {
+        self.revisions_since_change
     }
 
     /// The inbound trunk of this id.
@@ -154,10 +170,43 @@ impl Catalog {
         self.webhook_key.as_ref()
     }
 
+    /// The join tokens, and the nodes that have joined with them.
+    #[must_use]
+    pub fn joining(&self) -> &Joining {
+        &self.joining
+    }
+
+    /// The vault keys that have been in use.
+    #[must_use]
+    pub fn rotations(&self) -> &Rotations {
+        &self.rotations
+    }
+
+    /// An empty catalog with the vault keys of this one.
+    #[must_use]
+    pub fn only_rotations(&self) -> Self {
+        Self {
+            rotations: self.rotations.clone(),
+            ..Self::default()
+        }
+    }
+
+    /// The authorities of the nodes' certificates, and the keys of the nodes.
+    #[must_use]
+    pub fn trust(&self) -> &TrustState {
+        &self.trust
+    }
+
     /// The SIP accounts.
     #[must_use]
     pub fn accounts(&self) -> &Accounts {
         &self.accounts
+    }
+
+    /// The API keys. They are not objects, so drafts and rollbacks never change them.
+    #[must_use]
+    pub fn api_keys(&self) -> &ApiKeys {
+        &self.api_keys
     }
 
     /// The tests that every change must pass.
@@ -216,6 +265,11 @@ impl Catalog {
             self.fold(event);
         }
         self.revision = self.revision.next();
+        self.revisions_since_change = if envelope.is_bookkeeping() {
+            self.revisions_since_change + 1
+        } else {
+            0
+        };
     }
 
     /// Applies events without advancing the revision, to decide the next command of the same envelope.
@@ -237,6 +291,13 @@ impl Catalog {
         catalog
     }
 
+    /// Completes [`Self::restored`] with the [`Self::revisions_since_change`] of the snapshot.
+    #[must_use]
+    pub fn with_revisions_since_change(mut self, count: u64) -> Self {
+        self.revisions_since_change = count;
+        self
+    }
+
     /// A copy with the objects of another revision, to which `changes` lead. Other settings stay as they are.
     #[must_use]
     pub fn rewound(&self, revision: Revision, changes: &[Change]) -> Self {
@@ -245,6 +306,7 @@ impl Catalog {
             catalog.fold(&change.event());
         }
         catalog.revision = revision;
+        catalog.revisions_since_change = 0;
         catalog
     }
 
@@ -337,13 +399,21 @@ impl Catalog {
                 self.webhooks
                     .insert(webhook.id.clone(), Arc::clone(webhook));
             }
+            Event::Trust(event) => self.trust.fold(event),
             Event::WebhookDeleted(id) => {
                 self.webhooks.remove(id);
             }
+            Event::Joining(event) => self.joining.fold(event),
             Event::AccountCreated(account) | Event::AccountUpdated(account) => {
                 self.accounts.insert(account);
             }
             Event::AccountDeleted(id) => self.accounts.remove(id),
+            Event::Audited(_) => {}
+            Event::Vault(event) => {
+                self.rotations.fold(event);
+                self.replace_secrets(event);
+            }
+            Event::ApiKey(event) => self.api_keys.fold(event),
             Event::WebhookKeySet(key) => self.webhook_key = Some(Arc::clone(key)),
             Event::PolicyTestsSet(tests) => self.policy_tests = Arc::clone(tests),
         }

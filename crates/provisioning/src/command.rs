@@ -13,9 +13,12 @@ use tandem_model::{
     TrunkId, TrunkOptions, UsageLimits, WebhookId, WebhookKey, WebhookSpec,
 };
 
+use crate::joining::JoinCommand;
 use crate::list_change::change_regions;
 use crate::merge::set;
-use crate::{AccountUpdate, Draft, ListChange, Rollback};
+use crate::trust::TrustCommand;
+use crate::vault::VaultCommand;
+use crate::{AccountUpdate, AuditEntry, Draft, KeyCommand, ListChange, Rollback};
 
 /// A requested change, which [`crate::decide`] may refuse.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -70,6 +73,12 @@ pub enum Command {
     ReplaceWebhook(WebhookId, Box<WebhookSpec>),
     /// Removes a webhook.
     DeleteWebhook(WebhookId),
+    /// Changes a join token or the enrolment of a node.
+    Joining(JoinCommand),
+    /// A step of a rotation of the vault key.
+    Vault(VaultCommand),
+    /// Changes the authorities of the nodes' certificates, or the key of a node.
+    Trust(Box<TrustCommand>),
     /// Adds an account.
     CreateAccount(Box<AccountSpec>),
     /// Replaces an account. Without a password, the stored one is kept.
@@ -78,6 +87,10 @@ pub enum Command {
     UpdateAccount(AccountId, Box<AccountUpdate>),
     /// Removes an account.
     DeleteAccount(AccountId),
+    /// Records a download or an erasure; never refused.
+    Audit(AuditEntry),
+    /// Creates, changes or revokes an API key.
+    ApiKey(KeyCommand),
     /// Stores and deletes many objects; refused with the first problem that [`crate::plan()`] finds.
     Apply(Box<Draft>),
     /// Restores earlier states of objects.

@@ -1,4 +1,5 @@
 mod account;
+mod api_key;
 mod follow;
 mod inbound;
 mod outbound;
@@ -7,6 +8,7 @@ mod route;
 mod route_set;
 mod routing;
 mod rule;
+mod vault;
 mod webhook;
 
 use tandem_model::{EventId, Revision, Timestamp, TrunkId};
@@ -27,7 +29,7 @@ pub struct Facts {
     pub actor: Actor,
     /// The reason for the change; may be empty.
     pub comment: Box<str>,
-    /// Refuses the command unless the catalog is at this revision.
+    /// Refuses the command unless the catalog has the settings of this revision; see [`check_expected`].
     pub expected_revision: Option<Revision>,
 }
 
@@ -36,15 +38,7 @@ pub struct Facts {
 /// # Errors
 /// [`Refusal`] when a field is invalid, an object is missing, or another object claims the same calls.
 pub fn decide(catalog: &Catalog, command: &Command, facts: Facts) -> Result<Envelope, Refusal> {
-    if let Some(expected) = facts
-        .expected_revision
-        .filter(|expected| *expected != catalog.revision())
-    {
-        return Err(Refusal::RevisionMismatch {
-            expected,
-            actual: catalog.revision(),
-        });
-    }
+    check_expected(catalog, facts.expected_revision)?;
     let events = all_events_of(catalog, command, &facts)?;
     Ok(Envelope {
         event_id: facts.event_id,
@@ -54,6 +48,22 @@ pub fn decide(catalog: &Catalog, command: &Command, facts: Facts) -> Result<Enve
         expected_revision: facts.expected_revision,
         events,
     })
+}
+
+/// Checks that no setting has changed since the `expected` revision. [Bookkeeping](Envelope::is_bookkeeping) does not count.
+///
+/// # Errors
+/// [`Refusal::RevisionMismatch`], also for a revision that the catalog has not reached.
+pub fn check_expected(catalog: &Catalog, expected: Option<Revision>) -> Result<(), Refusal> {
+    let Some(expected) = expected else {
+        return Ok(());
+    };
+    let actual = catalog.revision();
+    let distance = actual.0.checked_sub(expected.0);
+    if distance.is_some_and(|distance| distance <= catalog.revisions_since_change()) {
+        return Ok(());
+    }
+    Err(Refusal::RevisionMismatch { expected, actual })
 }
 
 /// The events of a command, and those of the routing rules that change with it.
@@ -135,10 +145,21 @@ fn events_of(catalog: &Catalog, command: &Command, facts: &Facts) -> Result<Vec<
         }
         Command::ReplaceWebhook(id, spec) => webhook::replace(catalog, id, spec, recorded_at),
         Command::DeleteWebhook(id) => webhook::delete(catalog, id),
+        Command::Joining(command) => {
+            let events = command.decide(catalog.joining(), random, recorded_at)?;
+            Ok(events.into_iter().map(Event::Joining).collect())
+        }
+        Command::Vault(command) => vault::events(catalog, command),
+        Command::Trust(command) => {
+            let events = command.events(catalog.trust()).into_iter();
+            Ok(events.map(Event::Trust).collect())
+        }
         Command::CreateAccount(spec) => account::create(catalog, spec, random, recorded_at),
         Command::ReplaceAccount(id, spec) => account::replace(catalog, id, spec, recorded_at),
         Command::UpdateAccount(id, update) => account::update(catalog, id, update, recorded_at),
         Command::DeleteAccount(id) => account::delete(catalog, id),
+        Command::Audit(entry) => Ok(vec![Event::Audited(entry.clone())]),
+        Command::ApiKey(command) => api_key::decide(catalog.api_keys(), command, facts),
         Command::Apply(draft) => plan::events(catalog, draft, recorded_at),
         Command::Rollback(rollback) => Ok(rollback.plan(catalog, recorded_at)?.events),
         Command::All(_) => all_events_of(catalog, command, facts),

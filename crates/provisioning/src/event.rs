@@ -6,7 +6,10 @@ use tandem_model::{
     WebhookId, WebhookKey,
 };
 
-use crate::{Actor, Object, ObjectId};
+use crate::joining::JoinEvent;
+use crate::trust::TrustEvent;
+use crate::vault::{Rotation, VaultEvent};
+use crate::{Actor, AuditEntry, KeyEvent, Object, ObjectId};
 
 /// A change of the catalog. An event contains the complete new object, so that applying it needs no history.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -39,14 +42,20 @@ pub enum Event {
     CountryRouteSet(Arc<CountryRoute>),
     /// A country's entry was removed from the routing table.
     CountryRouteDeleted(Destination),
+    /// The authorities of the nodes' certificates, or the key of a node, were changed.
+    Trust(TrustEvent),
     /// A webhook was created.
     WebhookCreated(Arc<Webhook>),
     /// A webhook was changed.
     WebhookUpdated(Arc<Webhook>),
     /// A webhook was deleted.
     WebhookDeleted(WebhookId),
+    /// A join token or the enrolment of a node has changed.
+    Joining(JoinEvent),
     /// The key pair that signs webhook requests was set.
     WebhookKeySet(Arc<WebhookKey>),
+    /// The vault key was replaced, or secrets were sealed again.
+    Vault(Box<VaultEvent>),
     /// The tests that every change must pass were replaced.
     PolicyTestsSet(Arc<[PolicyTest]>),
     /// An account was created.
@@ -55,6 +64,10 @@ pub enum Event {
     AccountUpdated(Arc<Account>),
     /// An account was deleted; rules that name it are kept.
     AccountDeleted(AccountId),
+    /// Data was downloaded or erased.
+    Audited(AuditEntry),
+    /// An API key was created, changed or revoked.
+    ApiKey(KeyEvent),
 }
 
 /// The object that an event creates or changes, in its new state.
@@ -161,6 +174,18 @@ impl Event {
         Some(webhook)
     }
 
+    /// The rotation of the vault key that the event begins.
+    #[must_use]
+    pub fn rotation(&self) -> Option<&Rotation> {
+        let Self::Vault(event) = self else {
+            return None;
+        };
+        match &**event {
+            VaultEvent::KeyRotated { rotation, .. } => Some(rotation),
+            VaultEvent::SecretsResealed { .. } => None,
+        }
+    }
+
     /// The account that the event creates or changes.
     #[must_use]
     pub fn account(&self) -> Option<&Arc<Account>> {
@@ -223,8 +248,13 @@ impl Event {
             | Self::RouteSetDeleted(_)
             | Self::DispatchRuleDeleted(_)
             | Self::CountryRouteDeleted(_)
+            | Self::Trust(_)
             | Self::WebhookDeleted(_)
+            | Self::Joining(_)
+            | Self::Vault(_)
             | Self::AccountDeleted(_)
+            | Self::Audited(_)
+            | Self::ApiKey(_)
             | Self::PolicyTestsSet(_)
             | Self::WebhookKeySet(_) => return None,
         })
@@ -248,4 +278,28 @@ pub struct Envelope {
     pub expected_revision: Option<Revision>,
     /// The changes, in order.
     pub events: Vec<Event>,
+}
+
+impl Envelope {
+    /// The audit entry, if the envelope has one. It then has no other event.
+    #[must_use]
+    pub fn audit_entry(&self) -> Option<&AuditEntry> {
+        let [Event::Audited(entry)] = &self.events[..] else {
+            return None;
+        };
+        Some(entry)
+    }
+
+    /// Whether it only has audit entries, records of joins and certificates, or steps of a rotation. No plan depends on those, and the cluster
+    /// writes them by itself at any time.
+    #[must_use]
+    pub fn is_bookkeeping(&self) -> bool {
+        let mut events = self.events.iter();
+        events.all(|event| {
+            matches!(
+                event,
+                Event::Audited(_) | Event::Joining(_) | Event::Trust(_) | Event::Vault(_)
+            )
+        })
+    }
 }

@@ -7,6 +7,8 @@
 mod account_update;
 mod accounts;
 mod actor;
+mod api_keys;
+mod audit;
 mod catalog;
 mod change;
 mod claims;
@@ -14,32 +16,42 @@ mod command;
 mod decide;
 mod draft;
 mod event;
+pub mod joining;
 mod list_change;
 mod merge;
 mod numbers;
 mod object;
 mod plan;
 mod refusal;
+mod reseal;
 mod rollback;
 mod route_graph;
 pub mod texts;
+pub mod trust;
 mod validate;
+mod vault;
 
 pub use account_update::{AccountUpdate, QuotaUpdate};
 pub use accounts::Accounts;
 pub use actor::{Actor, Origin};
+pub use api_keys::{ApiKeys, KeyCommand, KeyEvent, KeyLimitsUpdate, KeyUpdate, OperatorKey};
+pub use audit::{AuditEntry, AuditedAction};
 pub use catalog::Catalog;
 pub use change::Change;
 pub use command::{
     Command, DispatchRuleUpdate, InboundTrunkUpdate, OutboundTrunkUpdate, RoutingRuleUpdate,
     RuleSwitches, TrunkOptionsUpdate,
 };
-pub use decide::{Facts, decide};
+pub use decide::{Facts, check_expected, decide};
 pub use draft::Draft;
 pub use event::{Envelope, Event};
 pub use list_change::ListChange;
 pub use object::{Object, ObjectId, TRUNK_ATTRIBUTES};
 pub use plan::{Plan, Problem, plan};
 pub use refusal::Refusal;
+pub use reseal::{Resealer, Resealing};
 pub use rollback::Rollback;
 pub use validate::{check_call, check_has_codec, check_inline_trunk};
+pub use vault::{
+    RESEALED_TOGETHER, Rotation, Rotations, SecretId, SecretKind, VaultCommand, VaultEvent,
+};

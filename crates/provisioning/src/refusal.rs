@@ -25,6 +25,14 @@ pub enum Refusal {
         /// The error text for clients.
         text: String,
     },
+    /// The state of the API keys does not allow the command.
+    #[error("{text}")]
+    ApiKeys {
+        /// A stable code, such as `last-admin`.
+        reason: &'static str,
+        /// The error text for clients.
+        text: String,
+    },
     /// The catalog would fail tests that every change must pass.
     #[error("the change fails {count} of the required policy tests: {text}")]
     PolicyTests {

@@ -13,7 +13,7 @@ use tandem_http_client::{ChosenBy, HttpClient};
 use tokio::sync::OnceCell;
 
 use crate::bucket::OpenBucket;
-use crate::cipher::{Cipher, PREAMBLE, decrypt, encrypt};
+use crate::cipher::{Cipher, PREAMBLE, RecordingKeys, decrypt, encrypt};
 use crate::error::blocking;
 use crate::http_client::{Transport, new_client};
 use crate::index::{Index, remove_file};
@@ -38,7 +38,7 @@ pub struct FilePart {
 /// The files of recordings and their index.
 pub(crate) struct Archive {
     pub(crate) config: RecorderConfig,
-    pub(crate) key: [u8; 32],
+    pub(crate) keys: RecordingKeys,
     pub(crate) publisher: Publisher,
     index: Arc<Index>,
     events: Arc<dyn RecordingEvents>,
@@ -62,7 +62,7 @@ impl Drop for Claim {
 impl Archive {
     pub(crate) fn new(
         config: RecorderConfig,
-        key: [u8; 32],
+        keys: RecordingKeys,
         events: Arc<dyn RecordingEvents>,
         shared: Arc<dyn SharedIndex>,
     ) -> Self {
@@ -71,7 +71,7 @@ impl Archive {
             publisher: Publisher::new(Arc::clone(&index), shared),
             index,
             config,
-            key,
+            keys,
             events,
             http: OnceCell::new(),
             claimed: Mutex::default(),
@@ -121,7 +121,7 @@ impl Archive {
         match (requested, &self.config.bucket) {
             (Some(bucket), _) => {
                 let json = serde_json::to_vec(bucket).expect("texts have a form in JSON");
-                Store::RequestedBucket(BASE64_STANDARD.encode(encrypt(&self.key, &json)))
+                Store::RequestedBucket(BASE64_STANDARD.encode(encrypt(&self.keys, &json)))
             }
             (None, Some(_)) => Store::NodeBucket,
             (None, None) => Store::Directory,
@@ -345,7 +345,7 @@ impl Archive {
         let mut next = end;
         if recording.is_encrypted && !data.is_empty() {
             let cipher =
-                Cipher::of_file(&self.key, &self.read_stored(recording, 0..PREAMBLE).await?);
+                Cipher::of_file(&self.keys, &self.read_stored(recording, 0..PREAMBLE).await?);
             let stored = std::mem::take(&mut data);
             next = cipher.open(start, &mut stored.as_slice(), &mut data)?;
         }
@@ -392,7 +392,7 @@ impl Archive {
         };
         let sealed = BASE64_STANDARD.decode(sealed).map_err(io::Error::other)?;
         let mut json = Vec::new();
-        decrypt(&self.key, &mut sealed.as_slice(), &mut json)?;
+        decrypt(&self.keys, &mut sealed.as_slice(), &mut json)?;
         Ok(serde_json::from_slice(&json)?)
     }
 

@@ -3,7 +3,7 @@ use std::io;
 use std::os::unix::fs::FileExt as _;
 use std::sync::Arc;
 
-use crate::cipher::Cipher;
+use crate::cipher::{Cipher, RecordingKeys};
 use crate::format::FileEncoder;
 use crate::timeline::Frame;
 use crate::{Format, SampleRate};
@@ -25,15 +25,15 @@ pub(crate) struct AudioFile {
 }
 
 impl AudioFile {
-    /// With a key, the file is encrypted.
+    /// With keys, the file is encrypted.
     pub(crate) fn new(
         file: Arc<File>,
         format: Format,
         channels: u8,
         rate: SampleRate,
-        key: Option<&[u8; 32]>,
+        keys: Option<&RecordingKeys>,
     ) -> Self {
-        let (cipher, preamble) = key.map(Cipher::create).unzip();
+        let (cipher, preamble) = keys.map(Cipher::create).unzip();
         let pending = preamble.unwrap_or_default();
         let mut file = Self {
             file,

@@ -6,9 +6,11 @@
 //! ```
 //!
 //! Chunks use AES-256-GCM with the key HMAC-SHA-256(node key, first 24 octets), and their position in the file as
-//! associated data. A file that ends early is valid up to its last whole chunk, because a crash leaves such a file.
+//! associated data. A file that ends early is valid up to its last whole chunk, because a crash leaves such a file. After a
+//! rotation of the vault key, the further chunks of an open file have the new key.
 
 use std::io::{self, Read, Write};
+use std::sync::Arc;
 
 use ring::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use ring::hmac;
@@ -21,36 +23,59 @@ const MAX_PLAINTEXT: usize = 64 << 10;
 /// The most octets of a chunk after its length.
 const MAX_CHUNK: usize = NONCE_LEN + MAX_PLAINTEXT + 16;
 
-/// The key of one file.
-pub(crate) struct Cipher(LessSafeKey);
+/// The keys of a node, which may change at any time.
+#[derive(Clone)]
+pub struct RecordingKeys(Arc<dyn Fn() -> Vec<[u8; 32]> + Send + Sync>);
+
+impl RecordingKeys {
+    /// `keys` gives at least one key. The first encrypts, and all decrypt.
+    pub fn new(keys: impl Fn() -> Vec<[u8; 32]> + Send + Sync + 'static) -> Self {
+        Self(Arc::new(keys))
+    }
+}
+
+/// The keys of one file.
+pub(crate) struct Cipher {
+    keys: RecordingKeys,
+    preamble: Vec<u8>,
+}
 
 impl Cipher {
-    /// The key and the first octets of a new file.
-    pub(crate) fn create(key: &[u8; 32]) -> (Self, Vec<u8>) {
+    /// The keys and the first octets of a new file.
+    pub(crate) fn create(keys: &RecordingKeys) -> (Self, Vec<u8>) {
         let preamble = [MAGIC, &rand::random::<[u8; 16]>()].concat();
-        (Self::of_file(key, &preamble), preamble)
+        (Self::of_file(keys, &preamble), preamble)
     }
 
-    pub(crate) fn of_file(key: &[u8; 32], preamble: &[u8]) -> Self {
-        let derived = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, key), preamble);
-        let key = UnboundKey::new(&AES_256_GCM, derived.as_ref()).expect("SHA-256 has 256 bits");
-        Self(LessSafeKey::new(key))
+    pub(crate) fn of_file(keys: &RecordingKeys, preamble: &[u8]) -> Self {
+        Self {
+            keys: keys.clone(),
+            preamble: preamble.to_vec(),
+        }
+    }
+
+    fn file_keys(&self) -> impl Iterator<Item = LessSafeKey> {
+        (self.keys.0)().into_iter().map(|key| {
+            let derived = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, &key), &self.preamble);
+            let key = UnboundKey::new(&AES_256_GCM, derived.as_ref());
+            LessSafeKey::new(key.expect("SHA-256 has 256 bits"))
+        })
     }
 
     /// The chunks for `position` in the file. Nonces are random, because the header of the audio is written many times.
     pub(crate) fn seal(&self, position: u64, plaintext: &[u8]) -> Vec<u8> {
+        let key = self.file_keys().next().expect("a node has a key");
         let mut chunks = Vec::new();
         for part in plaintext.chunks(MAX_PLAINTEXT) {
             let nonce = rand::random::<[u8; NONCE_LEN]>();
             let mut sealed = part.to_vec();
             let position = Aad::from((position + chunks.len() as u64).to_be_bytes());
-            self.0
-                .seal_in_place_append_tag(
-                    Nonce::assume_unique_for_key(nonce),
-                    position,
-                    &mut sealed,
-                )
-                .expect("chunks are short");
+            key.seal_in_place_append_tag(
+                Nonce::assume_unique_for_key(nonce),
+                position,
+                &mut sealed,
+            )
+            .expect("chunks are short");
             let length = u32::try_from(NONCE_LEN + sealed.len()).expect("chunks are short");
             chunks.extend([&length.to_be_bytes()[..], &nonce, &sealed].concat());
         }
@@ -64,21 +89,30 @@ impl Cipher {
         from: &mut dyn Read,
         to: &mut dyn Write,
     ) -> io::Result<u64> {
+        let keys: Vec<_> = self.file_keys().collect();
         loop {
-            let mut chunk = match read_chunk(from) {
+            let chunk = match read_chunk(from) {
                 Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => return Ok(position),
                 chunk => chunk?,
             };
-            let (nonce, sealed) = chunk.split_first_chunk_mut().ok_or_else(unreadable)?;
-            let opened = self.0.open_in_place(
-                Nonce::assume_unique_for_key(*nonce),
-                Aad::from(position.to_be_bytes()),
-                sealed,
-            );
-            to.write_all(opened.map_err(|_| unreadable())?)?;
+            let opened = keys
+                .iter()
+                .find_map(|key| open_chunk(key, position, &chunk));
+            to.write_all(&opened.ok_or_else(unreadable)?)?;
             position += (size_of::<u32>() + chunk.len()) as u64;
         }
     }
+}
+
+fn open_chunk(key: &LessSafeKey, position: u64, chunk: &[u8]) -> Option<Vec<u8>> {
+    let (nonce, sealed) = chunk.split_first_chunk()?;
+    // A copy, because a wrong key leaves nothing for the next one to try.
+    let mut octets = sealed.to_vec();
+    let nonce = Nonce::assume_unique_for_key(*nonce);
+    let opened = key.open_in_place(nonce, Aad::from(position.to_be_bytes()), &mut octets);
+    let length = opened.ok()?.len();
+    octets.truncate(length);
+    Some(octets)
 }
 
 fn read_chunk(from: &mut dyn Read) -> io::Result<Vec<u8>> {
@@ -102,8 +136,8 @@ fn unreadable() -> io::Error {
 }
 
 /// A whole encrypted file.
-pub(crate) fn encrypt(key: &[u8; 32], plaintext: &[u8]) -> Vec<u8> {
-    let (cipher, preamble) = Cipher::create(key);
+pub(crate) fn encrypt(keys: &RecordingKeys, plaintext: &[u8]) -> Vec<u8> {
+    let (cipher, preamble) = Cipher::create(keys);
     [preamble, cipher.seal(PREAMBLE, plaintext)].concat()
 }
 
@@ -111,13 +145,13 @@ pub(crate) fn encrypt(key: &[u8; 32], plaintext: &[u8]) -> Vec<u8> {
 ///
 /// # Errors
 /// Those of the streams, and `InvalidData` if the file was changed or has another key.
-pub fn decrypt(key: &[u8; 32], from: &mut dyn Read, to: &mut dyn Write) -> io::Result<()> {
+pub fn decrypt(keys: &RecordingKeys, from: &mut dyn Read, to: &mut dyn Write) -> io::Result<()> {
     let mut preamble = [0; PREAMBLE as usize];
     from.read_exact(&mut preamble)?;
     if !preamble.starts_with(MAGIC) {
         return Err(unreadable());
     }
-    Cipher::of_file(key, &preamble)
+    Cipher::of_file(keys, &preamble)
         .open(PREAMBLE, from, to)
         .map(drop)
 }
@@ -128,9 +162,13 @@ mod tests {
 
     const KEY: [u8; 32] = [7; 32];
 
+    fn only(key: [u8; 32]) -> RecordingKeys {
+        RecordingKeys::new(move || vec![key])
+    }
+
     fn opened(key: &[u8; 32], mut file: &[u8]) -> Option<Vec<u8>> {
         let mut plaintext = Vec::new();
-        decrypt(key, &mut file, &mut plaintext)
+        decrypt(&only(*key), &mut file, &mut plaintext)
             .ok()
             .map(|()| plaintext)
     }
@@ -138,7 +176,7 @@ mod tests {
     #[test]
     fn cut_file_keeps_its_whole_chunks() {
         let plaintext = vec![1; 2 * MAX_PLAINTEXT + 9];
-        let file = encrypt(&KEY, &plaintext);
+        let file = encrypt(&only(KEY), &plaintext);
         assert_eq!(opened(&KEY, &file), Some(plaintext));
         assert_eq!(
             opened(&KEY, &file[..file.len() - 1]),
@@ -147,8 +185,27 @@ mod tests {
     }
 
     #[test]
+    fn open_file_continues_with_the_new_key() {
+        const NEW: [u8; 32] = [8; 32];
+        let ring = Arc::new(std::sync::Mutex::new(vec![KEY]));
+        let shared = Arc::clone(&ring);
+        let keys = RecordingKeys::new(move || shared.lock().expect("unpoisoned").clone());
+        let (cipher, mut file) = Cipher::create(&keys);
+        file.extend(cipher.seal(PREAMBLE, b"before "));
+        ring.lock().expect("unpoisoned").insert(0, NEW);
+        file.extend(cipher.seal(file.len() as u64, b"after"));
+
+        let mut audio = Vec::new();
+        decrypt(&keys, &mut file.as_slice(), &mut audio).expect("opens");
+        assert_eq!(audio, b"before after");
+        let mut with_old_key = Vec::new();
+        assert!(decrypt(&only(KEY), &mut file.as_slice(), &mut with_old_key).is_err());
+        assert_eq!(with_old_key, b"before ");
+    }
+
+    #[test]
     fn changed_file_gives_no_audio() {
-        let file = encrypt(&KEY, b"audio");
+        let file = encrypt(&only(KEY), b"audio");
         assert_eq!(opened(&[8; 32], &file), None);
         let repeated = [&file, &file[PREAMBLE as usize..]].concat();
         assert_eq!(opened(&KEY, &repeated), None);

@@ -37,7 +37,7 @@ mod voices;
 pub use archive::FilePart;
 pub use backup::{BackupWriter, read_backup, restore_entry};
 pub use bucket::Bucket;
-pub use cipher::decrypt;
+pub use cipher::{RecordingKeys, decrypt};
 pub use config::{PauseKeys, RecorderConfig};
 pub use error::RecordingError;
 pub use foreign::ForeignFiles;

@@ -11,6 +11,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 
 use crate::archive::Archive;
+use crate::cipher::RecordingKeys;
 use crate::config::MAX_RECORDINGS;
 use crate::index::Index;
 use crate::participant::Participant;
@@ -55,18 +56,18 @@ pub struct RecorderOwner {
 }
 
 impl Recorder {
-    /// `key` encrypts files and the passwords of buckets. Nothing is written until the owner runs.
+    /// `keys` encrypt files and the passwords of buckets. Nothing is written until the owner runs.
     #[must_use]
     pub fn new(
         config: RecorderConfig,
-        key: [u8; 32],
+        keys: RecordingKeys,
         rooms: Rooms,
         events: Arc<dyn RecordingEvents>,
         shared: Arc<dyn SharedIndex>,
     ) -> (Self, RecorderOwner) {
         let (sender, sessions) = mpsc::channel(MAX_RECORDINGS);
         let recorder = Self {
-            archive: Arc::new(Archive::new(config, key, events, shared)),
+            archive: Arc::new(Archive::new(config, keys, events, shared)),
             rooms,
             live: Arc::default(),
             sessions: sender,

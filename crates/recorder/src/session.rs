@@ -90,13 +90,13 @@ impl Session {
 
     /// Writing and syncing run side by side: a disk that takes seconds to sync must not keep audio in this process.
     async fn record(&self, file: Arc<File>, recording: &mut Recording) {
-        let key = recording.is_encrypted.then_some(&self.archive.key);
+        let keys = recording.is_encrypted.then_some(&self.archive.keys);
         let audio = AudioFile::new(
             Arc::clone(&file),
             recording.format,
             self.participant.layout.channels(),
             self.sample_rate,
-            key,
+            keys,
         );
         let (written, writes) = watch::channel(Ok(()));
         let (ended_at, ()) = tokio::join!(

@@ -189,6 +189,6 @@ impl Binding {
 /// Whether an account still accepts these credentials from this source. The region is not compared, because the flow may be
 /// at another gateway.
 pub(crate) fn still_admits(account: &Account, credentials_hash: u64, source: IpAddr) -> bool {
-    credentials_hash == hash::of_credentials(account)
+    credentials_hash == account.spec.credentials_hash()
         && account.admits(source, account.spec.options().region.as_ref())
 }

@@ -1,8 +1,6 @@
 //! Hashes that all nodes and releases compute alike. They only compare values within one account, so a peer gains nothing
 //! from a collision.
 
-use tandem_model::Account;
-
 /// FNV-1a.
 pub(crate) fn of(octets: impl IntoIterator<Item = u8>) -> u64 {
     octets
@@ -19,16 +17,6 @@ pub(crate) fn weight(node: u64, shard: usize) -> u64 {
     mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
     mixed ^ (mixed >> 31)
-}
-
-/// Changes with the user or the password. Only the ciphertext of the password is read.
-pub(crate) fn of_credentials(account: &Account) -> u64 {
-    let password = account
-        .spec
-        .password
-        .iter()
-        .flat_map(|sealed| sealed.0.iter().copied());
-    of(account.spec.user.bytes().chain(password))
 }
 
 /// Ignores the order of parameters, and the case of everything after the user (RFC 3261 §19.1.4).

@@ -198,7 +198,7 @@ impl<'a> Register<'a> {
                 is_removed: false,
                 call_id_hash: self.call_id_hash,
                 cseq: self.cseq,
-                credentials_hash: hash::of_credentials(account),
+                credentials_hash: account.spec.credentials_hash(),
             };
             binding.uses_source = !self.may_follow(&binding, refused);
             binding

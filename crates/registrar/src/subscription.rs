@@ -8,7 +8,7 @@ use tandem_sip_proto::{
 use crate::binding::still_admits;
 use crate::package::{State, event};
 use crate::register::{address_of_record, delta_seconds};
-use crate::{Package, Presence, Refusal, hash};
+use crate::{Package, Presence, Refusal};
 
 /// The longest subscription. Subscriptions end with their gateway, which a phone only notices when it refreshes.
 const MAX_EXPIRY: Duration = Duration::from_secs(600);
@@ -66,7 +66,7 @@ impl Subscription {
         Ok(Self {
             subscriber: subscriber.id.clone(),
             resource: resource.id.clone(),
-            credentials_hash: hash::of_credentials(subscriber),
+            credentials_hash: subscriber.spec.credentials_hash(),
             dialog,
             flow,
             tag,

@@ -108,7 +108,7 @@ impl DispatchService {
         context: &Context,
         request: wire::ListAgentDispatchRequest,
     ) -> Outcome<wire::ListAgentDispatchResponse> {
-        context.caller.check(Grant::RoomAdmin(&request.room))?;
+        context.caller.check(Grant::RoomRead(&request.room))?;
         let Some(name) = room_here(&self.rooms, &request.room)? else {
             return self
                 .forwarder

@@ -84,6 +84,8 @@ impl Workers {
         ) else {
             return Err(Status::invalid_argument("the registration is malformed"));
         };
+        self.signal.check_relayed_key(&join.key).await?;
+        let lease = self.signal.lease(&join.key);
         let (sender, mut outgoing) = mpsc::channel(MESSAGE_BOUND);
         let worker = self
             .agents
@@ -101,6 +103,7 @@ impl Workers {
             .spawn(async move {
                 loop {
                     tokio::select! {
+                        _ = lease.ended() => return,
                         octets = node.receive() => {
                             let Some(octets) = octets else { return };
                             if let Some(message) = decoded(&octets) {
@@ -171,8 +174,15 @@ pub(crate) async fn connect(
             nodes: BTreeMap::new(),
             streams: JoinSet::new(),
         };
+        let lease = workers.signal.lease(&key);
+        let served = async move {
+            tokio::select! {
+                () = socket.serve(key) => {}
+                _ = lease.ended() => {}
+            }
+        };
         // Axum's task for the upgrade has no owner. This one ends, and is joined, at shutdown.
-        workers.signal.spawn(socket.serve(key)).await;
+        workers.signal.spawn(served).await;
     })
 }
 
@@ -224,7 +234,10 @@ impl WorkerSocket {
                 frame = receive(&mut self.socket) => if let Some(message) = self.handle_frame(frame?).await {
                     worker.handle(message);
                 },
-                Some(octets) = outgoing.recv() => self.send(Frame::Binary(octets)).await?,
+                Some(octets) = outgoing.recv() => {
+                    let octets = self.workers.agents.complete_token(octets, &registration.key);
+                    self.send(Frame::Binary(octets)).await?;
+                }
                 _ = pings.tick() => {
                     self.send(Frame::Ping(Bytes::new())).await?;
                     self.connect_nodes(registration, &sender);

@@ -302,6 +302,8 @@ fn constant_time_eq(one: &[u8], other: &[u8]) -> bool {
 /// accepted twice.
 pub struct NonceKeeper {
     key: [u8; 32],
+    /// Replaced keys with the time of their replacement, the newest first.
+    former_keys: Vec<([u8; 32], u64)>,
     /// The number of the last nonce, which makes each nonce unique.
     issued: Cell<u64>,
     /// The highest `nc` accepted for each nonce, by the number of the nonce.
@@ -328,14 +330,27 @@ impl NonceKeeper {
     /// oldest ones count as used, and their callers are challenged again.
     pub const REMEMBERED: usize = 100_000;
 
+    /// How many replaced keys are remembered, so that a challenge survives rotations in quick succession.
+    const FORMER_KEYS: usize = 4;
+
     /// `key` must be secret.
     #[must_use]
     pub fn new(key: [u8; 32]) -> Self {
         Self {
             key,
+            former_keys: Vec::new(),
             issued: Cell::new(0),
             used: BTreeMap::new(),
             forgotten: 0,
+        }
+    }
+
+    /// Issues nonces with this key from now on. Those of the former key stay valid for their lifetime.
+    pub fn set_key(&mut self, key: [u8; 32], unix_s: u64) {
+        if key != self.key {
+            self.former_keys.insert(0, (self.key, unix_s));
+            self.former_keys.truncate(Self::FORMER_KEYS);
+            self.key = key;
         }
     }
 
@@ -348,7 +363,7 @@ impl NonceKeeper {
         hex(&[
             &unix_s.to_be_bytes()[3..],
             &number.to_be_bytes(),
-            &self.seal(source, unix_s, number),
+            &Self::seal(&self.key, source, unix_s, number),
         ]
         .concat())
     }
@@ -396,10 +411,17 @@ impl NonceKeeper {
             return Err(Nonce::Foreign);
         };
         // The seal is checked first: the time and the number of a forged nonce mean nothing.
-        let expected = hex(&self.seal(source, issued, number));
-        if !constant_time_eq(seal.as_bytes(), expected.as_bytes()) {
-            return Err(Nonce::Foreign);
-        }
+        let is_sealed_by = |key| {
+            let expected = hex(&Self::seal(key, source, issued, number));
+            constant_time_eq(seal.as_bytes(), expected.as_bytes())
+        };
+        let issued = if is_sealed_by(&self.key) {
+            issued
+        } else {
+            let former = self.former_keys.iter().find(|(key, _)| is_sealed_by(key));
+            // A former key may have leaked, so its nonces count as no younger than its replacement.
+            issued.min(former.ok_or(Nonce::Foreign)?.1)
+        };
         if unix_s.saturating_sub(issued) > Self::LIFETIME_S || number <= self.forgotten {
             return Err(Nonce::Stale);
         }
@@ -413,17 +435,17 @@ impl NonceKeeper {
 
     /// The keyed hash that authenticates a nonce. The key is hashed before and after the message, which prevents length
     /// extension attacks.
-    fn seal(&self, source: IpAddr, unix_s: u64, number: u64) -> [u8; 16] {
+    fn seal(key: &[u8; 32], source: IpAddr, unix_s: u64, number: u64) -> [u8; 16] {
         let source = match source {
             IpAddr::V4(ip) => ip.to_ipv6_mapped(),
             IpAddr::V6(ip) => ip,
         };
         let sum = joined::<Sha256>(&[
-            &self.key,
+            key,
             &source.octets(),
             &unix_s.to_be_bytes(),
             &number.to_be_bytes(),
-            &self.key,
+            key,
         ]);
         std::array::from_fn(|index| sum[index])
     }
@@ -490,6 +512,18 @@ mod tests {
             keeper.accept(&used(&nonce, "0000000a"), source, 1002),
             Nonce::Fresh
         );
+    }
+
+    #[test]
+    fn nonce_of_former_key_lasts_one_lifetime() {
+        let source = IpAddr::from([192, 0, 2, 1]);
+        let mut keeper = NonceKeeper::new([7; 32]);
+        let issued = used(&keeper.issue(source, 1000), "00000001");
+        keeper.set_key([8; 32], 1001);
+        keeper.set_key([9; 32], 1002);
+        assert_eq!(keeper.check(&issued, source, 1003), Nonce::Fresh);
+        let forged = used(&NonceKeeper::new([7; 32]).issue(source, 2000), "00000001");
+        assert_eq!(keeper.check(&forged, source, 2000), Nonce::Stale);
     }
 
     #[test]

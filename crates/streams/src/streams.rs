@@ -76,8 +76,8 @@ impl Streams {
         on_event: Box<dyn Fn(StreamEvent) + Send + Sync>,
     ) -> StreamHandle {
         let sid: Box<str> = format!("MZ{:032x}", rand::random::<u128>()).into();
-        let account = self.context.keys.choose(request.key.as_deref()).name();
-        let pipe = Arc::new(Pipe::new(Session::new(request.info(&sid, account))));
+        let account = self.context.keys.choose(request.key.as_deref());
+        let pipe = Arc::new(Pipe::new(Session::new(request.info(&sid, account.name()))));
         let (handle, dropped) = StreamHandle::new(sid.clone(), Arc::clone(&pipe));
         let stop = Stop::new(dropped, self.is_stopping.clone());
         let task = StreamTask::new(sid, request, pipe, on_event, Arc::clone(&self.context));

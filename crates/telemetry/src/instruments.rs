@@ -9,7 +9,9 @@ macro_rules! cached {
 }
 
 mod api;
+mod audit;
 mod authentication;
+mod certificates;
 mod cluster;
 mod disk;
 mod failover;
@@ -34,7 +36,9 @@ use metrics::{
 use metrics_exporter_prometheus::{BuildError, Matcher, PrometheusBuilder, PrometheusHandle};
 
 pub use api::ApiRequest;
+pub use audit::audit_entries_waiting;
 pub use authentication::{auth_failed, locked_out};
+pub use certificates::certificate;
 pub use cluster::{ClusterGauges, cluster};
 pub use disk::disk_free;
 pub use failover::{failover_call, failover_copies, failover_protected};
@@ -170,8 +174,10 @@ fn describe() {
     limits::describe();
     pacing::describe();
     phones::describe();
+    certificates::describe();
     cluster::describe();
     disk::describe();
+    audit::describe();
     recordings::describe();
     records::describe();
     routing::describe();

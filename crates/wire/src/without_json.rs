@@ -2,7 +2,10 @@
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de, ser};
 
-use crate::internal::{FindRecordingsReply, FindRecordingsRequest, RecordedCalls, RecordingIds};
+use crate::internal::{
+    FindRecordingsReply, FindRecordingsRequest, RecordAuditReply, RecordAuditRequest,
+    RecordedCalls, RecordingIds,
+};
 
 const REFUSAL: &str = "this message has no JSON form: use protobuf";
 
@@ -25,6 +28,8 @@ macro_rules! refuse_json {
 refuse_json!(
     FindRecordingsReply,
     FindRecordingsRequest,
+    RecordAuditReply,
+    RecordAuditRequest,
     RecordedCalls,
     RecordingIds
 );

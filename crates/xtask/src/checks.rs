@@ -109,6 +109,7 @@ pub(crate) fn ci(_: &[&str]) -> bool {
 
     // These depend on audio, rates and timeouts in real time, which even a build of idle priority disturbs.
     report.step("regions", command("tests/regions/run"));
+    report.step("lifecycle", command("tests/lifecycle/run"));
     report.step("agents", command("tests/agents/run"));
     report.step("bots", command("tests/bots/run"));
     report.step("guests", command("tests/guests/run"));

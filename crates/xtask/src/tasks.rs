@@ -67,6 +67,11 @@ const GROUPS: &[Group] = &[
                 "Clusters in three simulated regions; needs root or sudo",
             ),
             Task::script(
+                "test lifecycle",
+                "tests/lifecycle/run",
+                "Keys and the authority are replaced under calls, and gateways join and vanish; needs root or sudo",
+            ),
+            Task::script(
                 "test agents",
                 "tests/agents/run",
                 "Calls with livekit-agents for Python and Node",
@@ -190,6 +195,11 @@ const GROUPS: &[Group] = &[
                 "long restarts",
                 "tests/long/rolling-restart",
                 "Nine nodes restart in turn under 100 calls and 10 agents; needs root or sudo",
+            ),
+            Task::script(
+                "long lifecycle",
+                "tests/lifecycle/run --long",
+                "Five rounds of new keys and authorities under calls, and of twenty gateways; needs root or sudo",
             ),
             Task::script(
                 "long first-word",

@@ -1,8 +1,12 @@
 import {render} from "preact";
-import {token} from "./api/session";
+import {loadIssuer, returnFromProvider} from "./api/provider";
+import {reloadHolder, token} from "./api/session";
 import {Shell} from "./shell/Shell";
 import {SignInPage} from "./shell/SignIn";
 
 const Console = () => (token.value ? <Shell /> : <SignInPage />);
 
-render(<Console />, document.getElementById("app")!);
+// Before the first page, so that neither the form nor the controls change under the user's hands.
+Promise.all([loadIssuer(), reloadHolder().then(returnFromProvider)]).then(() =>
+  render(<Console />, document.getElementById("app")!),
+);

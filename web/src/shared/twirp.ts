@@ -22,13 +22,18 @@ function disconnected(): never {
 }
 
 /** Calls a method, such as "livekit.SIP/ListSIPTrunk", at the node that served the page. Throws `ApiError`. */
-export async function twirp<T>(token: string, method: string, body: object, options: RequestOptions = {}) {
-  const response = await fetch(`/twirp/${method}`, {
+export function twirp<T>(token: string, method: string, body: object, options: RequestOptions = {}) {
+  const request = {
     method: "POST",
     headers: {"Content-Type": "application/json", Authorization: `Bearer ${token}`, ...options.headers},
     body: JSON.stringify(body),
-    signal: AbortSignal.timeout(options.timeoutMs ?? DEFAULT_TIMEOUT_MS),
-  }).catch(disconnected);
+  };
+  return exchange<T>(`/twirp/${method}`, request, options.timeoutMs);
+}
+
+/** Sends a request to a path of the node that answers with JSON, and with errors as Twirp does. Throws `ApiError`. */
+export async function exchange<T>(path: string, request: RequestInit, timeoutMs = DEFAULT_TIMEOUT_MS) {
+  const response = await fetch(path, {...request, signal: AbortSignal.timeout(timeoutMs)}).catch(disconnected);
   const text = await response.text().catch(disconnected);
   if (!response.headers.get("Content-Type")?.includes("json")) {
     // A node sends its own server errors as JSON, so this one comes from a proxy that cannot reach it.

@@ -46,7 +46,7 @@ impl CallStreams {
         Self {
             local: LocalEvents::new(&handles.plane, bounds.call_events, stopped.clone()),
             forwarder: handles.forwarder.clone(),
-            readers: Readers::new(bounds, stopped),
+            readers: Readers::new(bounds, handles.key_leases.clone(), stopped),
         }
     }
 

@@ -17,7 +17,7 @@ impl CallLogService {
         context: &Context,
         request: HangUpCallRequest,
     ) -> Outcome<HangUpCallResponse> {
-        context.caller.check(Grant::SipAdmin)?;
+        context.caller.check(Grant::CallAdmin)?;
         let id = CallId::try_new(&request.call_id).map_err(|_| unknown())?;
         // The id does not say which node has the call, so the other nodes are asked in turn.
         let Some(record) = self.plane.calls().get(&id) else {

@@ -1,5 +1,6 @@
 //! The cluster's members: status, adding, promoting, demoting and removing.
 
+mod authority;
 mod drain;
 
 use std::sync::Arc;
@@ -16,6 +17,7 @@ use tandem_coordination::nodes::{HEARTBEAT_EXPIRY, Nodes};
 use tandem_wire::admin as wire;
 use tokio::time::timeout;
 
+pub(crate) use self::authority::AuthorityService;
 use crate::regions::RegionService;
 
 pub(super) type Outcome = Result<Answer<wire::ClusterStatusResponse>, ApiError>;
@@ -31,6 +33,7 @@ pub(crate) struct ClusterService {
     commands: Commands,
     forwarder: Forwarder,
     regions: RegionService,
+    authority: AuthorityService,
 }
 
 impl ClusterService {
@@ -41,6 +44,7 @@ impl ClusterService {
             commands: handles.commands.clone(),
             forwarder: handles.forwarder.clone(),
             regions: RegionService::new(handles),
+            authority: AuthorityService::new(handles),
         }
     }
 
@@ -208,7 +212,7 @@ impl ClusterService {
         let cluster = self.plane.cluster();
         let alone = Member::default();
         let own = cluster.map_or(&alone, |cluster| &cluster.own);
-        wire::ClusterStatusResponse {
+        let mut response = wire::ClusterStatusResponse {
             cluster: cluster
                 .map(|cluster| cluster.name.clone())
                 .unwrap_or_default(),
@@ -234,7 +238,10 @@ impl ClusterService {
                 roles: roles_to_wire(own.roles),
                 countries: self.regions.countries_of(status.node_id),
             }),
-        }
+            ..wire::ClusterStatusResponse::default()
+        };
+        self.authority.complete(&mut response);
+        response
     }
 }
 

@@ -116,7 +116,10 @@ impl<'a> Diagnosis<'a> {
         ];
         let cause = match quotas.iter().find(|one| one.0 == reason) {
             // A quota of 0 means that the trunk has no such limit, so it was not the trunk that refused.
-            Some((_, 0)) => "The limit is that of the API key, in [api.key_limits].".to_owned(),
+            Some((_, 0)) => {
+                "The limit is that of the API key, in [api.key_limits] or `tandem key list`."
+                    .to_owned()
+            }
             Some((_, limit)) => format!("The limit of {trunk} is {limit}."),
             None => {
                 // The reason is not a quota, so it is one of the two about destinations.

@@ -63,7 +63,7 @@ impl ExplainService {
         let mut answer = to_wire::explanation(&routed, routing.explain(&call, &routed));
         answer.cause.insert_str(0, &reading);
         answer.sip_account_id = call.account.map(ToString::to_string).unwrap_or_default();
-        let key = self.plane.vault().pseudonym_key();
+        let key = &self.plane.vault().pseudonym_key();
         add_participant(&mut answer, &routed, &call, account, request, key);
         let residency = residency::of_decision(&routed.decision, account, routing.catalog());
         add_residency(&mut answer, residency);

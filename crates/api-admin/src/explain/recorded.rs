@@ -160,7 +160,7 @@ impl ExplainService {
             .filter(|_| verdict.code != "challenge");
         let call = Attempt {
             authenticated,
-            ..attempt(record)
+            ..attempt(record, self.plane.vault())
         };
         let routed = routing.decide(&call);
         let mut explained = to_wire::explanation(&routed, routing.explain(&call, &routed));

@@ -1,6 +1,7 @@
 //! Routes a recorded call with two catalogs.
 
 use tandem_call_log::{CallRecord, Direction};
+use tandem_control_plane::Vault;
 use tandem_dispatch::{Attempt, PinInput, Routed, Routing, Verdict, merged_media};
 use tandem_model::{Auth, InboundTrunk, ReasonCode};
 use tandem_wire::admin as wire;
@@ -11,13 +12,18 @@ use super::offer::Offer;
 use super::{ExplainService, to_wire};
 
 /// The facts of an inbound call.
-pub(super) fn attempt(record: &CallRecord) -> Attempt<'_> {
+pub(super) fn attempt<'a>(record: &'a CallRecord, vault: &Vault) -> Attempt<'a> {
     let verdict = record.verdict.as_ref();
+    let pin = match verdict.map_or(PinInput::NotAsked, |verdict| verdict.pin) {
+        // The vault key may have been rotated since the call.
+        PinInput::Entered(tag) => PinInput::Entered(vault.retag(tag)),
+        pin @ (PinInput::NotAsked | PinInput::Skipped) => pin,
+    };
     Attempt {
         called: record.parties.to.as_str(),
         caller: record.parties.from.as_str(),
         source: record.parties.source.ip(),
-        pin: verdict.map_or(PinInput::NotAsked, |verdict| verdict.pin),
+        pin,
         authenticated: None,
         is_private: verdict.is_some_and(|verdict| verdict.is_private),
         account: verdict.and_then(|verdict| verdict.account.as_ref()),
@@ -46,7 +52,7 @@ impl ExplainService {
         if record.direction == Direction::Outbound {
             return (outbound(record, before), outbound(record, after));
         }
-        let call = attempt(record);
+        let call = attempt(record, self.plane.vault());
         let has_failed = record.reason == Some(ReasonCode::AuthFailed);
         // A change can give a trunk to the number in the Request-URI, or a country to a national number.
         let requested = recorded_request(record);

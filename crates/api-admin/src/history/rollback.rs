@@ -10,7 +10,7 @@ use tandem_control_plane::Vault;
 use tandem_control_plane::history::{Filter, History, ObjectKey};
 use tandem_dispatch::policy_tests::check_change;
 use tandem_model::Revision;
-use tandem_provisioning::{Command, Refusal, Rollback};
+use tandem_provisioning::{Command, Event, Rollback, check_expected};
 use tandem_wire::admin as wire;
 
 use super::from_wire::{filter, last_change, point, revision};
@@ -40,7 +40,7 @@ impl HistoryService {
             comment => format!("{comment} ({summary})").into(),
         };
         let outcome = if is_dry_run {
-            on_blocking_thread(self, move |this| this.plan_rollback(&rollback, expected)).await?
+            on_blocking_thread(self, move |this| this.plan_rollback(rollback, expected)).await?
         } else {
             self.record_rollback(&context, rollback).await
         };
@@ -52,14 +52,14 @@ impl HistoryService {
 
     fn plan_rollback(
         &self,
-        rollback: &Rollback,
+        mut rollback: Rollback,
         expected: Option<Revision>,
     ) -> Result<wire::RollbackResponse, ApiError> {
         let catalog = self.plane.catalog();
-        let actual = catalog.revision();
-        if let Some(expected) = expected.filter(|expected| *expected != actual) {
-            return Err(Refusal::RevisionMismatch { expected, actual }.into());
-        }
+        check_expected(&catalog, expected)?;
+        self.plane
+            .vault()
+            .resealing(&catalog, |resealing| resealing.rollback(&mut rollback));
         let plan = rollback.plan(&catalog, tandem_telemetry::now())?;
         check_change(&self.plane.routing(), &catalog, &plan.events)?;
         let changes = plan.events.iter().filter_map(|event| {
@@ -68,7 +68,7 @@ impl HistoryService {
         });
         Ok(wire::RollbackResponse {
             changes: changes.collect(),
-            revision: actual.0,
+            revision: catalog.revision().0,
             applied: false,
         })
     }
@@ -157,7 +157,7 @@ impl Target {
             return Self::to(history, &request.to);
         }
         if has_undo && !has_to {
-            return revision(history, "undo", request.undo).map(Self::Undo);
+            return Self::undo(history, request.undo);
         }
         // With only an id, the object's last change is undone.
         if !has_to && filter.id.is_some() {
@@ -169,6 +169,28 @@ impl Target {
         let text =
             "the rollback needs one target: set either to or undo, or only the id of an object";
         Err(ApiError::invalid(text).with("field", "to"))
+    }
+
+    fn undo(history: &History, number: u64) -> Result<Self, ApiError> {
+        let undone = revision(history, "undo", number)?;
+        // Only the envelope is needed, and none of its changes.
+        let max_changes = 0;
+        let entry = history.entry(undone, &Filter::default(), max_changes)?;
+        // "No changes" would let a script believe that it has undone the latest change.
+        if entry.envelope.audit_entry().is_some() {
+            let text = format!(
+                "revision {undone} is a download or an erasure, which cannot be undone: find the change with `tandem history`"
+            );
+            return Err(ApiError::invalid(text).with("field", "undo"));
+        }
+        let mut events = entry.envelope.events.iter();
+        if events.any(|event| matches!(event, Event::ApiKey(_))) {
+            let text = format!(
+                "revision {undone} changes an API key, which a rollback never does: use `tandem key`"
+            );
+            return Err(ApiError::invalid(text).with("field", "undo"));
+        }
+        Ok(Self::Undo(undone))
     }
 
     fn to(history: &History, text: &str) -> Result<Self, ApiError> {

@@ -8,7 +8,9 @@ use tandem_model::Revision;
 use tandem_provisioning::{Change, Event, Origin};
 use tandem_wire::admin as wire;
 
-use crate::objects;
+use crate::audit_to_wire::audit_entry;
+use crate::join_tokens::to_wire::join_change;
+use crate::{keys, objects};
 
 pub(super) fn entry(vault: &Vault, revision: Revision, entry: &Entry) -> wire::HistoryEntry {
     let envelope = &entry.envelope;
@@ -16,6 +18,7 @@ pub(super) fn entry(vault: &Vault, revision: Revision, entry: &Entry) -> wire::H
     let changes = entry.changes.iter();
     let changes = changes.map(|one| change(vault, one).unwrap_or_else(|| rewritten(one)));
     let settings = envelope.events.iter().filter_map(setting);
+    let audited = envelope.audit_entry().map(audit_entry);
     wire::HistoryEntry {
         revision: revision.0,
         event_id: envelope.event_id.to_string(),
@@ -25,7 +28,7 @@ pub(super) fn entry(vault: &Vault, revision: Revision, entry: &Entry) -> wire::H
         source: origin.map_or_else(String::new, |origin| origin.address().to_string()),
         user_agent: origin.map_or("", Origin::user_agent).to_owned(),
         comment: envelope.comment.to_string(),
-        changes: changes.chain(settings).collect(),
+        changes: changes.chain(settings).chain(audited).collect(),
         changes_left_out: u32::try_from(entry.left_out).unwrap_or(u32::MAX),
     }
 }
@@ -45,6 +48,18 @@ fn rewritten(change: &Change) -> wire::ObjectChange {
 
 /// A setting of the whole cluster. The key for webhooks is omitted, because no user sets it.
 pub(crate) fn setting(event: &Event) -> Option<wire::ObjectChange> {
+    if let Event::Joining(event) = event {
+        return Some(join_change(event));
+    }
+    if let Event::Vault(event) = event {
+        return Some(crate::vault::history_change(event));
+    }
+    if let Event::Trust(event) = event {
+        return Some(crate::trust_to_wire::history_entry(event));
+    }
+    if let Event::ApiKey(event) = event {
+        return Some(keys::change::change(event));
+    }
     let Event::PolicyTestsSet(tests) = event else {
         return None;
     };

@@ -73,7 +73,7 @@ impl MediaStreamService {
         request: ListStreamsRequest,
     ) -> Outcome<ListStreamsResponse> {
         let as_reader = context.caller.check(Grant::SipRead);
-        as_reader.or_else(|_| context.caller.check(Grant::RoomAdmin(&request.room)))?;
+        as_reader.or_else(|_| context.caller.check(Grant::RoomRead(&request.room)))?;
         let size = PageSize::WHOLE.of(request.limit);
         let paging = Paging::read(context, size, &request.page_token)?;
         let room = self.own_room(&request.room)?;

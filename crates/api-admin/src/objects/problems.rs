@@ -35,6 +35,7 @@ pub(super) fn refused(id: &ObjectId, refusal: Refusal) -> ApiError {
             None => return refusal.into(),
         },
         Refusal::NotFound { .. }
+        | Refusal::ApiKeys { .. }
         | Refusal::PolicyTests { .. }
         | Refusal::RevisionMismatch { .. } => return refusal.into(),
     };

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
+use tandem_api_base::audit::Audit;
 use tandem_api_base::call::{ADMIN_SERVICE, Call, Reply};
 use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
@@ -10,6 +11,7 @@ use tandem_api_base::forward::Forwarder;
 use tandem_api_base::{ApiError, Handles, Outcome};
 use tandem_control_plane::ControlPlane;
 use tandem_model::PhoneNumber;
+use tandem_provisioning::AuditedAction;
 use tandem_wire::admin as wire;
 
 use super::Records;
@@ -25,6 +27,7 @@ const RECORDS_STAY: &str =
 pub(crate) struct ErasureService {
     plane: ControlPlane,
     commands: Commands,
+    audit: Audit,
     forwarder: Forwarder,
     records: Records,
     call_streams: CallStreams,
@@ -36,6 +39,7 @@ impl ErasureService {
         Self {
             plane: handles.plane.clone(),
             commands: handles.commands.clone(),
+            audit: handles.audit.clone(),
             forwarder: handles.forwarder.clone(),
             recordings: RecordingErasure::new(handles, records.clone()),
             records,
@@ -61,6 +65,9 @@ impl ErasureService {
         {
             merge(&mut answer, found);
         }
+        let found: BTreeSet<_> = answer.call_ids.iter().collect();
+        let action = AuditedAction::CallsErased(found.len() as u64);
+        self.audit.record(context.actor(), action).await?;
         // Recordings come first, because only the records lead to those of whole rooms.
         let recordings = self.recordings.erase(context, &number).await;
         answer.recording_ids = recordings.ids;

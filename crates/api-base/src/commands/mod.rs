@@ -5,13 +5,12 @@
 
 pub mod targets;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use tandem_control_plane::{ControlPlane, ExecuteError, Leader, Receipt, Request};
-use tandem_provisioning::{Actor, Command, Event};
+use tandem_provisioning::{Command, Event};
 use tandem_sip_proto::RefusedNetworks;
 use tandem_telemetry::instruments;
 
@@ -19,7 +18,7 @@ use crate::auth::{Caller, Grant};
 use crate::call::Reply;
 use crate::context::Context;
 use crate::endpoints::Endpoints;
-use crate::key_limits::KeyLimits;
+use crate::keys::LimitsByKey;
 use crate::{ApiError, Code};
 
 /// The default of how long a request waits for the revision in `Tandem-Wait-Revision`.
@@ -29,7 +28,7 @@ pub const WAIT_TIMEOUT: Duration = Duration::from_secs(5);
 #[derive(Clone)]
 pub struct Commands {
     plane: ControlPlane,
-    key_limits: Arc<BTreeMap<String, KeyLimits>>,
+    key_limits: LimitsByKey,
     /// Addresses that outbound trunks must not have.
     refused: RefusedNetworks,
     endpoints: Endpoints,
@@ -41,7 +40,7 @@ impl Commands {
     #[must_use]
     pub fn new(
         plane: ControlPlane,
-        key_limits: Arc<BTreeMap<String, KeyLimits>>,
+        key_limits: LimitsByKey,
         refused: RefusedNetworks,
         endpoints: Endpoints,
         wait_timeout: Duration,
@@ -55,12 +54,13 @@ impl Commands {
         }
     }
 
-    /// Checks that a caller may change the catalog or the cluster, or take a copy of them.
+    /// Checks that a caller may change the cluster, its keys and its records, or take a copy of them.
     ///
     /// # Errors
-    /// `unauthenticated` without `sip.admin`, and `permission_denied` for a key with `deny_changes`.
+    /// `unauthenticated` without `sip.admin`. `permission_denied` without the role admin, and for a key with
+    /// `deny_changes`.
     pub fn check_operator(&self, caller: &Caller) -> Result<(), ApiError> {
-        caller.check(Grant::SipAdmin)?;
+        caller.check(Grant::Operate)?;
         self.check_key_may_change(caller)
     }
 
@@ -68,15 +68,15 @@ impl Commands {
     /// `permission_denied` for a key with `deny_changes`.
     pub fn check_key_may_change(&self, caller: &Caller) -> Result<(), ApiError> {
         let key = caller.key();
-        if self
-            .key_limits
-            .get(key)
-            .is_some_and(|limits| limits.denies_changes)
-        {
-            let text = format!("api.key_limits.{key}.deny_changes is set: use another API key");
-            return Err(ApiError::new(Code::PermissionDenied, text));
+        if self.key_limits.read(key, |limits| limits.denies_changes) != Some(true) {
+            return Ok(());
         }
-        Ok(())
+        let text = if self.key_limits.configured().contains_key(key) {
+            format!("api.key_limits.{key}.deny_changes is set: use another API key")
+        } else {
+            format!("deny_changes is set for the API key {key}: use another one")
+        };
+        Err(ApiError::new(Code::PermissionDenied, text))
     }
 
     /// Checks a command, and has it decided and recorded.
@@ -87,10 +87,7 @@ impl Commands {
             .check_command(&command, &self.plane.catalog())?;
         let begun = Instant::now();
         let request = Request {
-            actor: Actor {
-                key: context.caller.key().into(),
-                origin: context.origin.clone(),
-            },
+            actor: context.actor(),
             command,
             comment: context.comment.clone(),
             expected_revision: context.expected_revision,
@@ -156,7 +153,11 @@ impl Commands {
         if is_repeat || context.is_trial || !matches!(self.plane.leader(), Leader::At { .. }) {
             return Ok(());
         }
-        context.caller.check(Grant::SipAdmin)?;
+        context.caller.check_claim(Grant::SipAdmin)?;
+        // The method refuses such a role by itself, and knows which one it needs.
+        if context.caller.role() < Grant::SipAdmin.least_role() {
+            return Ok(());
+        }
         self.wait_for_revision(context).await?;
         Err(ApiError::not_applied("another node leads"))
     }

@@ -132,7 +132,8 @@ pub(crate) enum Applied {
 
 impl ApiError {
     /// A write that was not applied, and may be retried.
-    pub(crate) fn not_applied(message: impl Into<String>) -> Self {
+    #[must_use]
+    pub fn not_applied(message: impl Into<String>) -> Self {
         Self::new(Code::Unavailable, message).with("applied", "no")
     }
 
@@ -176,6 +177,7 @@ impl From<Refusal> for ApiError {
             Refusal::Conflict { other, .. } => Self::invalid(text)
                 .with("reason", "conflict")
                 .with("conflicts_with", other),
+Refusal::ApiKeys { reason, .. } => Self::new(Code::FailedPrecondition, text).with("reason", reason),
 Refusal::PolicyTests { .. } => Self::new(Code::FailedPrecondition, text)
 .with("reason", "policy-tests")
 .with("remedy", "correct the change, or change the tests with it: `tandem apply --require-tests`"),
@@ -217,6 +219,7 @@ impl From<ExecuteError> for ApiError {
                 NotApplied::NotLeader { .. }
                 | NotApplied::NoQuorum
                 | NotApplied::Stopped
+                | NotApplied::VaultKeyMissing { .. }
                 | NotApplied::DiskFull,
             ) => Self::not_applied(error.to_string()),
             ExecuteError::Unknown(_) => Self::unknown(error.to_string()),
@@ -252,6 +255,9 @@ impl From<MembershipError> for ApiError {
             MembershipError::NoMember(_) => Self::new(Code::NotFound, text),
             MembershipError::LastVoter(_)
             | MembershipError::NoVoter(_)
+            | MembershipError::GatewayOnly(_)
+            | MembershipError::NoCertificate(_)
+            | MembershipError::MayNotVote(_)
             | MembershipError::NotAdmitted { .. }
             | MembershipError::NothingToRepair
             | MembershipError::CannotKeep { .. }

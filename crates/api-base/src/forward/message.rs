@@ -20,6 +20,7 @@ pub(super) const MAX_ANSWER_LEN: usize = 64 << 20;
 
 const CLUSTER: &str = "tandem-cluster";
 const EVENT_ID: &str = "tandem-event-id";
+const MAY_BE_REPEAT: &str = "tandem-may-be-repeat";
 const ORIGIN: &str = "tandem-origin";
 const EXPECTED: &str = "tandem-expected-revision";
 
@@ -52,6 +53,7 @@ fn headers(context: &Context, cluster: Option<&str>) -> BTreeMap<String, String>
         (CLUSTER, cluster.map(str::to_owned)),
         (EVENT_ID, context.event_id.as_ref().map(ToString::to_string)),
         (EXPECTED, expected.map(|revision| revision.to_string())),
+        (MAY_BE_REPEAT, context.has_idempotency_key.then(String::new)),
         (ORIGIN, context.origin.as_ref().map(Origin::encode)),
         (COMMENT, comment.map(str::to_owned)),
         (TRACEPARENT, spans::traceparent()),
@@ -89,6 +91,7 @@ pub(super) fn read_request(
         // The node that the client has asked has waited for the revision already.
         wait_revision: None,
         event_id: event_id.map_err(|_| unreadable("name"))?,
+        has_idempotency_key: header(MAY_BE_REPEAT).is_some(),
         is_forwarded: true,
         ..Context::default()
     };

@@ -4,6 +4,7 @@ use std::sync::Weak;
 
 use futures::StreamExt as _;
 use futures::stream::BoxStream;
+use tandem_trust::check_sender;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::forward_server::Forward;
 use tokio::sync::mpsc;
@@ -44,10 +45,14 @@ impl Forward for ForwardService {
 
     async fn signal(
         &self,
-        request: Request<Streaming<wire::SignalFrame>>,
+        mut request: Request<Streaming<wire::SignalFrame>>,
     ) -> Result<Response<Self::SignalStream>, Status> {
-        let mut from = request.into_inner();
-        let first = from.message().await?.and_then(|first| first.frame);
+        let first = request.get_mut().message().await?;
+        let first = first.and_then(|first| first.frame);
+        if let Some(sender) = first.as_ref().and_then(sender) {
+            check_sender(&request, sender)?;
+        }
+        let from = request.into_inner();
         let Some(methods) = self.methods.upgrade() else {
             return Err(Status::unavailable("the node of the room is shutting down"));
         };
@@ -81,5 +86,14 @@ impl Forward for ForwardService {
     ) -> Result<Response<Self::CallsStream>, Status> {
         let answers = stream::serve(self.methods.clone(), request.into_inner());
         Ok(Response::new(answers.boxed()))
+    }
+}
+
+/// The node that the first frame of a stream names as its sender.
+fn sender(first: &wire::signal_frame::Frame) -> Option<u64> {
+    match first {
+        wire::signal_frame::Frame::Join(join) => Some(join.from),
+        wire::signal_frame::Frame::Worker(worker) => worker.node,
+        wire::signal_frame::Frame::Message(_) => None,
     }
 }

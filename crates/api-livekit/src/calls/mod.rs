@@ -11,12 +11,11 @@ mod sip_failure;
 mod source_call;
 mod transfer;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use tandem_api_base::Handles;
 use tandem_api_base::forward::Forwarder;
-use tandem_api_base::key_limits::KeyLimits;
+use tandem_api_base::keys::LimitsByKey;
 use tandem_api_base::secrets::Secrets;
 use tandem_control_plane::ControlPlane;
 use tandem_coordination::outbound::{LocalGateway, Outbound, Ringer};
@@ -32,7 +31,7 @@ pub struct CallService {
     rooms: Cluster,
     forwarder: Forwarder,
     secrets: Secrets,
-    key_limits: Arc<BTreeMap<String, KeyLimits>>,
+    key_limits: LimitsByKey,
 }
 
 impl CallService {

@@ -39,7 +39,10 @@ impl RecordingEvents for EgressWebhooks {
             RecordingEvent::Updated => "egress_updated",
             RecordingEvent::Ended => "egress_ended",
         };
-        let info = canonical_json("livekit.EgressInfo", &egress_info(recording, &self.links));
+        let info = canonical_json(
+            "livekit.EgressInfo",
+            &egress_info(recording, &self.links, ""),
+        );
         let room = RoomName::try_new(&recording.room).ok();
         self.queue.send(Event::livekit(
             name,

@@ -17,6 +17,7 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use prost::Message;
+use tandem_api_base::audit::Audit;
 use tandem_api_base::auth::Grant;
 use tandem_api_base::call::Call;
 use tandem_api_base::context::Context;
@@ -27,7 +28,11 @@ use tandem_api_base::messages::from_wire::room_name;
 use tandem_api_base::shutdown::until;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
 use tandem_call_store::CallStore;
-use tandem_recorder::{FilePart, Filter, Recorder, Recording, RecordingError, RecordingId, Status};
+use tandem_control_plane::ControlPlane;
+use tandem_provisioning::AuditedAction;
+use tandem_recorder::{
+    FilePart, Filter, Recorder, Recording, RecordingError, RecordingId, RecordingKeys, Status,
+};
 use tandem_rooms::Cluster;
 use tandem_wire::livekit as wire;
 use tokio::sync::watch;
@@ -49,6 +54,8 @@ type Outcome<T = wire::EgressInfo> = Result<Answer<T>, ApiError>;
 /// The methods of `livekit.Egress`. A recording is on the node of its room, and stays there.
 #[derive(Clone)]
 pub struct EgressService {
+    plane: ControlPlane,
+    audit: Audit,
     rooms: Cluster,
     forwarder: Forwarder,
     endpoints: Endpoints,
@@ -70,10 +77,13 @@ impl EgressService {
     ) -> (Self, BoxFuture<'static, ()>) {
         let vault = handles.plane.vault();
         let rooms = handles.rooms.here();
-        let key = vault.recording_key();
+        let keys = RecordingKeys::new({
+            let vault = vault.clone();
+            move || vault.recording_keys()
+        });
         let links = Arc::new(Links::new(
             config.public_url.as_deref().unwrap_or(own_url),
-            &key,
+            vault.clone(),
         ));
         let events = Arc::new(EgressWebhooks {
             queue,
@@ -81,7 +91,7 @@ impl EgressService {
         });
         let shared = Arc::new(StoredIndex(store.clone()));
         let (recorder, owner) =
-            Recorder::new(config.recorder.clone(), key, rooms.clone(), events, shared);
+            Recorder::new(config.recorder.clone(), keys, rooms.clone(), events, shared);
         let index = ClusterIndex::new(handles, recorder.clone(), store);
         let orphans = Orphans::new(index.clone());
         let automatic = Automatic {
@@ -92,6 +102,8 @@ impl EgressService {
             endpoints: handles.endpoints.clone(),
         };
         let service = Self {
+            plane: handles.plane.clone(),
+            audit: handles.audit.clone(),
             rooms: handles.rooms.clone(),
             forwarder: handles.forwarder.clone(),
             endpoints: handles.endpoints.clone(),
@@ -117,10 +129,11 @@ impl EgressService {
         &self.index
     }
 
-    /// Whether the signature of a link is valid for a recording at `now`, in seconds since 1970.
+    /// The key or person that a link to a recording was issued to; empty if it names none. `None` if the signature is not
+    /// valid at `now`, in seconds since 1970.
     #[must_use]
-    pub fn link_allows(&self, id: &str, signature: &str, now: u64) -> bool {
-        self.links.allows(id, signature, now)
+    pub fn verify_link(&self, id: &str, signature: &str, now: u64) -> Option<String> {
+        self.links.verify(id, signature, now)
     }
 
     pub(crate) async fn start_egress(
@@ -170,7 +183,7 @@ impl EgressService {
             context,
             "StopEgress",
             &request,
-            stopped.map(|one| self.shown(&one)),
+            stopped.map(|one| self.shown(context, &one)),
         )
         .await
     }
@@ -186,7 +199,7 @@ impl EgressService {
             context,
             "PauseEgress",
             &request,
-            paused.map(|one| self.shown(&one)),
+            paused.map(|one| self.shown(context, &one)),
         )
         .await
     }
@@ -198,13 +211,19 @@ impl EgressService {
         request: wire::DeleteEgressRequest,
     ) -> Outcome {
         let id = permitted_id(context, &request.egress_id)?;
+        // The node that the client has asked makes the audit entry.
+        if !context.is_forwarded && has_ended(&self.get_egress(context, &request.egress_id).await?)
+        {
+            let action = AuditedAction::RecordingDeleted(id.to_string().into());
+            self.audit.record(context.actor(), action).await?;
+        }
         let error = match self.delete_at_node(context, &request).await {
             Ok(answer) => return Ok(answer),
             Err(error) => error,
         };
         let orphan = self.orphans.find(context, id, error).await?;
         self.orphans.delete(&orphan).await?;
-        Ok(self.shown(&orphan).into())
+        Ok(self.shown(context, &orphan).into())
     }
 
     /// Deletes a recording at the node that has it in its own index.
@@ -221,13 +240,29 @@ impl EgressService {
             context,
             "DeleteEgress",
             request,
-            deleted.map(|one| self.shown(&one)),
+            deleted.map(|one| self.shown(context, &one)),
         )
         .await
     }
 
     /// `ReadEgress`: one part of a recording's file, and the position of the next.
-    pub async fn read_egress(
+    pub(crate) async fn read_egress(
+        &self,
+        context: &Context,
+        request: wire::ReadEgressRequest,
+    ) -> Outcome<wire::ReadEgressResponse> {
+        let id = permitted_id(context, &request.egress_id)?;
+        let part = self.read_part(context, request).await?;
+        // For any position, because a client need not begin with the first part.
+        if !context.is_forwarded {
+            let action = AuditedAction::RecordingDownloaded(id.to_string().into());
+            self.audit.record(context.actor(), action).await?;
+        }
+        Ok(part)
+    }
+
+    /// Like `ReadEgress`, but the audit entry is left to the calling code.
+    pub async fn read_part(
         &self,
         context: &Context,
         request: wire::ReadEgressRequest,
@@ -265,11 +300,11 @@ impl EgressService {
                 .ask_other_nodes((SERVICE, "ListEgress"), &call),
             self.orphans.list(context, filter)
         );
-        let mut items: Vec<_> = own.iter().map(|one| self.shown(one)).collect();
+        let mut items: Vec<_> = own.iter().map(|one| self.shown(context, one)).collect();
         for reply in replies {
             items.extend(reply.read::<wire::ListEgressResponse>()?.items);
         }
-        items.extend(orphans.iter().map(|one| self.shown(one)));
+        items.extend(orphans.iter().map(|one| self.shown(context, one)));
         Ok(page(items).into())
     }
 
@@ -279,7 +314,7 @@ impl EgressService {
         request: &wire::ListEgressRequest,
     ) -> Outcome<wire::ListEgressResponse> {
         let id = permitted_id(context, &request.egress_id)?;
-        let page_of = |one: Recording| page(vec![self.shown(&one)]);
+        let page_of = |one: Recording| page(vec![self.shown(context, &one)]);
         let own = self.recorder.get(id).await.map(page_of);
         match self
             .or_other_node(context, "ListEgress", request, own)
@@ -332,7 +367,7 @@ impl EgressService {
                 recording.error.unwrap_or_default(),
             ));
         }
-        Ok(self.shown(&recording).into())
+        Ok(self.shown(context, &recording).into())
     }
 
     /// This node's result, unless another node has the recording.
@@ -353,9 +388,21 @@ impl EgressService {
         Ok(reply.await?.read::<T>()?.into())
     }
 
-    fn shown(&self, recording: &Recording) -> wire::EgressInfo {
-        egress_info(recording, &self.links)
+    fn shown(&self, context: &Context, recording: &Recording) -> wire::EgressInfo {
+        // Every node must accept the link, and earlier releases refuse one with a name.
+        let issued_to = if self.plane.has_older_member() {
+            ""
+        } else {
+            context.caller.key()
+        };
+        egress_info(recording, &self.links, issued_to)
     }
+}
+
+/// Other recordings cannot be deleted.
+fn has_ended(info: &wire::EgressInfo) -> bool {
+    use wire::EgressStatus::{EgressComplete, EgressFailed};
+    matches!(info.status(), EgressComplete | EgressFailed)
 }
 
 fn part_to_wire(part: FilePart) -> wire::ReadEgressResponse {

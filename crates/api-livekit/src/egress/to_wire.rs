@@ -9,7 +9,12 @@ use wire::egress_info::Request;
 
 use super::links::Links;
 
-pub(super) fn egress_info(recording: &Recording, links: &Links) -> wire::EgressInfo {
+/// The link names `issued_to`, which is empty for a webhook.
+pub(super) fn egress_info(
+    recording: &Recording,
+    links: &Links,
+    issued_to: &str,
+) -> wire::EgressInfo {
     let id = recording.id.to_string();
     let labels = &recording.labels;
     let started_at = recording.started_at.cast_signed();
@@ -31,7 +36,8 @@ pub(super) fn egress_info(recording: &Recording, links: &Links) -> wire::EgressI
         Status::Complete => wire::EgressStatus::EgressComplete,
         Status::Failed => wire::EgressStatus::EgressFailed,
     };
-    let download_url = (recording.size > 0).then(|| links.url(&id, get_current_timestamp()));
+    let download_url =
+        (recording.size > 0).then(|| links.url(&id, issued_to, get_current_timestamp()));
     wire::EgressInfo {
         egress_id: id,
         room_id: labels.room_sid.clone(),

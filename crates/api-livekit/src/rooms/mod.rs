@@ -106,7 +106,7 @@ impl RoomService {
         context: &Context,
         request: wire::ListParticipantsRequest,
     ) -> Outcome<wire::ListParticipantsResponse> {
-        context.caller.check(Grant::RoomAdmin(&request.room))?;
+        context.caller.check(Grant::RoomRead(&request.room))?;
         let name = room_name(ROOM, &request.room)?;
         let listed = self.rooms.list_participants(&name).await;
         let participants = listed.unwrap_or_else(|error| {
@@ -126,7 +126,7 @@ impl RoomService {
         context: &Context,
         request: wire::RoomParticipantIdentity,
     ) -> Outcome<wire::ParticipantInfo> {
-        context.caller.check(Grant::RoomAdmin(&request.room))?;
+        context.caller.check(Grant::RoomRead(&request.room))?;
         let name = room_name(ROOM, &request.room)?;
         let found = self
             .rooms

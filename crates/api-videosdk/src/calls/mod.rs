@@ -10,6 +10,7 @@ use self::to_wire::{Call, CallAnswer, PlacedCall, PlacedCallAnswer, Status, dire
 use tandem_api_base::auth::Grant;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::forward::other_nodes::unknown_call;
+use tandem_api_base::hidden_numbers::for_role_of;
 use tandem_api_base::messages::from_wire::room_name;
 use tandem_api_base::rooms::{has_room, remove_caller};
 use tandem_api_base::{Answer, ApiError, Code, Handles};
@@ -94,7 +95,7 @@ impl Calls {
 
     /// Lists the calls of all reachable nodes, the newest first.
     pub(super) async fn list(&self, request: &RestRequest<'_>) -> Outcome<Page<Call>> {
-        request.context.caller.check(Grant::SipAdmin)?;
+        request.context.caller.check(Grant::SipRead)?;
         let page = request.query.page()?;
         let filter = CallFilter::read(&request.query)?;
         let records = self
@@ -102,9 +103,11 @@ impl Calls {
             .calls()
             .list(tandem_call_log::CallFilter::All, MAX_LISTED);
         let mut found: Vec<Call> = records
-            .iter()
+            .into_iter()
+            // Before the filter, or a search would reveal a hidden number digit by digit.
+            .map(|record| for_role_of(&request.context.caller, record))
             .filter(|record| filter.matches(record))
-            .map(|record| self.show(record))
+            .map(|record| self.show(&record))
             .collect();
         // Only the asking node can select the page, after it has merged the calls of all nodes.
         if request.context.is_forwarded {
@@ -124,8 +127,8 @@ impl Calls {
     }
 
     pub(super) async fn get(&self, request: &RestRequest<'_>) -> Outcome<CallAnswer> {
-        request.context.caller.check(Grant::SipAdmin)?;
-        let record = self.record(request.id)?;
+        request.context.caller.check(Grant::SipRead)?;
+        let record = self.record(request, request.id)?;
         Ok(Answer::from(CallAnswer {
             message: None,
             data: self.show(&record),
@@ -139,7 +142,7 @@ impl Calls {
     ) -> Outcome<CallAnswer> {
         request.context.caller.check(Grant::SipCall)?;
         let object = body.object()?;
-        let record = self.record(&object.read::<CallName>()?.call_id)?;
+        let record = self.record(request, &object.read::<CallName>()?.call_id)?;
         let wanted: CallTransfer = object.read()?;
         let (room, identity) = room_and_identity(&record)?;
         let transfer = wire::TransferSipParticipantRequest {
@@ -167,7 +170,7 @@ impl Calls {
         body: Body<'_, CallName>,
     ) -> Outcome<CallAnswer> {
         request.context.caller.check(Grant::SipCall)?;
-        let record = self.record(&body.parse()?.call_id)?;
+        let record = self.record(request, &body.parse()?.call_id)?;
         // Ending a call that is over succeeds, even if it ended during this request.
         if record.state != CallState::Ended {
             let (room, identity) = room_and_identity(&record)?;
@@ -187,7 +190,7 @@ impl Calls {
     ) -> Outcome<CallAnswer> {
         request.context.caller.check(Grant::SipCall)?;
         let object = body.object()?;
-        let record = self.record(&object.read::<CallName>()?.call_id)?;
+        let record = self.record(request, &object.read::<CallName>()?.call_id)?;
         let to = room_name("roomId", &object.read::<RoomSwitch>()?.room_id)?;
         let (room, identity) = room_and_identity(&record)?;
         // Checked here, because this API only moves a caller to a room that is already active.
@@ -209,9 +212,11 @@ impl Calls {
         }))
     }
 
-    fn record(&self, id: &str) -> Result<CallRecord, ApiError> {
+    /// The record as the requester may see it.
+    fn record(&self, request: &RestRequest<'_>, id: &str) -> Result<CallRecord, ApiError> {
         let id = CallId::try_new(id).ok();
         let record = id.and_then(|id| self.plane.calls().get(&id));
+        let record = record.map(|record| for_role_of(&request.context.caller, record));
         // This kind of error makes `serve.rs` pass the request on to the other nodes.
         record.ok_or_else(|| unknown_call("Call not found"))
     }

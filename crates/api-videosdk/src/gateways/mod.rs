@@ -11,6 +11,7 @@ use self::to_wire::{Gateway, GatewayWriter};
 use serde::{Deserialize, Serialize};
 use tandem_api_base::auth::Grant;
 use tandem_api_base::commands::{Commands, recorded_or_stored};
+use tandem_api_base::messages::to_wire::ShownSecrets;
 use tandem_api_base::secrets::Secrets;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
 use tandem_control_plane::ControlPlane;
@@ -52,28 +53,34 @@ impl Gateways {
         let receipt = self.commands.execute(&request.context, command).await?;
         let trunk =
             recorded_or_stored(&receipt, Event::inbound_trunk, None).ok_or_else(no_gateway)?;
-        Ok(Answer::at(receipt.revision, self.writer().inbound(&trunk)))
+        Ok(Answer::at(
+            receipt.revision,
+            self.writer(request).inbound(&trunk),
+        ))
     }
 
     pub(super) async fn list_inbound(&self, request: &RestRequest<'_>) -> Outcome<Page<Gateway>> {
-        request.context.caller.check(Grant::SipAdmin)?;
+        request.context.caller.check(Grant::SipRead)?;
         let page = request.query.page()?;
         let filter = GatewayFilter::read(&request.query);
         let catalog = self.plane.catalog();
         let trunks = catalog
             .inbound_trunks()
             .filter(|trunk| filter.matches(&trunk.id, &trunk.spec.name));
-        let page = page.select(trunks, |trunk| self.writer().inbound(trunk));
+        let page = page.select(trunks, |trunk| self.writer(request).inbound(trunk));
         Ok(Answer::at(catalog.revision(), page))
     }
 
     pub(super) async fn get_inbound(&self, request: &RestRequest<'_>) -> Outcome<Gateway> {
-        request.context.caller.check(Grant::SipAdmin)?;
+        request.context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.catalog();
         let trunk = catalog
             .inbound_trunk(&gateway_id(request.id)?)
             .ok_or_else(no_gateway)?;
-        Ok(Answer::at(catalog.revision(), self.writer().inbound(trunk)))
+        Ok(Answer::at(
+            catalog.revision(),
+            self.writer(request).inbound(trunk),
+        ))
     }
 
     pub(super) async fn update_inbound(
@@ -98,7 +105,10 @@ impl Gateways {
         let current = self.plane.catalog().inbound_trunk(&id).cloned();
         let trunk =
             recorded_or_stored(&receipt, Event::inbound_trunk, current).ok_or_else(no_gateway)?;
-        Ok(Answer::at(receipt.revision, self.writer().inbound(&trunk)))
+        Ok(Answer::at(
+            receipt.revision,
+            self.writer(request).inbound(&trunk),
+        ))
     }
 
     pub(super) async fn delete_inbound(&self, request: &RestRequest<'_>) -> Outcome<Message> {
@@ -123,30 +133,33 @@ impl Gateways {
         let receipt = self.commands.execute(&request.context, command).await?;
         let trunk =
             recorded_or_stored(&receipt, Event::outbound_trunk, None).ok_or_else(no_gateway)?;
-        Ok(Answer::at(receipt.revision, self.writer().outbound(&trunk)))
+        Ok(Answer::at(
+            receipt.revision,
+            self.writer(request).outbound(&trunk),
+        ))
     }
 
     pub(super) async fn list_outbound(&self, request: &RestRequest<'_>) -> Outcome<Page<Gateway>> {
-        request.context.caller.check(Grant::SipAdmin)?;
+        request.context.caller.check(Grant::SipRead)?;
         let page = request.query.page()?;
         let filter = GatewayFilter::read(&request.query);
         let catalog = self.plane.catalog();
         let trunks = catalog
             .outbound_trunks()
             .filter(|trunk| filter.matches(&trunk.id, &trunk.spec.name));
-        let page = page.select(trunks, |trunk| self.writer().outbound(trunk));
+        let page = page.select(trunks, |trunk| self.writer(request).outbound(trunk));
         Ok(Answer::at(catalog.revision(), page))
     }
 
     pub(super) async fn get_outbound(&self, request: &RestRequest<'_>) -> Outcome<Gateway> {
-        request.context.caller.check(Grant::SipAdmin)?;
+        request.context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.catalog();
         let trunk = catalog
             .outbound_trunk(&gateway_id(request.id)?)
             .ok_or_else(no_gateway)?;
         Ok(Answer::at(
             catalog.revision(),
-            self.writer().outbound(trunk),
+            self.writer(request).outbound(trunk),
         ))
     }
 
@@ -166,7 +179,10 @@ impl Gateways {
         let current = self.plane.catalog().outbound_trunk(&id).cloned();
         let trunk =
             recorded_or_stored(&receipt, Event::outbound_trunk, current).ok_or_else(no_gateway)?;
-        Ok(Answer::at(receipt.revision, self.writer().outbound(&trunk)))
+        Ok(Answer::at(
+            receipt.revision,
+            self.writer(request).outbound(&trunk),
+        ))
     }
 
     pub(super) async fn delete_outbound(&self, request: &RestRequest<'_>) -> Outcome<Message> {
@@ -196,8 +212,9 @@ impl Gateways {
         Ok(Answer::at(receipt.revision, Message { message }))
     }
 
-    fn writer(&self) -> GatewayWriter<'_> {
-        GatewayWriter::new(self.plane.vault(), self.secrets.reveals_passwords())
+    fn writer(&self, request: &RestRequest<'_>) -> GatewayWriter<'_> {
+        let writer = self.secrets.writer_for(&request.context);
+        GatewayWriter::new(writer.vault, writer.shows == ShownSecrets::All)
     }
 }
 

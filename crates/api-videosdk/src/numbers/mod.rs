@@ -14,6 +14,7 @@ use self::to_wire::{
 };
 use tandem_api_base::auth::Grant;
 use tandem_api_base::commands::Commands;
+use tandem_api_base::messages::to_wire::ShownSecrets;
 use tandem_api_base::secrets::Secrets;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
 use tandem_control_plane::ControlPlane;
@@ -79,7 +80,7 @@ impl PhoneNumbers {
             receipt => receipt?,
         };
         let catalog = self.plane.catalog();
-        let entry = |number| NumberEntry::new(number, &catalog, &self.writer());
+        let entry = |number| NumberEntry::new(number, &catalog, &self.writer(request));
         let created = CreatedNumbers {
             message: "Phone Number with SIP Configured successfully",
             data: numbers.iter().map(entry).collect(),
@@ -88,7 +89,7 @@ impl PhoneNumbers {
     }
 
     pub(super) async fn list(&self, request: &RestRequest<'_>) -> Outcome<Page<NumberEntry>> {
-        request.context.caller.check(Grant::SipAdmin)?;
+        request.context.caller.check(Grant::SipRead)?;
         let page = request.query.page()?;
         let search = request.query.search();
         let catalog = self.plane.catalog();
@@ -114,19 +115,19 @@ impl PhoneNumbers {
                 .is_none_or(|wanted| normalized.contains(wanted.as_str()))
         });
         let page = page.select(listed, |(_, number)| {
-            NumberEntry::new(number, &catalog, &self.writer())
+            NumberEntry::new(number, &catalog, &self.writer(request))
         });
         Ok(Answer::at(catalog.revision(), page))
     }
 
     pub(super) async fn get(&self, request: &RestRequest<'_>) -> Outcome<NumberEntry> {
-        request.context.caller.check(Grant::SipAdmin)?;
+        request.context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.catalog();
         let number = e164(request.id).map_err(|_| no_number())?;
         if !is_known(&catalog, &number) {
             return Err(no_number());
         }
-        let entry = NumberEntry::new(&number, &catalog, &self.writer());
+        let entry = NumberEntry::new(&number, &catalog, &self.writer(request));
         Ok(Answer::at(catalog.revision(), entry))
     }
 
@@ -200,7 +201,7 @@ impl PhoneNumbers {
         };
         let receipt = self.commands.execute(&request.context, command).await?;
         let catalog = self.plane.catalog();
-        let writer = self.writer();
+        let writer = self.writer(request);
         let inbound = catalog
             .inbound_trunk(&id)
             .map(|trunk| writer.inbound(trunk));
@@ -214,8 +215,9 @@ impl PhoneNumbers {
         Ok(Answer::at(receipt.revision, changed))
     }
 
-    fn writer(&self) -> GatewayWriter<'_> {
-        GatewayWriter::new(self.plane.vault(), self.secrets.reveals_passwords())
+    fn writer(&self, request: &RestRequest<'_>) -> GatewayWriter<'_> {
+        let writer = self.secrets.writer_for(&request.context);
+        GatewayWriter::new(writer.vault, writer.shows == ShownSecrets::All)
     }
 }
 

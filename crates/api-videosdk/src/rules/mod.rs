@@ -109,7 +109,7 @@ impl Rules {
     }
 
     fn list_as<T>(&self, request: &RestRequest<'_>, form: Form<T>) -> Outcome<Page<T>> {
-        request.context.caller.check(Grant::SipAdmin)?;
+        request.context.caller.check(Grant::SipRead)?;
         let page = request.query.page()?;
         let filter = RuleFilter::read(&request.query);
         let catalog = self.catalog();
@@ -119,7 +119,7 @@ impl Rules {
     }
 
     fn get_as<T>(&self, request: &RestRequest<'_>, form: Form<T>) -> Outcome<T> {
-        request.context.caller.check(Grant::SipAdmin)?;
+        request.context.caller.check(Grant::SipRead)?;
         let catalog = self.catalog();
         let rule = catalog
             .dispatch_rule(&rule_id(request.id)?)
@@ -167,8 +167,10 @@ impl Rules {
     }
 
     fn show<T>(&self, request: &RestRequest<'_>, rule: &DispatchRule, form: Form<T>) -> T {
-        let own_key = request.context.caller.key();
-        form(rule, RuleFields::new(rule, self.plane.vault(), own_key))
+        let caller = &request.context.caller;
+        let shows_pin = caller.check(Grant::SipAdmin).is_ok();
+        let vault = shows_pin.then(|| self.plane.vault());
+        form(rule, RuleFields::new(rule, vault, caller.key()))
     }
 
     fn catalog(&self) -> Arc<Catalog> {

@@ -67,8 +67,8 @@ pub(super) struct RuleFields {
 }
 
 impl RuleFields {
-    /// `own_key` is shown if the rule has no API key.
-    pub(super) fn new(rule: &DispatchRule, vault: &Vault, own_key: &str) -> Self {
+    /// `own_key` is shown if the rule has no API key. Without `vault`, the PIN is left out.
+    pub(super) fn new(rule: &DispatchRule, vault: Option<&Vault>, own_key: &str) -> Self {
         let spec = &rule.spec;
         let options = spec.options.as_deref().cloned().unwrap_or_default();
         let agent = spec
@@ -127,7 +127,7 @@ pub(super) struct RuleRoom {
 }
 
 impl RuleRoom {
-    fn new(rule: &DispatchRule, vault: &Vault) -> Self {
+    fn new(rule: &DispatchRule, vault: Option<&Vault>) -> Self {
         let (prefix, id) = match &rule.spec.kind {
             RuleKind::Direct { room_name } => (None, Some(room_name.as_str().to_owned())),
             RuleKind::Individual {
@@ -146,7 +146,7 @@ impl RuleRoom {
             kind: RoomType::of(rule),
             prefix,
             id,
-            pin: sealed_pin.and_then(|pin| vault.open_pin(pin).ok()),
+            pin: sealed_pin.and_then(|pin| vault?.open_pin(pin).ok()),
         }
     }
 }

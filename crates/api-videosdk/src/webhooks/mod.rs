@@ -58,7 +58,7 @@ impl Webhooks {
     }
 
     pub(super) async fn list(&self, request: &RestRequest<'_>) -> Outcome<Page<Webhook>> {
-        request.context.caller.check(Grant::SipAdmin)?;
+        request.context.caller.check(Grant::SipRead)?;
         let page = request.query.page()?;
         let search = Search::read(&request.query);
         let catalog = self.plane.catalog();
@@ -71,7 +71,7 @@ impl Webhooks {
     }
 
     pub(super) async fn get(&self, request: &RestRequest<'_>) -> Outcome<Webhook> {
-        request.context.caller.check(Grant::SipAdmin)?;
+        request.context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.catalog();
         let webhook = catalog
             .webhook(&webhook_id(request.id)?)

@@ -7,6 +7,7 @@ use tandem_api_base::request::{access_token, header};
 use tandem_api_twilio::{PATH_PREFIX, Unauthorized};
 use tandem_api_videosdk::VideoSdkKeys;
 
+use super::callers::Callers;
 use crate::config::ApiConfig;
 
 /// The credentials of a request, before its method checks their grants.
@@ -22,16 +23,18 @@ pub(super) enum Credentials {
 /// Checks the tokens of all APIs.
 pub(super) struct Verifier {
     keys: Keys,
+    callers: Callers,
     videosdk_keys: VideoSdkKeys,
     /// Hashed, so that the time of a comparison reveals nothing about the token.
     metrics_authorization: Option<Digest>,
 }
 
 impl Verifier {
-    pub(super) fn new(config: &ApiConfig) -> Self {
+    pub(super) fn new(config: &ApiConfig, callers: Callers) -> Self {
         let token = config.access.metrics_token.as_ref();
         Self {
             keys: config.keys.clone(),
+            callers,
             videosdk_keys: config.videosdk_keys.clone(),
             metrics_authorization: token
                 .map(|token| digest(&SHA256, format!("Bearer {token}").as_bytes())),
@@ -43,7 +46,21 @@ impl Verifier {
         self.metrics_authorization.is_some() && request.uri().path() == "/metrics"
     }
 
-    pub(super) fn credentials(&self, request: &Request) -> Credentials {
+    /// Like [`Self::credentials`], but waits for the identity provider's keys if an ID token has a new one.
+    pub(super) async fn current_credentials(&self, request: &mut Request) -> Credentials {
+        let credentials = self.credentials(request);
+        if matches!(credentials, Credentials::Valid(_)) {
+            return credentials;
+        }
+        let authorization = header(request.headers(), "authorization");
+        let in_query = access_token(request.uri());
+        if self.callers.fetch_key_of(authorization, &in_query).await {
+            return self.credentials(request);
+        }
+        credentials
+    }
+
+    fn credentials(&self, request: &Request) -> Credentials {
         let authorization = header(request.headers(), "authorization");
         let in_query = access_token(request.uri());
         if authorization.is_empty() && in_query.is_empty() {
@@ -65,11 +82,11 @@ impl Verifier {
                 .map_err(|_| self.videosdk_keys.has_signed(authorization))
         } else if is_for_twilio(request) {
             tandem_api_twilio::caller(&self.keys, authorization)
-                .map_err(|fault| fault == Unauthorized::Missing)
+                .map_err(|fault| fault != Unauthorized::Wrong)
         } else {
-            self.keys
+            self.callers
                 .caller(authorization, &in_query)
-                .map_err(|_| self.keys.has_signed(authorization, &in_query))
+                .map_err(|_| self.callers.is_genuine(authorization, &in_query))
         };
         match caller {
             Ok(caller) if caller.is_known() => Credentials::Valid(caller.key().to_owned()),
@@ -77,6 +94,18 @@ impl Verifier {
             // An expired token is not a guess, so it must not lead to a lock-out.
             Ok(_) | Err(_) => Credentials::Missing,
         }
+    }
+}
+
+/// The API key that the credentials of a request name, whether they are genuine or not.
+pub(super) fn named_key(request: &Request) -> Option<String> {
+    let authorization = header(request.headers(), "authorization");
+    if is_for_videosdk(request) {
+        VideoSdkKeys::named_by(authorization)
+    } else if is_for_twilio(request) {
+        tandem_api_twilio::named_key(authorization)
+    } else {
+        Keys::named_by(authorization, &access_token(request.uri()))
     }
 }
 

@@ -1,24 +1,25 @@
 //! The rates and connections of sources and API keys.
 
-use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
+use tandem_api_base::Handles;
 use tandem_api_base::events::queue::EventQueue;
+use tandem_api_base::key_lookup::KeyLookup;
 use tandem_call_log::{CallObserver as _, LockoutEvent};
 use tandem_limits::{Lockout, Penalty, Rate, RecentMap, Source, TokenBucket};
 use tandem_tcp_io::Connection;
 use tandem_telemetry::instruments;
-use tokio::sync::Semaphore;
 
+use super::callers::Callers;
 use super::credentials::{Credentials, Verifier};
+use super::key_shares::KeyShares;
+use super::rate::exceeds;
 use crate::config::ApiConfig;
 use crate::config::access::ClientLimits;
 
 /// The most sources whose rates are remembered.
 const MAX_SOURCES: usize = 50_000;
-/// A client may save up the requests of this many seconds.
-const BURST_SECONDS: u32 = 2;
 /// The longest delay of a forged token. Each waiting request holds a connection.
 const MAX_DELAY: Duration = Duration::from_millis(200);
 /// The most reports of lock-outs, so that many sources cannot flood the receivers of webhooks.
@@ -35,8 +36,9 @@ pub(super) struct Limited {
 /// Counts the requests at all ports of the API.
 pub(crate) struct Limiter {
     pub(super) verifier: Verifier,
+    pub(super) key_lookup: KeyLookup,
     limits: ClientLimits,
-    keys: BTreeMap<String, KeyShare>,
+    keys: KeyShares,
     /// Separate from `anonymous`, so that strangers behind a proxy use up nothing of its other clients.
     authenticated: Mutex<RecentMap<Source, TokenBucket>>,
     anonymous: Mutex<RecentMap<Source, TokenBucket>>,
@@ -45,28 +47,18 @@ pub(crate) struct Limiter {
     events: EventQueue,
 }
 
-struct KeyShare {
-    requests_per_second: u32,
-    requests: Mutex<TokenBucket>,
-    most_connections: u32,
-    connections: Arc<Semaphore>,
-}
-
 impl Limiter {
-    pub(crate) fn new(config: &ApiConfig, events: EventQueue) -> Arc<Self> {
-        let keys = config.access.keys.iter().map(|(key, limits)| {
-            let share = KeyShare {
-                requests_per_second: limits.requests_per_second,
-                requests: Mutex::default(),
-                most_connections: limits.connections,
-                connections: Arc::new(Semaphore::new(limits.connections as usize)),
-            };
-            (key.clone(), share)
-        });
+    pub(crate) fn new(
+        config: &ApiConfig,
+        handles: &Handles,
+        callers: Callers,
+        events: EventQueue,
+    ) -> Arc<Self> {
         Arc::new(Self {
-            verifier: Verifier::new(config),
+            verifier: Verifier::new(config, callers),
             limits: config.access.clients,
-            keys: keys.collect(),
+            key_lookup: handles.key_lookup.clone(),
+            keys: KeyShares::new(handles),
             authenticated: RecentMap::new(MAX_SOURCES).into(),
             anonymous: RecentMap::new(MAX_SOURCES).into(),
             lockout: Lockout::new(config.access.clients.lockout).into(),
@@ -109,20 +101,9 @@ impl Limiter {
         }) {
             return Err(reached("source", "requests_per_second", limit));
         }
-        if let Some(share) = self.keys.get(key) {
-            if share.most_connections > 0 && !connection.hold_permit(&share.connections) {
-                return Err(reached("key", "connections", share.most_connections));
-            }
-            if exceeds(share.requests_per_second, |rate, now| {
-                lock(&share.requests).take(rate, now)
-            }) {
-                return Err(reached(
-                    "key",
-                    "requests_per_second",
-                    share.requests_per_second,
-                ));
-            }
-        }
+        self.keys
+            .admit(key, connection)
+            .map_err(|limit| reached("key", limit.field, limit.value))?;
         // From now on, the connections of strangers cannot evict this one.
         connection.verify();
         Ok(())
@@ -162,14 +143,6 @@ impl Limiter {
             });
         }
     }
-}
-
-fn exceeds(per_second: u32, take: impl FnOnce(Rate, Instant) -> bool) -> bool {
-    per_second > 0
-        && !take(
-            Rate::per_second(per_second, per_second.saturating_mul(BURST_SECONDS)),
-            Instant::now(),
-        )
 }
 
 fn reached(limit: &'static str, field: &str, value: u32) -> Limited {

@@ -10,18 +10,20 @@ use http::header::{RETRY_AFTER, WWW_AUTHENTICATE};
 use http::{Method, StatusCode};
 use tandem_api_base::request::{ClientAddress, discard, header};
 use tandem_api_base::{ApiError, Code};
-use tandem_model::IdSuffix;
+use tandem_model::{ApiKeyId, IdSuffix};
 use tandem_tcp_io::Connection;
 use tandem_telemetry::instruments;
 use tokio::time::{sleep, timeout};
 
-use super::credentials::{Credentials, is_for_twilio, is_for_videosdk};
+use super::credentials::{Credentials, is_for_twilio, is_for_videosdk, named_key};
 use super::limiter::{Limited, Limiter};
 
 /// The delay of a stranger's refusal. An immediate one would only bring its next request sooner.
 const REFUSAL_DELAY: Duration = Duration::from_millis(200);
 /// The time for a request without a valid token to send its body.
 const ANONYMOUS_TIMEOUT: Duration = Duration::from_secs(5);
+/// The same for a step of a sign-in, which also waits for the identity provider.
+const SIGN_IN_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Marks a request with a valid token, as its extension.
 #[derive(Clone, Copy)]
@@ -39,7 +41,18 @@ pub(crate) async fn limit(
     request
         .extensions_mut()
         .insert(ClientAddress(connection.peer().ip().to_canonical()));
-    let credentials = limiter.verifier.credentials(&request);
+    let mut credentials = limiter.verifier.current_credentials(&mut request).await;
+    if matches!(credentials, Credentials::Forged)
+        && let Some(key) = named_key(&request).filter(|key| ApiKeyId::is_generated(key))
+    {
+        // The key may be new, and on its way to this node. Until that is known, its token is not counted as forged.
+        if let Err(error) = limiter.key_lookup.for_client(&key).await {
+            let response = in_protocol(&request, error);
+            discard(request.body_mut()).await;
+            return response;
+        }
+        credentials = limiter.verifier.current_credentials(&mut request).await;
+    }
     let is_valid = matches!(credentials, Credentials::Valid(_));
     match limiter.admit(&credentials, &connection) {
         Ok(Duration::ZERO) => {}
@@ -73,10 +86,15 @@ async fn serve_anonymous(request: Request, next: Next, connection: &Connection) 
     // A signed link has no token, and its file may take longer than a stranger is given.
     let is_download =
         request.method() == Method::GET && request.uri().path().starts_with("/v1/recordings/");
+    let limit = if request.uri().path().starts_with("/v1/sign-in/") {
+        SIGN_IN_TIMEOUT
+    } else {
+        ANONYMOUS_TIMEOUT
+    };
     let response = if is_download {
         next.run(request).await
     } else {
-        timeout(ANONYMOUS_TIMEOUT, next.run(request))
+        timeout(limit, next.run(request))
             .await
             .unwrap_or_else(|_| StatusCode::REQUEST_TIMEOUT.into_response())
     };
@@ -89,12 +107,20 @@ async fn serve_anonymous(request: Request, next: Next, connection: &Connection) 
     response
 }
 
-/// The error in the form of the request's protocol.
 fn refusal(request: &Request, limited: Limited) -> Response {
     instruments::api_limited(limited.limit);
     let error = ApiError::new(Code::ResourceExhausted, limited.text).with("limit", limited.limit);
-    let mut response = if header(request.headers(), "content-type").starts_with("application/grpc")
-    {
+    let mut response = in_protocol(request, error);
+    // `Retry-After` has whole seconds (RFC 9110 §10.2.3), and 0 would invite an immediate retry.
+    response
+        .headers_mut()
+        .insert(RETRY_AFTER, limited.retry_after.as_secs().max(1).into());
+    response
+}
+
+/// The error in the form of the request's protocol.
+fn in_protocol(request: &Request, error: ApiError) -> Response {
+    if header(request.headers(), "content-type").starts_with("application/grpc") {
         tonic::Status::from(error).into_http()
     } else if is_for_videosdk(request) {
         tandem_api_videosdk::failure(&error, IdSuffix::from_random(rand::random()).as_str())
@@ -102,10 +128,5 @@ fn refusal(request: &Request, limited: Limited) -> Response {
         tandem_api_twilio::failure(&error)
     } else {
         error.into_response()
-    };
-    // `Retry-After` has whole seconds (RFC 9110 §10.2.3), and 0 would invite an immediate retry.
-    response
-        .headers_mut()
-        .insert(RETRY_AFTER, limited.retry_after.as_secs().max(1).into());
-    response
+    }
 }

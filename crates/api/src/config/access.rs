@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
-use tandem_api_base::key_limits::KeyLimits;
 use tandem_limits::{LocalSites, LockoutPolicy};
+use tandem_model::KeyLimits;
 use tandem_tcp_io::PortLimits;
 
 /// Limits of clients and API keys, and access to `/metrics`.

@@ -5,6 +5,7 @@ pub(crate) mod webhooks;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -13,10 +14,13 @@ use tandem_api_admin::WatchBounds;
 use tandem_api_base::auth::Keys;
 use tandem_api_base::commands::WAIT_TIMEOUT;
 use tandem_api_base::forward::FORWARD_TIMEOUT;
-use tandem_api_base::key_limits::KeyLimits;
+use tandem_api_base::keys::KeyRing;
 use tandem_api_livekit::RecordingsConfig;
 use tandem_api_videosdk::VideoSdkKeys;
 use tandem_call_store::StoreConfig;
+use tandem_control_plane::StoredKeys;
+use tandem_http_client::HttpClient;
+use tandem_model::{KeyLimits, SigningKeys};
 use tandem_rooms::Rtc;
 use tandem_signalling::{IceServers, RelayedParticipants, SignallingConfig};
 use tandem_sip_proto::RefusedNetworks;
@@ -41,6 +45,8 @@ pub struct ApiConfig {
     pub keys: Keys,
     /// API keys for VideoSDK's API.
     pub videosdk_keys: VideoSdkKeys,
+    /// The identity provider of people; `None` without one.
+    pub oidc: Option<OidcConfig>,
     /// Limits of clients and keys.
     pub access: AccessConfig,
     /// The longest request body, in octets; usually 10 MiB.
@@ -52,6 +58,8 @@ pub struct ApiConfig {
     pub recordings: RecordingsConfig,
     /// The databases of call records.
     pub records: StoreConfig,
+    /// The folder in which audit entries wait until the cluster has recorded them.
+    pub audit_dir: PathBuf,
     /// SIP traces of calls.
     pub capture: Capture,
     /// The media streams of this node.
@@ -76,6 +84,12 @@ pub struct ApiConfig {
     pub sounds: BTreeSet<String>,
 }
 
+/// The identity provider, and the client that reaches it.
+pub struct OidcConfig {
+    pub settings: tandem_oidc::Settings,
+    pub client: HttpClient,
+}
+
 impl ApiConfig {
     pub(crate) fn signalling(&self) -> SignallingConfig {
         SignallingConfig {
@@ -86,14 +100,29 @@ impl ApiConfig {
         }
     }
 
-    /// The limits of every key of both APIs.
+    /// Lets all APIs accept the keys of the log.
+    pub(crate) fn with_stored_keys(self, stored: StoredKeys) -> Self {
+        Self {
+            keys: self.keys.with_store(stored.clone()),
+            videosdk_keys: self.videosdk_keys.with_store(stored),
+            ..self
+        }
+    }
+
+    /// The keys that sign webhooks in LiveKit's form. Callbacks and media streams have the same.
+    pub(crate) fn callback_keys(&self, stored: StoredKeys) -> SigningKeys {
+        let configured = self.keys.ring().configured();
+        let secrets = configured.map(|key| (key.name().to_owned(), key.secret().to_owned()));
+        SigningKeys::new(secrets, self.livekit_webhooks.api_key.as_deref()).with_store(stored)
+    }
+
+    /// The limits of every configured key of both APIs.
     pub(crate) fn limits_by_key(&self) -> BTreeMap<String, KeyLimits> {
-        let keys = self.keys.names().chain(self.videosdk_keys.names());
+        let rings = [self.keys.ring(), self.videosdk_keys.ring()];
+        let keys = rings.into_iter().flat_map(KeyRing::configured);
         keys.map(|key| {
-            (
-                key.clone(),
-                self.access.keys.get(key).cloned().unwrap_or_default(),
-            )
+            let limits = self.access.keys.get(key.name()).cloned();
+            (key.name().to_owned(), limits.unwrap_or_default())
         })
         .collect()
     }

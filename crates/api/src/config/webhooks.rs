@@ -7,8 +7,8 @@ use tandem_model::WebhookUrl;
 pub struct LiveKitWebhooks {
     /// Each URL receives all selected events.
     pub urls: Vec<WebhookUrl>,
-    /// The API key whose secret signs the requests.
-    pub api_key: String,
+    /// The API key whose secret signs the requests; `None` for the default of [`tandem_model::SigningKeys`].
+    pub api_key: Option<String>,
     /// The selected names of [`Self::EVENTS`].
     pub events: Vec<&'static str>,
 }

@@ -10,7 +10,6 @@ use futures::stream::BoxStream;
 use futures::{FutureExt as _, StreamExt as _};
 use prost::Message as _;
 use tandem_api_admin::{CallStreams, Step, Steps, Watchers};
-use tandem_api_base::auth::Keys;
 use tandem_api_base::call::{Call, Encoding, Reply, WARNING};
 use tandem_api_base::context::{Context, NO_TEXT};
 use tandem_api_base::methods::dispatcher::Dispatcher;
@@ -27,6 +26,7 @@ use tower::service_fn;
 
 use super::codec::RawCodec;
 use super::codes::Codes;
+use crate::access::callers::Callers;
 use crate::access::middleware::Authenticated;
 
 // The methods with a stream of responses.
@@ -46,7 +46,7 @@ pub(crate) struct Grpc {
     pub(crate) dispatcher: Arc<Dispatcher>,
     pub(crate) watchers: Watchers,
     pub(crate) call_streams: CallStreams,
-    pub(crate) keys: Keys,
+    pub(crate) callers: Callers,
     /// The default timeout of a request.
     pub(crate) timeout: Duration,
     /// The longest request, in octets.
@@ -104,7 +104,7 @@ impl Grpc {
                 .unwrap_or_default()
         };
         let caller = self
-            .keys
+            .callers
             .caller(text("authorization"), "")
             .map_err(|text| Status::from(ApiError::new(Code::Unauthenticated, text)))?;
         let client = client_address(request.extensions());

@@ -13,8 +13,10 @@ use futures::stream::BoxStream;
 use http::StatusCode;
 use http::header::{CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_TYPE, HeaderName};
 use tandem_api_base::ApiError;
-use tandem_api_base::request::{access_token, header};
+use tandem_api_base::keys::KeyLease;
+use tandem_api_base::request::{access_token, actor, header};
 use tandem_control_plane::Backup;
+use tandem_provisioning::{Actor, AuditedAction};
 use tokio::task::{JoinHandle, spawn_blocking};
 use tokio_stream::Stream;
 
@@ -26,7 +28,7 @@ const REVISION: HeaderName = HeaderName::from_static("tandem-revision");
 ///
 /// A truncated file is recognisable: it lacks the checksum at its end.
 pub(crate) async fn backup(State(http): State<Http>, request: Request) -> Response {
-    let caller = http.keys.caller(
+    let caller = http.callers.caller(
         header(request.headers(), "authorization"),
         &access_token(request.uri()),
     );
@@ -37,13 +39,19 @@ pub(crate) async fn backup(State(http): State<Http>, request: Request) -> Respon
     if let Err(error) = http.commands.check_operator(&caller) {
         return error.into_response();
     }
-    match http.plane.backup() {
-        Ok(backup) => file(http.egress.index().backup(), backup),
-        Err(error) => ApiError::from(error).into_response(),
-    }
+    let actor = actor(&caller, request.extensions(), request.headers());
+    let lease = http.key_leases.lease(caller.key(), caller.role());
+    audited_file(&http, actor, lease).await.into_response()
 }
 
-fn file(recordings: BoxStream<'static, Vec<u8>>, backup: Backup) -> Response {
+async fn audited_file(http: &Http, actor: Actor, lease: KeyLease) -> Result<Response, ApiError> {
+    let backup = http.plane.backup()?;
+    let action = AuditedAction::BackupDownloaded(backup.revision());
+    http.audit.record(actor, action).await?;
+    Ok(file(http.egress.index().backup(), backup, lease))
+}
+
+fn file(recordings: BoxStream<'static, Vec<u8>>, backup: Backup, lease: KeyLease) -> Response {
     let revision = backup.revision().to_string();
     let name = format!("attachment; filename=\"tandem-{revision}.backup\"");
     let headers = [
@@ -54,7 +62,7 @@ fn file(recordings: BoxStream<'static, Vec<u8>>, backup: Backup) -> Response {
     ];
     let recordings = recordings.map(|part| Ok(Bytes::from(part)));
     let parts = recordings.chain(Parts::Ready(Box::new(backup)));
-    (headers, Body::from_stream(parts)).into_response()
+    (headers, Body::from_stream(lease.bound(parts))).into_response()
 }
 
 /// The parts of a backup, each read when the connection has room for it.

@@ -61,7 +61,7 @@ pub(crate) async fn watch_calls(State(http): State<Http>, request: Request) -> R
 fn context(http: &Http, request: &Request) -> Result<Context, String> {
     let authorization = header(request.headers(), "authorization");
     let caller = http
-        .keys
+        .callers
         .caller(authorization, &access_token(request.uri()))?;
     Ok(Context {
         caller,

@@ -6,5 +6,7 @@ mod events;
 mod page;
 mod recording;
 pub(crate) mod router;
+mod sign_in;
 pub(crate) mod state;
 mod twirp;
+mod whoami;

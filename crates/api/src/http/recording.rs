@@ -7,26 +7,42 @@ use axum::extract::{Path, State};
 use axum::response::{IntoResponse, Response};
 use futures::{StreamExt as _, stream};
 use http::header::{CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_TYPE};
-use http::{HeaderMap, Uri};
+use http::request::Parts;
 use jsonwebtoken::get_current_timestamp;
-use tandem_api_base::auth::Caller;
+use tandem_api_base::auth::{Caller, Grant};
 use tandem_api_base::context::Context;
-use tandem_api_base::request::{access_token, header};
+use tandem_api_base::request::{access_token, actor, header};
 use tandem_api_base::{ApiError, Code};
 use tandem_api_livekit::EgressService;
+use tandem_provisioning::{Actor, AuditedAction};
 use tandem_wire::livekit::ReadEgressRequest;
 
 use super::state::Http;
+
+const INVALID_LINK: &str =
+    "the link is invalid or has expired: list the recording again for a new one";
+/// The actor of a link that names no key or person, such as that in a webhook.
+const UNNAMED_LINK: &str = "(link)";
 
 /// `GET /v1/recordings/{id}`, with a token that has the grant `roomRecord`, or with the signature of a link.
 pub(super) async fn download(
     State(http): State<Http>,
     Path(id): Path<String>,
-    uri: Uri,
-    headers: HeaderMap,
+    request: Parts,
 ) -> Result<Response, ApiError> {
-    let caller = caller(&http, &id, &uri, &headers)
+    let Requester {
+        caller,
+        actor,
+        action,
+    } = Requester::of(&http, &id, &request)
         .map_err(|text| ApiError::new(Code::Unauthenticated, text))?;
+    // The actor of a link is the key that it was issued to, so the link ends with that key.
+    let lease = http
+        .key_leases
+        .lease(&actor.key, Grant::RoomRecord.least_role());
+    if !caller.is_known() && lease.has_ended() {
+        return Err(ApiError::new(Code::Unauthenticated, INVALID_LINK));
+    }
     let context = Context {
         caller,
         ..Context::default()
@@ -40,6 +56,7 @@ pub(super) async fn download(
     }
     .read()
     .await?;
+    http.audit.record(actor, action).await?;
     // The id does not tell the format. Every Ogg page begins with `OggS` (RFC 3533 §6).
     let extension = if first.starts_with(b"OggS") {
         "ogg"
@@ -66,25 +83,55 @@ pub(super) async fn download(
     });
     Ok((
         headers,
-        Body::from_stream(stream::iter([Ok(first)]).chain(rest)),
+        Body::from_stream(stream::iter([Ok(first)]).chain(lease.bound(rest))),
     )
         .into_response())
 }
 
-fn caller(http: &Http, id: &str, uri: &Uri, headers: &HeaderMap) -> Result<Caller, String> {
-    let mut query = form_urlencoded::parse(uri.query().unwrap_or_default().as_bytes());
-    let Some((_, signature)) = query.find(|(name, _)| name == "signature") else {
-        return http
-            .keys
-            .caller(header(headers, "authorization"), &access_token(uri));
-    };
-    if http
-        .egress
-        .link_allows(id, &signature, get_current_timestamp())
-    {
-        Ok(Caller::of_recording_link())
-    } else {
-        Err("the link is invalid or has expired: list the recording again for a new one".to_owned())
+/// The grants of a download, and its audit entry.
+struct Requester {
+    caller: Caller,
+    actor: Actor,
+    action: AuditedAction,
+}
+
+impl Requester {
+    fn of(http: &Http, id: &str, request: &Parts) -> Result<Self, String> {
+        let mut query = form_urlencoded::parse(request.uri.query().unwrap_or_default().as_bytes());
+        match query.find(|(name, _)| name == "signature") {
+            Some((_, signature)) => Self::of_link(http, id, &signature, request),
+            None => Self::of_token(http, id, request),
+        }
+    }
+
+    fn of_token(http: &Http, id: &str, request: &Parts) -> Result<Self, String> {
+        let authorization = header(&request.headers, "authorization");
+        let caller = http
+            .callers
+            .caller(authorization, &access_token(&request.uri))?;
+        Ok(Self {
+            actor: actor(&caller, &request.extensions, &request.headers),
+            caller,
+            action: AuditedAction::RecordingDownloaded(id.into()),
+        })
+    }
+
+    fn of_link(http: &Http, id: &str, signature: &str, request: &Parts) -> Result<Self, String> {
+        let issued_to = http
+            .egress
+            .verify_link(id, signature, get_current_timestamp())
+            .ok_or(INVALID_LINK)?;
+        let caller = Caller::of_recording_link();
+        let mut actor = actor(&caller, &request.extensions, &request.headers);
+        actor.key = match issued_to.as_str() {
+            "" => UNNAMED_LINK.into(),
+            name => name.into(),
+        };
+        Ok(Self {
+            caller,
+            actor,
+            action: AuditedAction::RecordingDownloadedByLink(id.into()),
+        })
     }
 }
 
@@ -102,11 +149,7 @@ impl Download {
             egress_id: self.id.clone(),
             position: self.position,
         };
-        let part = self
-            .egress
-            .read_egress(&self.context, request)
-            .await?
-            .message;
+        let part = self.egress.read_part(&self.context, request).await?.message;
         let position = part.next_position;
         Ok((
             part.data,

@@ -13,7 +13,7 @@ use tandem_telemetry::instruments::{self, ClusterGauges};
 use tower_http::cors::{AllowHeaders, Any, CorsLayer};
 
 use super::state::Http;
-use super::{backup, console, events, page, recording, twirp};
+use super::{backup, console, events, page, recording, sign_in, twirp, whoami};
 use crate::access::limiter::Limiter;
 use crate::access::middleware::limit;
 
@@ -56,9 +56,12 @@ pub(crate) fn router(
         .route("/console/", get(console::index))
         .route("/assets/{name}", get(console::asset))
         .merge(signalling.with_state(()))
+        .merge(sign_in::routes(http.callers.provider().cloned()).with_state(()))
+        .route("/v1/whoami", get(whoami::whoami))
         .route("/v1/watch", get(events::watch))
         .route("/v1/watch/calls", get(events::watch_calls))
         .route("/v1/backup", get(backup::backup))
+        .route(tandem_enrolment::ADDRESS_PATH, get(cluster_address))
         .route("/v1/recordings/{id}", get(recording::download))
         .fallback(dispatch);
     // LiveKit answers health checks at `/`.
@@ -93,6 +96,18 @@ async fn writable(State(http): State<Http>) -> Response {
     match http.plane.status().write_obstacle {
         Some(why) => (StatusCode::SERVICE_UNAVAILABLE, why).into_response(),
         None => "changes are recorded".into_response(),
+    }
+}
+
+/// Tells a node that joins where this one's port between nodes is.
+async fn cluster_address(State(http): State<Http>) -> Response {
+    match http
+        .plane
+        .cluster()
+        .filter(|_| http.plane.trust().is_some())
+    {
+        Some(cluster) => format!("{}\n", cluster.own.address).into_response(),
+        None => StatusCode::NOT_FOUND.into_response(),
     }
 }
 

@@ -2,8 +2,9 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use tandem_api_admin::{CallStreams, Watchers};
-use tandem_api_base::auth::Keys;
+use tandem_api_base::audit::Audit;
 use tandem_api_base::commands::Commands;
+use tandem_api_base::keys::KeyLeases;
 use tandem_api_base::methods::dispatcher::Dispatcher;
 use tandem_api_base::request::RequestLimits;
 use tandem_api_livekit::EgressService;
@@ -12,6 +13,7 @@ use tandem_api_videosdk::VideoSdk;
 use tandem_control_plane::ControlPlane;
 use tandem_telemetry::instruments::MetricsPage;
 
+use crate::access::callers::Callers;
 use crate::ready::Readiness;
 
 /// The state of the HTTP server.
@@ -19,13 +21,15 @@ use crate::ready::Readiness;
 pub(crate) struct Http {
     pub(crate) plane: ControlPlane,
     pub(crate) commands: Commands,
+    pub(crate) audit: Audit,
     pub(crate) dispatcher: Arc<Dispatcher>,
     pub(crate) egress: EgressService,
     pub(crate) videosdk: VideoSdk,
     pub(crate) twilio: Twilio,
     pub(crate) watchers: Watchers,
     pub(crate) call_streams: CallStreams,
-    pub(crate) keys: Keys,
+    pub(crate) callers: Callers,
+    pub(crate) key_leases: KeyLeases,
     pub(crate) metrics: MetricsPage,
     pub(crate) limits: RequestLimits,
     pub(crate) readiness: Readiness,

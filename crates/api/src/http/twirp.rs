@@ -45,7 +45,7 @@ async fn respond(
         }
         return Ok(too_large());
     }
-    let caller = match http.keys.caller(
+    let caller = match http.callers.caller(
         header(&parts.headers, "authorization"),
         &access_token(&parts.uri),
     ) {

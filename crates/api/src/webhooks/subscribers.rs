@@ -13,7 +13,7 @@ use tandem_api_base::messages::to_wire::seconds;
 use tandem_api_videosdk::CatalogReceivers;
 use tandem_control_plane::ControlPlane;
 use tandem_http_client::ChosenBy;
-use tandem_model::WebhookUrl;
+use tandem_model::{SigningKeys, WebhookUrl};
 use tandem_webhooks::{Delivery, Receivers, Target};
 
 use crate::config::ApiConfig;
@@ -27,7 +27,7 @@ const LIVEKIT_CONTENT_TYPE: HeaderValue = HeaderValue::from_static("application/
 pub(super) struct Subscribers {
     url_by_name: BTreeMap<String, WebhookUrl>,
     events: Vec<&'static str>,
-    api_key: String,
+    signers: SigningKeys,
     keys: Keys,
     catalog: CatalogReceivers,
 }
@@ -52,7 +52,7 @@ impl Subscribers {
                 .map(|url| (receiver_name(&url), url))
                 .collect(),
             events: livekit.events,
-            api_key: livekit.api_key,
+            signers: config.callback_keys(plane.stored_keys()),
             keys: config.keys.clone(),
             catalog: CatalogReceivers::new(plane),
         }
@@ -78,8 +78,9 @@ impl Subscribers {
 
     fn token(&self, body: &[u8]) -> Option<HeaderValue> {
         let now = seconds(tandem_telemetry::now());
+        let key = self.signers.default_key()?;
         let claims = RequestClaims {
-            iss: &self.api_key,
+            iss: key.name(),
             iat: now,
             nbf: now,
             exp: now + TOKEN_LIFETIME_S,
@@ -97,7 +98,7 @@ impl Receivers for Subscribers {
         // Signed for each attempt, because a retry may come after the first token has expired.
         let token = self
             .token(&delivery.body)
-            .ok_or("webhooks.api_key is not in [api.keys]")?;
+            .ok_or("this node has no API key to sign with: run `tandem key create --sign`")?;
         Ok(Target {
             url: url.clone(),
             headers: HeaderMap::from_iter([

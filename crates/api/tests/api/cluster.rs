@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use http::{Method, StatusCode};
 use serde_json::{Value, json};
 use tandem_api::Options;
+use tandem_consensus::SchemaLevel;
 use tandem_control_plane::{
     Channels, ClusterConfig, Config, ControlPlane, Leader, Member, Roles, Timing, Vault,
 };
@@ -157,6 +158,15 @@ impl Nodes {
         let learner = json!({"node_id": id, "address": own.address, "http": own.http, "region": own.region, "roles": ["voter"]});
         let added = self.at(through).changed("ClusterAddLearner", &learner);
         added.await.json()
+    }
+
+    /// Does the work of heartbeats, which these nodes do not serve. Without it, newer events are refused.
+    pub(crate) fn report_releases(&self) {
+        for node in self.0.values() {
+            for id in self.0.keys() {
+                node.servers.plane.set_schema_level(*id, SchemaLevel::own());
+            }
+        }
     }
 
     pub(crate) fn leader(&self) -> Option<u64> {

@@ -1,10 +1,14 @@
-//! Every method against every kind of token.
+//! Every method against every kind of token, and against every role.
 
 use http::Method;
 use serde_json::{Value, json};
 use tandem_api::METHODS;
+use tandem_model::Role;
+use tandem_test_kit::TIMEOUT;
 
-use crate::support::{LIMITED_KEY, Servers, token};
+use crate::cluster::Nodes;
+use crate::roles::Key;
+use crate::support::{LIMITED_KEY, Reply, Servers, token};
 
 /// The tokens that a method serves. It refuses all others.
 #[derive(Clone, Copy, Debug)]
@@ -14,9 +18,17 @@ enum Needs {
     Admin,
     /// `sip.admin` of a key without `deny_changes`.
     Change,
+    /// As `Admin`, for lower roles too.
+    HangUp,
+    /// As `Change`, for the role admin.
+    Operate,
+    /// As `Admin`, for the role admin.
+    OperatorRead,
     Call,
     Transfer,
     RoomAdmin,
+    /// As `RoomAdmin`, for viewers too.
+    RoomRead,
     ReadOrRoomAdmin,
     Move,
     RoomCreate,
@@ -27,7 +39,7 @@ enum Needs {
 }
 
 /// A method without a row fails the test.
-const ROWS: [(Needs, &[&str]); 12] = [
+const ROWS: &[(Needs, &[&str])] = &[
     (
         Needs::Read,
         &[
@@ -56,6 +68,7 @@ const ROWS: [(Needs, &[&str]); 12] = [
             "ListCountryRoutes",
             "ListTrunkHealth",
             "ListUsage",
+            "GetVaultStatus",
             "ExplainPlacement",
             "ListHistory",
             "GetObjects",
@@ -69,7 +82,6 @@ const ROWS: [(Needs, &[&str]); 12] = [
             "ResendWebhookEvents",
             "WhatIf",
             "RunPolicyTests",
-            "HangUpCall",
             "SetMessageWaiting",
         ],
     ),
@@ -96,25 +108,37 @@ const ROWS: [(Needs, &[&str]); 12] = [
             "SetCountryRoute",
             "DeleteCountryRoute",
             "Rollback",
+        ],
+    ),
+    (Needs::HangUp, &["HangUpCall"]),
+    (
+        Needs::Operate,
+        &[
+            "CreateKey",
+            "UpdateKey",
+            "RevokeKey",
             "ClusterInit",
             "ClusterAddLearner",
+            "CreateJoinToken",
+            "RevokeJoinToken",
             "ClusterPromote",
             "ClusterDemote",
             "ClusterRemove",
             "ClusterTransferLeader",
             "ClusterRepair",
+            "RotateVaultKey",
+            "RotateAuthority",
             "Drain",
             "Undrain",
             "EraseCalls",
         ],
     ),
+    (Needs::OperatorRead, &["ListKeys", "ListJoinTokens"]),
     (Needs::Call, &["CreateSIPParticipant"]),
     (Needs::Transfer, &["TransferSIPParticipant"]),
     (
         Needs::RoomAdmin,
         &[
-            "ListParticipants",
-            "GetParticipant",
             "RemoveParticipant",
             "MutePublishedTrack",
             "UpdateParticipant",
@@ -124,10 +148,13 @@ const ROWS: [(Needs, &[&str]); 12] = [
             "PerformRpc",
             "CreateDispatch",
             "DeleteDispatch",
-            "ListDispatch",
             "AddStream",
             "RemoveStream",
         ],
+    ),
+    (
+        Needs::RoomRead,
+        &["ListParticipants", "GetParticipant", "ListDispatch"],
     ),
     (Needs::ReadOrRoomAdmin, &["ListStreams"]),
     (Needs::Move, &["ForwardParticipant", "MoveParticipant"]),
@@ -156,25 +183,63 @@ const ROWS: [(Needs, &[&str]); 12] = [
         &[
             "GetCallerNumber",
             "FindCallsToErase",
+            "GetLeaderRevision",
             "FindRecordedCalls",
             "FindRecordings",
             "ForgetRecordings",
             "FindDeletedOrphans",
             "ReadCallEvents",
+            "RecordAudit",
         ],
     ),
 ];
 
+const DOWNLOADS: [(&str, Needs); 3] = [
+    ("/v1/backup", Needs::Operate),
+    // The unreadable token ends the response, and is checked after the grant.
+    ("/v1/watch/calls?resume_token=x", Needs::Read),
+    ("/v1/recordings/EG_unknown", Needs::Record),
+];
+
 impl Needs {
+    fn of(method: &str) -> Option<Self> {
+        let row = ROWS.iter().find(|(_, names)| names.contains(&method));
+        row.map(|(needs, _)| *needs)
+    }
+
+    /// The roles that are served with a token that has every grant: viewer, application, editor and admin.
+    fn roles(self) -> [bool; 4] {
+        match self {
+            Self::Read | Self::RoomList | Self::RoomRead | Self::ReadOrRoomAdmin => {
+                [true, true, true, true]
+            }
+            Self::Call
+            | Self::Transfer
+            | Self::HangUp
+            | Self::RoomAdmin
+            | Self::Move
+            | Self::RoomCreate
+            | Self::Record => [false, true, true, true],
+            Self::Admin | Self::Change => [false, false, true, true],
+            Self::Operate | Self::OperatorRead => [false, false, false, true],
+            Self::Node => [false, false, false, false],
+        }
+    }
+
+    fn least_role(self) -> Option<Role> {
+        let column = self.roles().iter().position(|is_served| *is_served)?;
+        Some(Role::ALL[column])
+    }
+
     /// The names of the [`tokens`] that are served.
     fn tokens(self) -> &'static [&'static str] {
         match self {
             Self::Read => &["read", "admin", "limited admin"],
-            Self::Admin => &["admin", "limited admin"],
-            Self::Change => &["admin"],
+            Self::Admin | Self::HangUp | Self::OperatorRead => &["admin", "limited admin"],
+            Self::Change | Self::Operate => &["admin"],
             Self::Call => &["call", "call in room", "call in other room"],
             Self::Transfer => &["call in room"],
-            Self::RoomAdmin => &["room admin", "mover", "call in room"],
+            Self::RoomAdmin | Self::RoomRead => &["room admin", "mover", "call in room"],
             Self::ReadOrRoomAdmin => &[
                 "read",
                 "admin",
@@ -236,19 +301,51 @@ fn tokens() -> Vec<(&'static str, Value)> {
     ]
 }
 
-/// Whether a request passes the checks of its token. It may well fail for its content.
-async fn is_served(servers: &Servers, method: Method, path: &str, claims: &Value) -> bool {
+async fn send(servers: &Servers, method: Method, path: &str, bearer: &str) -> Reply {
     let body = json!({
         "room": "r", "room_name": "r", "destination_room": "d", "identity": "i", "participant_identity": "i",
     });
-    let bearer = format!("Bearer {}", token(claims));
     let headers = [
         ("content-type", "application/json"),
-        ("authorization", &bearer),
+        ("authorization", bearer),
     ];
-    let reply = servers.send(method, path, &headers, body.to_string()).await;
+    servers.send(method, path, &headers, body.to_string()).await
+}
+
+/// Whether a request has passed the checks of its token. It may well have failed for its content.
+fn has_passed(reply: &Reply) -> bool {
     let has_no_route = reply.status == 404 && reply.text().contains("bad_route");
     !has_no_route && reply.status != 401 && reply.status != 403
+}
+
+async fn is_served(servers: &Servers, method: Method, path: &str, claims: &Value) -> bool {
+    let bearer = format!("Bearer {}", token(claims));
+    has_passed(&send(servers, method, path, &bearer).await)
+}
+
+/// What is wrong with the reply to a token that has every grant.
+fn fault_for_role(reply: &Reply, needs: Needs, role: Role) -> Option<String> {
+    let is_right = match needs.least_role() {
+        Some(least) if role >= least => has_passed(reply),
+        Some(least) => reply.status == 403 && reply.json()["meta"]["required_role"] == least.name(),
+        None => !has_passed(reply),
+    };
+    (!is_right).then(|| format!("for {role}: {}", reply.status))
+}
+
+/// Sends every method with every grant, and with none.
+async fn faults_for_role(servers: &Servers, key: &Key, role: Role) -> Vec<String> {
+    let mut faults = Vec::new();
+    for (service, name) in METHODS.iter() {
+        let needs = Needs::of(name).expect("a row");
+        let path = format!("/twirp/{service}/{name}");
+        let reply = send(servers, Method::POST, &path, &key.with_all_grants()).await;
+        faults.extend(fault_for_role(&reply, needs, role).map(|fault| format!("{name} {fault}")));
+        if has_passed(&send(servers, Method::POST, &path, &key.bearer(json!({}))).await) {
+            faults.push(format!("{name} for {role}: served without a grant"));
+        }
+    }
+    faults
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -256,8 +353,7 @@ async fn every_method_against_every_kind_of_token() {
     let servers = Servers::start().await;
     let mut wrong = Vec::new();
     for (service, name) in METHODS.iter() {
-        let row = ROWS.iter().find(|(_, names)| names.contains(name));
-        let (needs, _) = row.unwrap_or_else(|| panic!("{name} has no row: add it to ROWS"));
+        let needs = Needs::of(name).unwrap_or_else(|| panic!("{name} has no row: add it to ROWS"));
         let path = format!("/twirp/{service}/{name}");
         for (kind, claims) in tokens() {
             let is_served = is_served(&servers, Method::POST, &path, &claims).await;
@@ -275,12 +371,7 @@ async fn every_method_against_every_kind_of_token() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_download_against_every_kind_of_token() {
     let servers = Servers::start().await;
-    for (path, needs) in [
-        ("/v1/backup", Needs::Change),
-        // The unreadable token ends the response, and is checked after the grant.
-        ("/v1/watch/calls?resume_token=x", Needs::Read),
-        ("/v1/recordings/EG_unknown", Needs::Record),
-    ] {
+    for (path, needs) in DOWNLOADS {
         for (kind, claims) in tokens() {
             let is_served = is_served(&servers, Method::GET, path, &claims).await;
             assert_eq!(
@@ -291,4 +382,56 @@ async fn every_download_against_every_kind_of_token() {
         }
     }
     servers.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn every_method_and_download_against_every_role() {
+    let servers = Servers::start().await;
+    let mut wrong = Vec::new();
+    for role in Role::ALL {
+        let key = Key::create(&servers, role).await;
+        wrong.extend(faults_for_role(&servers, &key, role).await);
+        for (path, needs) in DOWNLOADS {
+            let reply = send(&servers, Method::GET, path, &key.with_all_grants()).await;
+            wrong
+                .extend(fault_for_role(&reply, needs, role).map(|fault| format!("{path} {fault}")));
+        }
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
+    servers.stop().await;
+}
+
+/// The role admin is left out, because its requests would change the cluster.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn roles_hold_for_forwarded_requests() {
+    let nodes = Nodes::start(2).await;
+    let leader = &nodes.at(nodes.leader().expect("a leader")).servers;
+    let follower = &nodes.at(nodes.follower()).servers;
+    nodes.report_releases();
+    for role in [Role::Viewer, Role::Application, Role::Editor] {
+        let key = Key::create(leader, role).await;
+        let applied = follower.plane.wait_for(leader.plane.revision(), TIMEOUT);
+        applied.await.expect("the follower has the key");
+        assert_eq!(faults_for_role(follower, &key, role).await, [""; 0]);
+    }
+    nodes.stop_all().await;
+}
+
+/// Each method that the guide's table names must have the columns of its row here.
+#[test]
+fn guide_agrees_with_the_matrix() {
+    let guide = include_str!("../../../../docs/roles.md");
+    let mut checked = 0;
+    for line in guide.lines().filter(|line| line.contains('✓')) {
+        let cells: Vec<&str> = line.split('|').collect();
+        let ticks: Vec<bool> = cells[3..7].iter().map(|cell| cell.contains('✓')).collect();
+        for needs in cells[1].split('`').filter_map(Needs::of) {
+            assert_eq!(ticks, needs.roles(), "{line}");
+            checked += 1;
+        }
+    }
+    assert!(
+        checked > 30,
+        "only {checked} methods were found in the table"
+    );
 }

@@ -1,5 +1,6 @@
 //! Tests of the servers over sockets, with tokens.
 
+mod audit;
 mod auth;
 mod backup;
 mod call_stream;
@@ -14,6 +15,7 @@ mod outbound;
 mod paging;
 mod refusals;
 mod regions;
+mod roles;
 mod rooms;
 mod support;
 mod transport;

@@ -126,12 +126,13 @@ impl Servers {
             media,
         );
         let config = ApiConfig {
+            oidc: None,
             http: any,
             grpc: any,
             access: tandem_api::AccessConfig {
                 keys: [(
                     LIMITED_KEY.to_owned(),
-                    tandem_api::KeyLimits {
+                    tandem_model::KeyLimits {
                         denies_changes: true,
                         ..Default::default()
                     },
@@ -146,6 +147,7 @@ impl Servers {
             max_body: MAX_BODY,
             timeout: TIMEOUT,
             reveal_secrets,
+            audit_dir: dir.path().join("audit"),
             recordings: RecordingsConfig {
                 recorder: RecorderConfig {
                     dir: dir.path().join("recordings"),

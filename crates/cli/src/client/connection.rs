@@ -6,7 +6,7 @@ use super::ClientError;
 use super::contexts::{Context, Contexts, variable};
 
 /// The address of `tandem dev`.
-const DEFAULT_URL: &str = "http://127.0.0.1:7880";
+pub(crate) const DEFAULT_URL: &str = "http://127.0.0.1:7880";
 
 /// The node to connect to, and the API key.
 #[derive(Clone, Default, Debug, Args)]
@@ -48,7 +48,7 @@ impl Connection {
         }
     }
 
-    /// Fails if the context is unknown, or if there is no API key.
+    /// Fails if the context is unknown, or if there is neither an API key nor a session.
     pub(crate) fn resolve(&self) -> Result<Context, ClientError> {
         let is_complete = self.url.is_some() && self.api_key.is_some() && self.api_secret.is_some();
         let context = match self.context.clone().or_else(|| variable("TANDEM_CONTEXT")) {
@@ -56,7 +56,8 @@ impl Connection {
             _ if is_complete => None,
             Some(name) => Some(Contexts::load()?.get(&name)?.clone()),
             // A context never mixes with the variables: a token for one cluster must not go to another.
-            None if overriding_variable().is_some() => None,
+            None if variable("LIVEKIT_API_KEY").is_some() => None,
+            None if overriding_variable().is_some() => session_at_variable_url(),
             None => Contexts::load()?.into_current(),
         };
         self.complete_from(context)
@@ -68,17 +69,27 @@ impl Connection {
             url: variable("LIVEKIT_URL").unwrap_or_else(|| DEFAULT_URL.to_owned()),
             api_key: variable("LIVEKIT_API_KEY").unwrap_or_default(),
             api_secret: variable("LIVEKIT_API_SECRET").unwrap_or_default(),
+            ..Context::default()
         });
         let context = Context {
+            name: defaults.name,
+            session: defaults.session.filter(|_| self.api_key.is_none()),
             url: self.url.clone().unwrap_or(defaults.url),
             api_key: self.api_key.clone().unwrap_or(defaults.api_key),
             api_secret: self.api_secret.clone().unwrap_or(defaults.api_secret),
         };
-        if context.api_key.is_empty() || context.api_secret.is_empty() {
+        if context.session.is_none() && !context.has_api_key() {
             return Err(ClientError::NoApiKey);
         }
         Ok(context)
     }
+}
+
+/// The context of a person who has signed in at `LIVEKIT_URL`.
+fn session_at_variable_url() -> Option<Context> {
+    // Without a usable file, the variables still work.
+    let current = Contexts::load().ok()?.into_current();
+    current.filter(|context| context.session.is_some() && context.fits_variables())
 }
 
 /// A variable that is set and takes the place of the current context.

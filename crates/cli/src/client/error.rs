@@ -7,6 +7,8 @@ use serde_json::{Value, json};
 use super::contexts::ContextError;
 
 const COMPARE_RELEASES: &str = "compare the releases of command and nodes with `tandem version`";
+/// The most characters of the refusal of a token, which a proxy may have replaced by a whole page.
+const MAX_REFUSAL_CHARS: usize = 800;
 
 /// Why a request failed.
 #[derive(Debug, thiserror::Error)]
@@ -17,6 +19,9 @@ pub enum ClientError {
     /// No option, variable or context has an API key with its secret.
     #[error("no API key: LIVEKIT_API_KEY or LIVEKIT_API_SECRET is not set")]
     NoApiKey,
+    /// The session of a person has ended.
+    #[error("{0}")]
+    SignedOut(String),
     /// The named cluster is unusable.
     #[error(transparent)]
     Context(#[from] ContextError),
@@ -78,8 +83,9 @@ impl ClientError {
             // The message itself says what to change.
             Self::Connection(_) => return None,
             Self::NoApiKey => {
-                "set both, use --api-key and --api-secret, or run `tandem context add` (`tandem dev` has devkey and secret)"
+                "set both, use --api-key and --api-secret, or run `tandem login` or `tandem context add` (`tandem dev` has devkey and secret)"
             }
+            Self::SignedOut(_) => "run `tandem login`",
             Self::Context(error) => &error.remedy,
             Self::Unreachable { .. } | Self::NotTwirp { .. } => {
                 "check that the node is running, and that --url, LIVEKIT_URL or the context names its HTTP port"
@@ -135,7 +141,7 @@ fn remedy_for_code(code: &str, command: &str) -> Option<String> {
         }
         // Tokens carry `nbf` and `exp`, so a wrong clock also makes them invalid.
         "unauthenticated" => {
-            "use an API key and secret from the node's configuration, and check this machine's clock"
+            "use an API key and secret from the node's configuration, and check this machine's clock; people run `tandem login`"
         }
         "unavailable" | "resource_exhausted" => {
             "try again shortly; `tandem cluster status` shows the state of the nodes"
@@ -155,7 +161,9 @@ pub(super) fn refusal(url: String, status: u16, answer: &[u8]) -> ClientError {
         Ok(value) if value_text(&value, "code").is_some() => refused(&value),
         // Like LiveKit's server, a node refuses an invalid token in plain text.
         Ok(_) | Err(_) if status == 401 => {
-            refused(&json!({"code": "unauthenticated", "msg": start.trim()}))
+            let text = String::from_utf8_lossy(answer);
+            let text: String = text.trim().chars().take(MAX_REFUSAL_CHARS).collect();
+            refused(&json!({"code": "unauthenticated", "msg": text}))
         }
         Ok(_) | Err(_) => ClientError::NotTwirp { url, status, start },
     }

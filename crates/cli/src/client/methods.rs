@@ -21,9 +21,14 @@ use tandem_wire::admin::{
     ListSipServerRequest, ListSipServerResponse, ListTrunkHealthRequest, ListTrunkHealthResponse,
     ListUsageRequest, ListUsageResponse, ListWebhookEventsRequest, ListWebhookEventsResponse,
     PolicyTests, ResendWebhookEventsRequest, ResendWebhookEventsResponse, RollbackRequest,
-    RollbackResponse, RunPolicyTestsRequest, RunPolicyTestsResponse, SetCountryRouteRequest,
-    SetMessageWaitingRequest, SipAccountInfo, SipPresence, TraceCallRequest,
-    UpdateSipAccountRequest, WhatIfRequest, WhatIfResponse,
+    RollbackResponse, RotateAuthorityRequest, RotateAuthorityResponse, RunPolicyTestsRequest,
+    RunPolicyTestsResponse, SetCountryRouteRequest, SetMessageWaitingRequest, SipAccountInfo,
+    SipPresence, TraceCallRequest, UpdateSipAccountRequest, WhatIfRequest, WhatIfResponse,
+};
+use tandem_wire::admin::{
+    CreateJoinTokenRequest, CreateJoinTokenResponse, CreateKeyRequest, CreateKeyResponse,
+    JoinTokenInfo, Key, ListJoinTokensRequest, ListJoinTokensResponse, ListKeysRequest,
+    ListKeysResponse, RevokeJoinTokenRequest, RevokeKeyRequest, UpdateKeyRequest,
 };
 use tandem_wire::admin::{
     CreateRouteSetRequest, DeleteRouteSetRequest, ExplainRouteSetRequest, ExplainRouteSetResponse,
@@ -32,6 +37,9 @@ use tandem_wire::admin::{
 };
 use tandem_wire::admin::{
     EraseCallsRequest, EraseCallsResponse, GetCallStatsRequest, GetCallStatsResponse,
+};
+use tandem_wire::admin::{
+    GetVaultStatusRequest, GetVaultStatusResponse, RotateVaultKeyRequest, RotateVaultKeyResponse,
 };
 use tandem_wire::livekit::{
     CreateRoomRequest, CreateSipParticipantRequest, DeleteEgressRequest, DeleteRoomRequest,
@@ -150,6 +158,16 @@ pub(crate) const EXPLAIN_PLACEMENT: Method<ExplainPlacementRequest, ExplainPlace
     Method::new(ADMIN, "ExplainPlacement");
 pub(crate) const LIST_TRUNK_HEALTH: Method<ListTrunkHealthRequest, ListTrunkHealthResponse> =
     Method::new(ADMIN, "ListTrunkHealth");
+pub(crate) const GET_VAULT_STATUS: Method<GetVaultStatusRequest, GetVaultStatusResponse> =
+    Method::new(ADMIN, "GetVaultStatus");
+pub(crate) const ROTATE_VAULT_KEY: Method<RotateVaultKeyRequest, RotateVaultKeyResponse> =
+    Method::new(ADMIN, "RotateVaultKey");
+pub(crate) const CREATE_KEY: Method<CreateKeyRequest, CreateKeyResponse> =
+    Method::new(ADMIN, "CreateKey");
+pub(crate) const LIST_KEYS: Method<ListKeysRequest, ListKeysResponse> =
+    Method::new(ADMIN, "ListKeys");
+pub(crate) const UPDATE_KEY: Method<UpdateKeyRequest, Key> = Method::new(ADMIN, "UpdateKey");
+pub(crate) const REVOKE_KEY: Method<RevokeKeyRequest, Key> = Method::new(ADMIN, "RevokeKey");
 pub(crate) const LIST_USAGE: Method<ListUsageRequest, ListUsageResponse> =
     Method::new(ADMIN, "ListUsage");
 pub(crate) const LIST_AGENTS: Method<ListAgentsRequest, ListAgentsResponse> =
@@ -185,8 +203,16 @@ pub(crate) const CLUSTER_TRANSFER_LEADER: Method<
     ClusterTransferLeaderRequest,
     ClusterStatusResponse,
 > = Method::new(ADMIN, "ClusterTransferLeader");
+pub(crate) const ROTATE_AUTHORITY: Method<RotateAuthorityRequest, RotateAuthorityResponse> =
+    Method::new(ADMIN, "RotateAuthority");
 pub(crate) const CLUSTER_REPAIR: Method<ClusterRepairRequest, ClusterRepairResponse> =
     Method::new(ADMIN, "ClusterRepair");
+pub(crate) const CREATE_JOIN_TOKEN: Method<CreateJoinTokenRequest, CreateJoinTokenResponse> =
+    Method::new(ADMIN, "CreateJoinToken");
+pub(crate) const LIST_JOIN_TOKENS: Method<ListJoinTokensRequest, ListJoinTokensResponse> =
+    Method::new(ADMIN, "ListJoinTokens");
+pub(crate) const REVOKE_JOIN_TOKEN: Method<RevokeJoinTokenRequest, JoinTokenInfo> =
+    Method::new(ADMIN, "RevokeJoinToken");
 pub(crate) const DRAIN: Method<DrainRequest, ClusterStatusResponse> = Method::new(ADMIN, "Drain");
 pub(crate) const UNDRAIN: Method<DrainRequest, ClusterStatusResponse> =
     Method::new(ADMIN, "Undrain");

@@ -5,6 +5,7 @@ pub(crate) mod contexts;
 mod error;
 pub(crate) mod methods;
 mod received;
+pub(crate) mod session;
 pub(crate) mod token;
 
 use std::io::Write;
@@ -46,10 +47,17 @@ const MAX_ANSWER_BYTES: usize = 1 << 30;
 /// Maximum size of an error response to a download.
 const MAX_REFUSAL_BYTES: usize = 1 << 20;
 
+/// The source of the Authorization header.
+enum Credentials {
+    Fixed(String),
+    /// The session in the context with this name. Its token may end between two requests.
+    Session(String),
+}
+
 /// An API client for one node.
 pub struct Client {
     base: String,
-    authorization: String,
+    credentials: Credentials,
     /// Further headers of each Twirp request.
     headers: Vec<(&'static str, String)>,
     http: HttpClient<HttpsConnector<HttpConnector>, Full<Bytes>>,
@@ -79,6 +87,9 @@ impl Client {
         destination: &str,
     ) -> Result<Self, ClientError> {
         let connection = connection.resolve()?;
+        if connection.session.is_some() {
+            return Self::with_credentials(&connection.url, Credentials::Session(connection.name));
+        }
         let token = sign(&connection, room, destination)
             .map_err(|error| ClientError::Connection(error.to_string()))?;
         Self::with_authorization(&connection.url, format!("Bearer {token}"))
@@ -89,6 +100,15 @@ impl Client {
         url: &str,
         authorization: String,
     ) -> Result<Self, ClientError> {
+        Self::with_credentials(url, Credentials::Fixed(authorization))
+    }
+
+    /// A client without a token, for the steps of a sign-in.
+    pub(crate) fn anonymous(url: &str) -> Result<Self, ClientError> {
+        Self::with_authorization(url, String::new())
+    }
+
+    fn with_credentials(url: &str, credentials: Credentials) -> Result<Self, ClientError> {
         let base = base_url(url)?;
         let unusable = |error: &dyn std::fmt::Display| ClientError::Connection(error.to_string());
         let builder = HttpsConnectorBuilder::new();
@@ -113,7 +133,7 @@ impl Client {
         Ok(Self {
             base,
             headers: vec![("user-agent", USER_AGENT.to_owned())],
-            authorization,
+            credentials,
             warnings: Mutex::default(),
             http: HttpClient::builder(TokioExecutor::new()).build(connector),
             runtime: Builder::new_current_thread()
@@ -158,6 +178,16 @@ impl Client {
         self.call_within(REQUEST_TIMEOUT, method, request)
     }
 
+    /// Sends one step of a sign-in, such as `begin`.
+    pub(crate) fn sign_in_step<Res: DeserializeOwned>(
+        &self,
+        step: &str,
+        request: &Value,
+    ) -> Result<Res, ClientError> {
+        let answer = self.post(REQUEST_TIMEOUT, &format!("/v1/sign-in/{step}"), request)?;
+        serde_json::from_value(answer).map_err(ClientError::Unreadable)
+    }
+
     /// The host in the node's URL.
     pub(crate) fn host(&self) -> Option<String> {
         Some(self.base.parse::<Uri>().ok()?.host()?.to_owned())
@@ -169,8 +199,22 @@ impl Client {
         method: &str,
         body: &Value,
     ) -> Result<Value, ClientError> {
-        let url = format!("{}/twirp/{method}", self.base);
-        let exchange = async { timeout(limit, self.exchange(&url, limit, body)).await };
+        self.post(limit, &format!("/twirp/{method}"), body)
+    }
+
+    /// May renew a session, and so must not run inside the runtime.
+    fn authorization(&self) -> Result<String, ClientError> {
+        match &self.credentials {
+            Credentials::Fixed(value) => Ok(value.clone()),
+            Credentials::Session(context) => Ok(format!("Bearer {}", session::token(context)?)),
+        }
+    }
+
+    fn post(&self, limit: Duration, path: &str, body: &Value) -> Result<Value, ClientError> {
+        let url = format!("{}{path}", self.base);
+        let authorization = self.authorization()?;
+        let exchange = self.exchange(&url, &authorization, limit, body);
+        let exchange = async { timeout(limit, exchange).await };
         let (status, answer) = match self.runtime.block_on(exchange) {
             Ok(outcome) => outcome.map_err(|reason| ClientError::Unreachable {
                 url: url.clone(),
@@ -194,6 +238,7 @@ impl Client {
     /// [`ClientError`] if the node refuses, does not answer or stalls, or if the data cannot be written.
     pub fn download(&self, path: &str, to: &mut dyn Write) -> Result<(), ClientError> {
         let url = format!("{}{path}", self.base);
+        let authorization = self.authorization()?;
         self.runtime.block_on(async {
             let silent = |reason| ClientError::Unreachable {
                 url: url.clone(),
@@ -201,7 +246,7 @@ impl Client {
             };
             let request = Request::builder()
                 .uri(&url)
-                .header("authorization", &self.authorization)
+                .header("authorization", authorization)
                 .body(Full::default())
                 .map_err(|error| silent(error.to_string()))?;
             let sending = async {
@@ -245,6 +290,7 @@ impl Client {
     async fn exchange(
         &self,
         url: &str,
+        authorization: &str,
         limit: Duration,
         body: &Value,
     ) -> Result<(u16, Bytes), String> {
@@ -259,7 +305,7 @@ impl Client {
             .method(http::Method::POST)
             .uri(url)
             .header("content-type", "application/json")
-            .header("authorization", &self.authorization)
+            .header("authorization", authorization)
             .body(Full::from(body.to_string()))
             .map_err(|error| error.to_string())?;
         let response = self

@@ -20,6 +20,7 @@ const COLUMNS: &[Column<ListedContext>] = &[
     ("CURRENT", |context| Cell::text(&context.current)),
     ("URL", |context| Cell::text(&context.url)),
     ("API KEY", |context| Cell::text(&context.api_key)),
+    ("SIGNED IN", |context| Cell::text(&context.person)),
 ];
 
 /// Commands for named clusters.
@@ -60,6 +61,11 @@ impl From<ContextError> for Fault {
 }
 
 pub(crate) fn run(command: &ContextCommand, out: &mut dyn Write) -> Result<(), Fault> {
+    let is_read = matches!(
+        command,
+        ContextCommand::List(_) | ContextCommand::Current(_)
+    );
+    let _lock = (!is_read).then(Contexts::lock).transpose()?;
     let mut contexts = Contexts::load()?;
     let (name, output, done) = match command {
         ContextCommand::List(output) => return list(&contexts, output, out),
@@ -115,6 +121,9 @@ struct ListedContext {
     current: bool,
     url: String,
     api_key: String,
+    /// The name of the person who has signed in.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    person: Option<String>,
 }
 
 fn list(contexts: &Contexts, output: &Output, out: &mut dyn Write) -> Result<(), Fault> {
@@ -126,6 +135,7 @@ fn list(contexts: &Contexts, output: &Output, out: &mut dyn Write) -> Result<(),
             current: contexts.current.as_ref() == Some(name),
             url: context.url.clone(),
             api_key: context.api_key.clone(),
+            person: context.session.as_ref().map(|session| session.name.clone()),
         })
         .collect();
     show(output, &json!({ "items": items }), out, |_| {

@@ -10,6 +10,7 @@ pub(crate) mod explain;
 mod export;
 mod history;
 mod import;
+mod key;
 mod participant;
 mod policy_test;
 mod recording;
@@ -18,11 +19,13 @@ mod resource;
 mod room;
 mod route_set;
 mod rule;
+mod sign_in;
 mod stats;
 mod stream;
 mod token;
 mod trunk;
 mod usage;
+mod vault;
 mod version;
 mod webhook;
 mod what_if;
@@ -31,8 +34,10 @@ use std::io::Write;
 
 pub use self::import::CheckObjects;
 pub use self::recording::{RecordingCommand, save_recording};
+pub use self::vault::VaultCommand;
 pub use self::version::VersionArgs;
 use crate::Fault;
+use crate::args::Common;
 use crate::view::View;
 
 /// Commands for trunks, rules, accounts and webhooks, and for the calls and rooms that they lead to.
@@ -99,9 +104,18 @@ pub enum AdminCommand {
     Events(history::events::EventsArgs),
     /// Follow changes as they are recorded
     Watch(history::events::EventsArgs),
+    /// Sign in as a person, at the cluster's identity provider
+    Login(sign_in::login::LoginArgs),
+    /// Sign out, and revoke the session at the identity provider
+    Logout(sign_in::logout::LogoutArgs),
+    /// Show the person or API key that commands use, and its role
+    Whoami(Common),
     /// Save clusters under names, and switch between them
     #[command(subcommand)]
     Context(context::ContextCommand),
+    /// Create, list, change and revoke API keys
+    #[command(subcommand)]
+    Key(key::KeyCommand),
     /// Create a cluster, show it, and change its members
     #[command(subcommand)]
     Cluster(cluster::ClusterCommand),
@@ -156,7 +170,11 @@ impl AdminCommand {
             Self::Rollback(args) => history::rollback::run(&args, out),
             Self::Events(args) => history::events::run(&args, out),
             Self::Watch(args) => history::events::watch(args, out),
+            Self::Login(args) => sign_in::login::run(&args, out),
+            Self::Logout(args) => sign_in::logout::run(&args, out),
+            Self::Whoami(common) => sign_in::whoami::run(&common, out),
             Self::Context(command) => context::run(&command, out),
+            Self::Key(command) => key::run(command, out),
             Self::Cluster(command) => cluster::run(command, out),
             Self::Region(command) => region::run(&command, out),
             Self::Apply(args) => apply::run(&args, out),

@@ -91,12 +91,15 @@ pub(crate) fn run(
     out: &mut dyn Write,
 ) -> Result<(), Fault> {
     let mut claims = args.claims()?;
-    let token = sign_claims(
-        &args.common.connection.resolve()?,
-        &mut claims,
-        args.valid_for,
-    )
-    .map_err(|error| Fault::new(error.to_string(), "check the API secret"))?;
+    let context = args.common.connection.resolve()?;
+    if !context.has_api_key() {
+        return Err(Fault::new(
+            "a token is signed with an API secret, and this context has only a person's session",
+            "use --api-key and --api-secret",
+        ));
+    }
+    let token = sign_claims(&context, &mut claims, args.valid_for)
+        .map_err(|error| Fault::new(error.to_string(), "check the API secret"))?;
     let answer = json!({"token": token, "expires_at": claims["exp"].as_u64().and_then(from_unix_seconds), "claims": claims});
     show(&args.common.output, &answer, out, |_| token + "\n")
 }

@@ -13,6 +13,10 @@ const MAX_PATH_WIDTH: usize = 48;
 pub(crate) fn render(changes: &[ObjectChange]) -> String {
     let mut text = String::new();
     for change in changes {
+        if let Some(verb) = audited_verb(&change.action) {
+            text += &audit_entry(verb, change);
+            continue;
+        }
         let mut title = format!("{} {}", change.kind, change.id);
         if !change.name.is_empty() {
             title += &format!(" {:?}", change.name);
@@ -25,6 +29,27 @@ pub(crate) fn render(changes: &[ObjectChange]) -> String {
         text.push('\n');
     }
     text
+}
+
+/// `None` for an action that changes settings.
+fn audited_verb(action: &str) -> Option<&'static str> {
+    match action {
+        "download" => Some("downloaded"),
+        "erase" => Some("erased"),
+        _ => None,
+    }
+}
+
+/// A download or an erasure in the history. Its fields are facts, and so have no signs.
+fn audit_entry(verb: &str, entry: &ObjectChange) -> String {
+    let title = format!("{verb} {} {}", entry.kind, entry.id);
+    let mut text = format!("* {}\n", Style::Bold.paint(title.trim_end()));
+    let width = entry.fields.iter().map(|field| field.path.len()).max();
+    let width = width.unwrap_or(0);
+    for FieldChange { path, after, .. } in &entry.fields {
+        text += &format!("      {path:width$} = {after}\n");
+    }
+    text + "\n"
 }
 
 /// Such as `1 to add, 0 to change, 2 to delete`.

@@ -6,7 +6,8 @@
 //! SHA-256     of all bytes before it
 //! ```
 //!
-//! All numbers are little-endian. Secrets stay sealed, as in the log.
+//! All numbers are little-endian. Secrets stay sealed, as in the log. A second line in the name may have the id of the
+//! vault key. With a field of its own, earlier releases could not read the backup.
 
 mod read;
 mod restore;

@@ -6,7 +6,7 @@ use std::path::Path;
 
 use bytes::Bytes;
 use sha2::{Digest, Sha256};
-use tandem_model::Revision;
+use tandem_model::{Revision, VaultKeyId};
 
 use super::{CHECKSUM_BYTES, FORMAT, MAGIC};
 use crate::codec::{self, DecodeError};
@@ -21,6 +21,8 @@ const BUFFER_BYTES: usize = 1 << 20;
 pub struct Summary {
     /// The name of the cluster that was backed up.
     pub cluster: String,
+    /// The key that opens its secrets. `None` in backups of earlier releases, and in saved journals.
+    pub vault_key: Option<VaultKeyId>,
     /// The last revision, which is also the number of envelopes.
     pub revision: Revision,
     /// The length of the file, in bytes.
@@ -94,6 +96,7 @@ impl Reader {
         let file = File::open(path)?;
         let summary = Summary {
             cluster: String::new(),
+            vault_key: None,
             revision: Revision::ZERO,
             bytes: file.metadata()?.len(),
         };
@@ -114,7 +117,10 @@ impl Reader {
         reader.summary.revision = Revision(u64::from_le_bytes(reader.array()?));
         let length = u16::from_le_bytes(reader.array()?);
         let name = reader.bytes(usize::from(length))?;
-        reader.summary.cluster = String::from_utf8(name).map_err(|_| BackupError::Broken)?;
+        let lines = String::from_utf8(name).map_err(|_| BackupError::Broken)?;
+        let (cluster, key) = lines.split_once('\n').unwrap_or((&lines, ""));
+        reader.summary.cluster = cluster.to_owned();
+        reader.summary.vault_key = key.parse().ok();
         Ok(reader)
     }
 

@@ -5,7 +5,7 @@ use std::sync::{Arc, Weak};
 
 use bytes::Bytes;
 use sha2::{Digest, Sha256};
-use tandem_model::Revision;
+use tandem_model::{Revision, VaultKeyId};
 
 use super::{FORMAT, MAGIC, PART_BYTES, PART_ENVELOPES};
 use crate::store::{Cursor, Journal};
@@ -32,14 +32,19 @@ enum Next {
 }
 
 impl Backup {
-    pub(crate) fn new(journal: &Arc<Journal>, revision: Revision, cluster: &str) -> Self {
+    pub(crate) fn new(
+        journal: &Arc<Journal>,
+        revision: Revision,
+        cluster: &str,
+        key: Option<VaultKeyId>,
+    ) -> Self {
         Self {
             revision,
             journal: Arc::downgrade(journal),
             cursor: Cursor::at(Revision(1)),
             done: 0,
             hash: Sha256::new(),
-            next: Next::Head(head(revision, cluster)),
+            next: Next::Head(head(revision, cluster, key)),
         }
     }
 
@@ -105,9 +110,10 @@ impl Backup {
     }
 }
 
-fn head(revision: Revision, cluster: &str) -> Vec<u8> {
+fn head(revision: Revision, cluster: &str, key: Option<VaultKeyId>) -> Vec<u8> {
+    let lines = key.map_or_else(|| cluster.to_owned(), |key| format!("{cluster}\n{key}"));
     // The configuration limits the name to far fewer bytes.
-    let mut name = cluster.as_bytes();
+    let mut name = lines.as_bytes();
     name = &name[..name.len().min(usize::from(u16::MAX))];
     let length = name.len() as u16;
     let mut head = MAGIC.to_vec();

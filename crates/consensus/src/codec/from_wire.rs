@@ -65,12 +65,17 @@ pub(super) fn event(event: wire::Event) -> Parsed<Event> {
         Kind::DispatchRuleDeleted(id) => Event::DispatchRuleDeleted(rule_id(id)?),
         Kind::CountryRouteSet(route) => Event::CountryRouteSet(country_route(route)?),
         Kind::CountryRouteDeleted(text) => Event::CountryRouteDeleted(destination(&text)?),
+        Kind::Trust(event) => Event::Trust(super::trust::from_wire(event)?),
         Kind::WebhookCreated(one) => Event::WebhookCreated(webhook(one)?),
         Kind::WebhookUpdated(one) => Event::WebhookUpdated(webhook(one)?),
         Kind::WebhookDeleted(id) => Event::WebhookDeleted(webhook_id(id)?),
         Kind::AccountCreated(one) => Event::AccountCreated(account(one)?),
         Kind::AccountUpdated(one) => Event::AccountUpdated(account(one)?),
         Kind::AccountDeleted(id) => Event::AccountDeleted(account_id(&id)?),
+        Kind::Joining(event) => Event::Joining(super::joining::from_wire(event)?),
+        Kind::Audited(entry) => Event::Audited(super::audit::from_wire(entry)?),
+        Kind::Vault(event) => Event::Vault(super::vault::from_wire(event)?),
+        Kind::ApiKey(event) => Event::ApiKey(super::api_keys::decode(event)?),
         Kind::WebhookKeySet(key) => Event::WebhookKeySet(webhook_key(key)),
         Kind::PolicyTestsSet(tests) => {
             Event::PolicyTestsSet(super::policy_tests::from_wire(tests)?)

@@ -1,11 +1,16 @@
 //! Encodes envelopes as `tandem.events.v1`, which every later release must read.
 
+mod api_keys;
+mod audit;
 mod from_wire;
 mod habits;
+mod joining;
 mod outline;
 mod policy_tests;
 mod to_wire;
+mod trust;
 mod usage_limits;
+mod vault;
 
 use bytes::Bytes;
 use prost::Message;

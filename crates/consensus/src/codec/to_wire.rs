@@ -52,10 +52,15 @@ pub(super) fn event(event: &Event) -> wire::Event {
         Event::CountryRouteDeleted(destination) => {
             Kind::CountryRouteDeleted(destination.as_str().to_owned())
         }
+        Event::Trust(event) => Kind::Trust(super::trust::to_wire(event)),
         Event::WebhookCreated(one) => Kind::WebhookCreated(webhook(one)),
         Event::WebhookUpdated(one) => Kind::WebhookUpdated(webhook(one)),
         Event::WebhookDeleted(id) => Kind::WebhookDeleted(id.as_str().to_owned()),
+        Event::Joining(event) => Kind::Joining(super::joining::to_wire(event)),
+        Event::Audited(entry) => Kind::Audited(super::audit::to_wire(entry)),
+        Event::ApiKey(event) => Kind::ApiKey(super::api_keys::encode(event)),
         Event::WebhookKeySet(key) => Kind::WebhookKeySet(webhook_key(key)),
+        Event::Vault(event) => Kind::Vault(super::vault::to_wire(event)),
         Event::AccountCreated(one) => Kind::AccountCreated(account(one)),
         Event::AccountUpdated(one) => Kind::AccountUpdated(account(one)),
         Event::AccountDeleted(id) => Kind::AccountDeleted(id.to_string()),

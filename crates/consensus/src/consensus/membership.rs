@@ -80,9 +80,22 @@ pub enum MembershipError {
         /// Number of missing entries.
         behind: u64,
     },
+    /// The node has joined with a gateway's token.
+    #[error(
+        "node {0} has joined with a gateway's token, which makes no voter: join a new node with `tandem cluster token create --role voter`"
+    )]
+    GatewayOnly(NodeId),
     /// The node has no vote and therefore cannot lead.
     #[error("node {0} is not a voter; promote it first")]
     NoVoter(NodeId),
+    /// The cluster has an authority of its own, which has not certified the node.
+    #[error("node {0} has no certificate of this cluster: start it with `tandem serve --join`")]
+    NoCertificate(NodeId),
+    /// The node has a gateway's certificate.
+    #[error(
+        "node {0} has the certificate of a gateway, and cannot be a voter: let a node join with a token for voters"
+    )]
+    MayNotVote(NodeId),
     /// The node already belongs to a cluster.
     #[error("this node already belongs to a cluster")]
     Initialized,
@@ -147,11 +160,24 @@ impl Consensus {
             Some((_, known)) if *known == member => Ok(()),
             Some(_) => {
                 let set = ChangeMembers::SetNodes(BTreeMap::from([(id, member)]));
+                let _turn = self.membership_turn.lock().await;
                 self.wait_committed(self.raft().change_membership(set, true))
                     .await
             }
             None => self.change(|members| members.add(id, member)).await,
         }
+    }
+
+    /// Checks that this node reaches another at the address in `member`, and that the other has this id and cluster.
+    ///
+    /// # Errors
+    /// [`PeerError`], within two seconds.
+    pub async fn reach(&self, node: NodeId, member: &Member) -> Result<(), PeerError> {
+        let context = self.context();
+        if node != context.id.node {
+            describe(context, node, member, DescribeRequest::default()).await?;
+        }
+        Ok(())
     }
 
     /// Removes a member, and adds the same node with another disk as a learner.
@@ -214,6 +240,12 @@ impl Consensus {
     /// all entries.
     pub async fn promote(&self, node: NodeId) -> Result<(), MembershipError> {
         self.check_is_leader()?;
+        // A new leader may not have applied the node's enrolment yet.
+        let lead = self.context().lead().await;
+        lead.map_err(|_| MembershipError::NoQuorum)?;
+        if self.catalog().joining().forbids_vote(node) {
+            return Err(MembershipError::GatewayOnly(node));
+        }
         let membership = self.context().membership();
         let (_, member) =
             find_member(membership.membership(), node).ok_or(MembershipError::NoMember(node))?;
@@ -278,6 +310,7 @@ impl Consensus {
         &self,
         change: impl FnOnce(&mut Members) -> Result<(), MembershipError>,
     ) -> Result<(), MembershipError> {
+        let _turn = self.membership_turn.lock().await;
         self.check_is_leader()?;
         let present = self.context().membership();
         let before = Members::of(present.membership());

@@ -19,7 +19,7 @@ use openraft::async_runtime::watch::WatchReceiver;
 use tandem_model::{EventId, Revision};
 use tandem_provisioning::{Catalog, Envelope};
 use tandem_telemetry::spans;
-use tokio::sync::{mpsc, watch};
+use tokio::sync::{Mutex, mpsc, watch};
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
@@ -31,6 +31,7 @@ use crate::decider::{Decider, SUBMISSION_QUEUE, recorded};
 use crate::history::{History, Index};
 use crate::journal_error::{JournalError, decode, missing};
 use crate::lead::{self, Lead};
+use crate::members::Members;
 use crate::open::{Opening, Started, abstain_while_full, bridge_speed_up, follow_regions};
 use crate::peers::Peers;
 use crate::schema::SchemaLevel;
@@ -57,6 +58,8 @@ pub struct Consensus {
     published: Arc<Published>,
     context: Arc<NodeContext>,
     index: Arc<Index>,
+    /// Raft allows one change of the membership at a time. The others wait here, in the order of their arrival.
+    membership_turn: Arc<Mutex<()>>,
 }
 
 /// Owns the log's tasks and threads.
@@ -134,6 +137,7 @@ impl Consensus {
             published: Arc::clone(&context.published),
             context: Arc::clone(&context),
             index: Arc::default(),
+            membership_turn: Arc::default(),
         };
         let journal = || Arc::clone(&context.journal);
         let mut tasks = vec![
@@ -284,6 +288,36 @@ impl Consensus {
         }
     }
 
+    /// The members, without their progress.
+    #[must_use]
+    pub fn members(&self) -> Members {
+        let metrics = self.context.raft.metrics();
+        let metrics = metrics.borrow_watched();
+        Members {
+            newest: Arc::clone(&metrics.membership_config),
+            committed: Arc::clone(&metrics.committed_membership_config),
+        }
+    }
+
+    /// Resolves when [`Self::members`] differs from what it is at this call; never if the log stops before.
+    pub fn members_changed(&self) -> impl Future<Output = ()> + use<> {
+        let mut metrics = self.context.raft.metrics();
+        let mut position = move || {
+            let now = metrics.borrow_and_update();
+            let ids = [&now.membership_config, &now.committed_membership_config];
+            ids.map(|membership| *membership.log_id())
+        };
+        let before = position();
+        let mut changes = self.context.raft.metrics();
+        async move {
+            while position() == before {
+                if changes.changed().await.is_err() {
+                    std::future::pending::<()>().await;
+                }
+            }
+        }
+    }
+
     /// The leader, as far as this node knows.
     #[must_use]
     pub fn leader(&self) -> Leader {
@@ -354,9 +388,10 @@ impl Consensus {
     /// # Errors
     /// [`NotApplied::UpgradeNeeded`].
     pub fn check_readable(&self, node: NodeId, envelope: &Envelope) -> Result<(), NotApplied> {
-        self.context
-            .levels
-            .check(std::iter::once(node), &codec::encode(envelope))
+        let catalog = self.catalog();
+        let bytes = codec::encode(envelope);
+        let levels = &self.context.levels;
+        levels.check(std::iter::once(node), catalog.joining(), &bytes)
     }
 
     /// Watches the applied revision.
@@ -430,11 +465,15 @@ impl Consensus {
         let NodeContext {
             journal, cluster, ..
         } = &*self.context;
-        let revision = self.published.catalog.load().revision();
+        // Before the catalog, so that a rotation between the two reads cannot name its key for an earlier revision.
+        let own_key = self.context.observer.vault_key();
+        let catalog = self.published.catalog.load();
+        let revision = catalog.revision();
+        let key = catalog.rotations().key().unwrap_or(own_key);
         let gap = journal.gaps().borrow().first();
         match gap.filter(|gap| gap.first <= revision.0) {
             Some(gap) => Err(missing(gap)),
-            None => Ok(Backup::new(journal, revision, cluster)),
+            None => Ok(Backup::new(journal, revision, cluster, Some(key))),
         }
     }
 }

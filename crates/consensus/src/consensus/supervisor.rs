@@ -123,7 +123,8 @@ impl Supervisor {
             term: status.term,
             revision: status.revision.0,
             journal: Some(context.hashes.newest()),
-            key_check: context.profile.key_check,
+            key_check: context.key_check(),
+            rotated_key_checks: context.rotated_key_checks(),
             obstacle: status.write_obstacle.unwrap_or_default(),
             findings,
         }
@@ -227,7 +228,7 @@ impl Answer {
         let fault = if description.disk != self.id.disk.0 {
             check_admissible(context, node, description).err()
         } else {
-            (description.key_check != context.profile.key_check).then_some(NotAdmitted::OtherKey)
+            (!context.knows_key(description.key_check)).then_some(NotAdmitted::OtherKey)
         };
         Finding {
             node_id: node,

@@ -676,6 +676,198 @@ pub struct Account {
     #[prost(string, repeated, tag = "105")]
     pub emergency_numbers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct JoinEvent {
+    #[prost(oneof = "join_event::Kind", tags = "1, 2, 3, 4, 5, 6")]
+    pub kind: ::core::option::Option<join_event::Kind>,
+}
+/// Nested message and enum types in `JoinEvent`.
+pub mod join_event {
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Kind {
+        #[prost(message, tag = "1")]
+        TokenCreated(super::JoinToken),
+        #[prost(message, tag = "2")]
+        TokenUpdated(super::JoinToken),
+        #[prost(string, tag = "3")]
+        TokenDeleted(::prost::alloc::string::String),
+        #[prost(message, tag = "4")]
+        EnrolmentSet(super::Enrolment),
+        #[prost(uint64, tag = "5")]
+        EnrolmentDeleted(u64),
+        /// The highest id that a member has had.
+        #[prost(uint64, tag = "6")]
+        NodeIdsTaken(u64),
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct JoinToken {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// SHA-256.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub secret_hash: ::prost::bytes::Bytes,
+    /// The fingerprint of the authority that the token pins.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub authority: ::prost::bytes::Bytes,
+    #[prost(bool, tag = "4")]
+    pub allows_vote: bool,
+    #[prost(fixed64, tag = "5")]
+    pub created_at_unix_nanos: u64,
+    #[prost(uint64, tag = "6")]
+    pub ttl_nanos: u64,
+    #[prost(uint32, tag = "7")]
+    pub uses: u32,
+    #[prost(uint32, tag = "8")]
+    pub used: u32,
+    #[prost(bool, tag = "9")]
+    pub is_revoked: bool,
+    #[prost(string, tag = "10")]
+    pub description: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Enrolment {
+    #[prost(uint64, tag = "1")]
+    pub node: u64,
+    /// SHA-256.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub secret_hash: ::prost::bytes::Bytes,
+    /// Empty for the node that has founded the cluster.
+    #[prost(string, tag = "3")]
+    pub token_id: ::prost::alloc::string::String,
+    #[prost(bool, tag = "4")]
+    pub allows_vote: bool,
+    #[prost(enumeration = "Standing", tag = "5")]
+    pub standing: i32,
+    #[prost(uint32, tag = "6")]
+    pub schema_level: u32,
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum Standing {
+    Unspecified = 0,
+    Admitted = 1,
+    AwaitsVote = 2,
+    Joined = 3,
+    Absent = 4,
+}
+impl Standing {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "STANDING_UNSPECIFIED",
+            Self::Admitted => "STANDING_ADMITTED",
+            Self::AwaitsVote => "STANDING_AWAITS_VOTE",
+            Self::Joined => "STANDING_JOINED",
+            Self::Absent => "STANDING_ABSENT",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "STANDING_UNSPECIFIED" => Some(Self::Unspecified),
+            "STANDING_ADMITTED" => Some(Self::Admitted),
+            "STANDING_AWAITS_VOTE" => Some(Self::AwaitsVote),
+            "STANDING_JOINED" => Some(Self::Joined),
+            "STANDING_ABSENT" => Some(Self::Absent),
+            _ => None,
+        }
+    }
+}
+/// A download or an erasure by the actor of the envelope. It contains no phone number.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AuditEntry {
+    /// When it happened. The envelope is later if the cluster could not write then.
+    #[prost(fixed64, tag = "1")]
+    pub at_unix_nanos: u64,
+    /// The node that served the request.
+    #[prost(uint64, tag = "2")]
+    pub node_id: u64,
+    #[prost(oneof = "audit_entry::Action", tags = "3, 4, 5, 6, 7")]
+    pub action: ::core::option::Option<audit_entry::Action>,
+}
+/// Nested message and enum types in `AuditEntry`.
+pub mod audit_entry {
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Action {
+        /// The id of the recording.
+        #[prost(string, tag = "3")]
+        RecordingDownloaded(::prost::alloc::string::String),
+        #[prost(string, tag = "4")]
+        RecordingDownloadedByLink(::prost::alloc::string::String),
+        #[prost(string, tag = "5")]
+        RecordingDeleted(::prost::alloc::string::String),
+        /// The revision of the backup.
+        #[prost(uint64, tag = "6")]
+        BackupDownloaded(u64),
+        /// The number of calls that were found.
+        #[prost(uint64, tag = "7")]
+        CallsErased(u64),
+    }
+}
+/// A change of one API key.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ApiKeyEvent {
+    #[prost(oneof = "api_key_event::Kind", tags = "1, 2, 3")]
+    pub kind: ::core::option::Option<api_key_event::Kind>,
+}
+/// Nested message and enum types in `ApiKeyEvent`.
+pub mod api_key_event {
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Kind {
+        #[prost(message, tag = "1")]
+        Created(super::ApiKey),
+        #[prost(message, tag = "2")]
+        Updated(super::ApiKeyUpdate),
+        #[prost(message, tag = "3")]
+        Revoked(super::ApiKey),
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ApiKeyUpdate {
+    #[prost(message, optional, tag = "1")]
+    pub key: ::core::option::Option<ApiKey>,
+    /// The settings that the update has replaced, for the history.
+    #[prost(message, optional, tag = "2")]
+    pub before: ::core::option::Option<ApiKeySpec>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ApiKey {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "2")]
+    pub stamps: ::core::option::Option<Stamps>,
+    #[prost(message, optional, tag = "3")]
+    pub spec: ::core::option::Option<ApiKeySpec>,
+    /// Absent once the key is revoked.
+    #[prost(bytes = "bytes", optional, tag = "4")]
+    pub sealed_secret: ::core::option::Option<::prost::bytes::Bytes>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ApiKeySpec {
+    #[prost(string, tag = "1")]
+    pub description: ::prost::alloc::string::String,
+    /// "viewer", "application", "editor" or "admin".
+    #[prost(string, tag = "2")]
+    pub role: ::prost::alloc::string::String,
+    #[prost(fixed64, optional, tag = "3")]
+    pub expires_at_unix_nanos: ::core::option::Option<u64>,
+    #[prost(bool, tag = "4")]
+    pub signs: bool,
+    #[prost(message, optional, tag = "5")]
+    pub usage: ::core::option::Option<UsageLimits>,
+    #[prost(string, repeated, tag = "6")]
+    pub allowed_trunks: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(bool, tag = "7")]
+    pub deny_changes: bool,
+    #[prost(uint32, tag = "8")]
+    pub requests_per_second: u32,
+    #[prost(uint32, tag = "9")]
+    pub connections: u32,
+}
 /// Chooses the outbound trunks of a call.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RouteSet {
@@ -711,6 +903,170 @@ pub struct RouteTarget {
     #[prost(uint32, tag = "3")]
     pub weight: u32,
 }
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct VaultEvent {
+    #[prost(oneof = "vault_event::Kind", tags = "1, 2")]
+    pub kind: ::core::option::Option<vault_event::Kind>,
+}
+/// Nested message and enum types in `VaultEvent`.
+pub mod vault_event {
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Kind {
+        #[prost(message, tag = "1")]
+        KeyRotated(super::VaultKeyRotated),
+        #[prost(message, tag = "2")]
+        SecretsResealed(super::SecretsResealed),
+    }
+}
+/// Another key seals from now on.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct VaultKeyRotated {
+    #[prost(fixed64, tag = "1")]
+    pub key_id: u64,
+    #[prost(fixed64, tag = "2")]
+    pub former_key_id: u64,
+    /// The former key, sealed by the new one. Absent if it is lost.
+    #[prost(bytes = "bytes", optional, tag = "3")]
+    pub sealed_former_key: ::core::option::Option<::prost::bytes::Bytes>,
+    #[prost(fixed64, tag = "4")]
+    pub at_unix_nanos: u64,
+    #[prost(message, repeated, tag = "5")]
+    pub rule_tags: ::prost::alloc::vec::Vec<RulePinTag>,
+    /// For the required policy tests that enter a PIN, in their order.
+    #[prost(bytes = "bytes", repeated, tag = "6")]
+    pub test_tags: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RulePinTag {
+    #[prost(string, tag = "1")]
+    pub rule_id: ::prost::alloc::string::String,
+    #[prost(bytes = "bytes", tag = "2")]
+    pub tag: ::prost::bytes::Bytes,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SecretsResealed {
+    #[prost(message, repeated, tag = "1")]
+    pub secrets: ::prost::alloc::vec::Vec<ResealedSecret>,
+    /// Whether this completes the rotation.
+    #[prost(bool, tag = "2")]
+    pub is_last: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ResealedSecret {
+    #[prost(enumeration = "SecretKind", tag = "1")]
+    pub kind: i32,
+    /// The id of the trunk, rule, account, webhook or API key. Empty for the signing key.
+    #[prost(string, tag = "2")]
+    pub owner_id: ::prost::alloc::string::String,
+    #[prost(bytes = "bytes", tag = "3")]
+    pub sealed: ::prost::bytes::Bytes,
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum SecretKind {
+    Unspecified = 0,
+    InboundPassword = 1,
+    OutboundPassword = 2,
+    AccountPassword = 3,
+    Pin = 4,
+    RoomEgress = 5,
+    WebhookUrl = 6,
+    SigningKey = 7,
+    ApiSecret = 8,
+}
+impl SecretKind {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "SECRET_KIND_UNSPECIFIED",
+            Self::InboundPassword => "SECRET_KIND_INBOUND_PASSWORD",
+            Self::OutboundPassword => "SECRET_KIND_OUTBOUND_PASSWORD",
+            Self::AccountPassword => "SECRET_KIND_ACCOUNT_PASSWORD",
+            Self::Pin => "SECRET_KIND_PIN",
+            Self::RoomEgress => "SECRET_KIND_ROOM_EGRESS",
+            Self::WebhookUrl => "SECRET_KIND_WEBHOOK_URL",
+            Self::SigningKey => "SECRET_KIND_SIGNING_KEY",
+            Self::ApiSecret => "SECRET_KIND_API_SECRET",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "SECRET_KIND_UNSPECIFIED" => Some(Self::Unspecified),
+            "SECRET_KIND_INBOUND_PASSWORD" => Some(Self::InboundPassword),
+            "SECRET_KIND_OUTBOUND_PASSWORD" => Some(Self::OutboundPassword),
+            "SECRET_KIND_ACCOUNT_PASSWORD" => Some(Self::AccountPassword),
+            "SECRET_KIND_PIN" => Some(Self::Pin),
+            "SECRET_KIND_ROOM_EGRESS" => Some(Self::RoomEgress),
+            "SECRET_KIND_WEBHOOK_URL" => Some(Self::WebhookUrl),
+            "SECRET_KIND_SIGNING_KEY" => Some(Self::SigningKey),
+            "SECRET_KIND_API_SECRET" => Some(Self::ApiSecret),
+            _ => None,
+        }
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TrustEvent {
+    #[prost(oneof = "trust_event::Kind", tags = "1, 2, 3")]
+    pub kind: ::core::option::Option<trust_event::Kind>,
+}
+/// Nested message and enum types in `TrustEvent`.
+pub mod trust_event {
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Kind {
+        #[prost(message, tag = "1")]
+        AuthoritiesSet(super::Authorities),
+        #[prost(message, tag = "2")]
+        KeyPinned(super::PinnedKey),
+        /// The id of the node.
+        #[prost(uint64, tag = "3")]
+        KeyUnpinned(u64),
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Authorities {
+    #[prost(uint64, tag = "1")]
+    pub epoch: u64,
+    #[prost(message, optional, tag = "2")]
+    pub active: ::core::option::Option<Authority>,
+    #[prost(message, optional, tag = "3")]
+    pub next: ::core::option::Option<Authority>,
+    #[prost(message, optional, tag = "4")]
+    pub former: ::core::option::Option<Authority>,
+    /// Whether the certificates of \[cluster.tls\] are still accepted.
+    #[prost(bool, tag = "5")]
+    pub replaces_files: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Authority {
+    /// The SHA-256 of its public key.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub id: ::prost::bytes::Bytes,
+    /// PEM.
+    #[prost(string, tag = "2")]
+    pub certificate: ::prost::alloc::string::String,
+    /// The certificates that link it to earlier authorities, in PEM.
+    #[prost(string, repeated, tag = "3")]
+    pub lineage: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Keys and authorities are given by the SHA-256 of the public key.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PinnedKey {
+    #[prost(uint64, tag = "1")]
+    pub node: u64,
+    #[prost(bytes = "bytes", tag = "2")]
+    pub key: ::prost::bytes::Bytes,
+    #[prost(bytes = "bytes", optional, tag = "3")]
+    pub former_key: ::core::option::Option<::prost::bytes::Bytes>,
+    #[prost(bool, tag = "4")]
+    pub may_vote: bool,
+    /// Absent for the key of a file in \[cluster.tls\].
+    #[prost(bytes = "bytes", optional, tag = "5")]
+    pub authority: ::core::option::Option<::prost::bytes::Bytes>,
+}
 /// The events of one command. They are recorded together or not at all, as one revision.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Envelope {
@@ -736,7 +1092,7 @@ pub struct Envelope {
 pub struct Event {
     #[prost(
         oneof = "event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 90, 91, 92"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110, 100"
     )]
     pub kind: ::core::option::Option<event::Kind>,
 }
@@ -767,6 +1123,8 @@ pub mod event {
         /// The country's code, or "default".
         #[prost(string, tag = "11")]
         CountryRouteDeleted(::prost::alloc::string::String),
+        #[prost(message, tag = "140")]
+        Trust(super::TrustEvent),
         #[prost(message, tag = "12")]
         WebhookCreated(super::Webhook),
         #[prost(message, tag = "13")]
@@ -775,6 +1133,8 @@ pub mod event {
         WebhookDeleted(::prost::alloc::string::String),
         #[prost(message, tag = "15")]
         WebhookKeySet(super::WebhookKey),
+        #[prost(message, tag = "130")]
+        Vault(super::VaultEvent),
         #[prost(message, tag = "16")]
         PolicyTestsSet(super::PolicyTests),
         #[prost(message, tag = "17")]
@@ -789,5 +1149,11 @@ pub mod event {
         RouteSetUpdated(super::RouteSet),
         #[prost(string, tag = "92")]
         RouteSetDeleted(::prost::alloc::string::String),
+        #[prost(message, tag = "150")]
+        Joining(super::JoinEvent),
+        #[prost(message, tag = "110")]
+        Audited(super::AuditEntry),
+        #[prost(message, tag = "100")]
+        ApiKey(super::ApiKeyEvent),
     }
 }

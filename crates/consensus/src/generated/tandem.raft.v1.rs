@@ -124,6 +124,9 @@ pub struct SnapshotHead {
     /// The ids of the latest envelopes, oldest first. The last id belongs to `revision`.
     #[prost(string, repeated, tag = "5")]
     pub event_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// How many of the latest revisions change no setting: audit entries, and the records of joins and certificates.
+    #[prost(uint64, tag = "110")]
+    pub revisions_since_change: u64,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct AppendRequest {
@@ -285,6 +288,9 @@ pub struct LeaderReport {
     /// The members that need an operator.
     #[prost(message, repeated, tag = "6")]
     pub findings: ::prost::alloc::vec::Vec<Finding>,
+    /// The ids of all vault keys that have been in use, if the key was ever rotated.
+    #[prost(fixed64, repeated, tag = "130")]
+    pub rotated_key_checks: ::prost::alloc::vec::Vec<u64>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Finding {

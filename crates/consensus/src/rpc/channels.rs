@@ -7,16 +7,13 @@ use std::time::{Duration, Instant};
 
 use futures::stream::BoxStream;
 use futures::{Stream, StreamExt};
-use hyper_util::client::legacy::connect::HttpConnector;
-use hyper_util::rt::TokioIo;
-use socket2::SockRef;
-use tokio::net::TcpStream;
-use tonic::transport::{Channel, ClientTlsConfig, Endpoint};
+use tandem_trust::Trust;
+use tonic::transport::{Channel, Endpoint};
 use tonic::{Request, Status};
-use tower::ServiceExt as _;
 
+use super::connector::connect_lazy;
 use super::pool::{Pool, Tasks};
-use super::{KEEP_ALIVE_INTERVAL, KEEP_ALIVE_TIMEOUT, MAX_MESSAGE_BYTES, MAX_UNSENT_BYTES, hello};
+use super::{KEEP_ALIVE_INTERVAL, KEEP_ALIVE_TIMEOUT, MAX_MESSAGE_BYTES, hello};
 use crate::generated::raft::raft_client::RaftClient;
 use crate::member::Member;
 use crate::peers::{Hello, Peer, PeerError, Peers, Purpose, Replies, Reply, wire};
@@ -24,34 +21,47 @@ use crate::peers::{Hello, Peer, PeerError, Peers, Purpose, Replies, Reply, wire}
 /// Connections to other nodes, opened by the first call and again after a failure.
 #[derive(Clone)]
 pub struct Channels {
-    tls: Option<ClientTlsConfig>,
+    trust: Option<Trust>,
     pool: Arc<Mutex<Pool>>,
 }
 
 impl Channels {
-    /// Uses plain text without a configuration, else TLS.
-    ///
-    /// Unless the configuration sets a name, the certificate must match the host of the member's address.
+    /// Uses plain text without a [`Trust`], else TLS.
     #[must_use]
-    pub fn new(tls: Option<ClientTlsConfig>) -> Self {
+    pub fn new(trust: Option<Trust>) -> Self {
         Self {
-            tls: tls.map(|tls| tls.timeout(HANDSHAKE_TIMEOUT)),
+            trust,
             pool: Arc::default(),
         }
+    }
+
+    /// Whether connections are encrypted.
+    #[must_use]
+    pub fn has_tls(&self) -> bool {
+        self.trust.is_some()
+    }
+
+    /// The certificates of these connections.
+    #[must_use]
+    pub fn trust(&self) -> Option<&Trust> {
+        self.trust.as_ref()
     }
 
     /// The connection to an address, `host:port`. Other services between nodes may use it too. Ask for it anew for
     /// each request: a channel that is kept also keeps its connection from [`Self::close_idle`].
     ///
     /// # Errors
-    /// [`PeerError::Unreachable`] when the address is invalid or the certificates are unusable.
+    /// [`PeerError::Unreachable`] when the address is invalid.
     pub fn channel(&self, address: &str, purpose: Purpose) -> Result<Channel, PeerError> {
         let open = |tasks| {
-            let endpoint = self.endpoint(address, purpose)?.executor::<Tasks>(tasks);
-            let connector = connector(purpose).map_response(limit_unsent);
-            Ok(endpoint.connect_with_connector_lazy(connector))
+            let endpoint = endpoint(address, purpose)?.executor::<Tasks>(tasks);
+            let timeout = connect_timeout(purpose);
+            Ok(connect_lazy(&endpoint, address, timeout, self.trust()))
         };
-        let channel = self.pool().channel(address, purpose, Instant::now(), open);
+        let mut pool = self.pool();
+        let now = Instant::now();
+        pool.follow_generation(self.trust().map_or(0, Trust::generation), now);
+        let channel = pool.channel(address, purpose, now, open);
         channel.map_err(|error: tonic::transport::Error| {
             PeerError::Unreachable(format!("{address:?} cannot be called: {error}"))
         })
@@ -67,53 +77,32 @@ impl Channels {
         // Poisoning can be ignored: each use of the lock is a single operation.
         self.pool.lock().unwrap_or_else(PoisonError::into_inner)
     }
-
-    fn endpoint(
-        &self,
-        address: &str,
-        purpose: Purpose,
-    ) -> Result<Endpoint, tonic::transport::Error> {
-        let scheme = if self.tls.is_some() { "https" } else { "http" };
-        let timeout = match purpose {
-            Purpose::Heartbeat | Purpose::Bulk => KEEP_ALIVE_TIMEOUT,
-            Purpose::Log | Purpose::Transfer | Purpose::Workers => LOADED_TIMEOUT,
-            Purpose::WebRtc => WEBRTC_TIMEOUT,
-        };
-        let interval = if purpose == Purpose::Workers {
-            WORKERS_INTERVAL
-        } else {
-            KEEP_ALIVE_INTERVAL
-        };
-        let endpoint = Endpoint::from_shared(format!("{scheme}://{address}"))?
-            .http2_keep_alive_interval(interval)
-            .keep_alive_timeout(timeout)
-            .keep_alive_while_idle(true)
-            .initial_stream_window_size(WINDOW_BYTES)
-            .initial_connection_window_size(WINDOW_BYTES);
-        match &self.tls {
-            Some(tls) => endpoint.tls_config(tls.clone()),
-            None => Ok(endpoint),
-        }
-    }
 }
 
-fn connector(purpose: Purpose) -> HttpConnector {
+fn endpoint(address: &str, purpose: Purpose) -> Result<Endpoint, tonic::transport::Error> {
     let timeout = match purpose {
+        Purpose::Heartbeat | Purpose::Bulk => KEEP_ALIVE_TIMEOUT,
+        Purpose::Log | Purpose::Transfer | Purpose::Workers => LOADED_TIMEOUT,
+        Purpose::WebRtc => WEBRTC_TIMEOUT,
+    };
+    let interval = if purpose == Purpose::Workers {
+        WORKERS_INTERVAL
+    } else {
+        KEEP_ALIVE_INTERVAL
+    };
+    Ok(Endpoint::from_shared(format!("http://{address}"))?
+        .http2_keep_alive_interval(interval)
+        .keep_alive_timeout(timeout)
+        .keep_alive_while_idle(true)
+        .initial_stream_window_size(WINDOW_BYTES)
+        .initial_connection_window_size(WINDOW_BYTES))
+}
+
+fn connect_timeout(purpose: Purpose) -> Duration {
+    match purpose {
         Purpose::Heartbeat | Purpose::Log | Purpose::Transfer => CONNECT_TIMEOUT,
         Purpose::Bulk | Purpose::WebRtc | Purpose::Workers => CALL_CONNECT_TIMEOUT,
-    };
-    let mut connector = HttpConnector::new();
-    // The connector would refuse `https` addresses, for which tonic adds TLS on top of it.
-    connector.enforce_http(false);
-    connector.set_nodelay(true);
-    connector.set_connect_timeout(Some(timeout));
-    connector
-}
-
-fn limit_unsent(stream: TokioIo<TcpStream>) -> TokioIo<TcpStream> {
-    // Without the limit, the connection still works on all but slow links.
-    let _ = SockRef::from(stream.inner()).set_tcp_notsent_lowat(MAX_UNSENT_BYTES);
-    stream
+    }
 }
 
 /// Timeout for opening a connection whose requests are repeated anyway.
@@ -121,8 +110,6 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 /// Timeout for opening a connection that a call may be waiting for. It outlasts one lost SYN, which TCP repeats after a
 /// second (RFC 6298 §2.1).
 const CALL_CONNECT_TIMEOUT: Duration = Duration::from_millis(1_500);
-/// Timeout for the TLS handshake. Pings begin only after it, so nothing else would end one with a host that has failed.
-const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Interval between the pings of [`Purpose::Workers`].
 const WORKERS_INTERVAL: Duration = Duration::from_secs(10);
 /// How long a ping may take on a connection that is full of data: TCP may need several retransmissions in a row.

@@ -1,10 +1,11 @@
 //! Calls between nodes over gRPC: `tandem.raft.v1.Raft`.
 //!
 //! [`Channels`] is the client, [`server`] the service for the listener between nodes. Both carry
-//! [`Hello`](crate::peers::Hello) as metadata. The crate loads no keys or certificates: `Channels` takes a
-//! `ClientTlsConfig`, and the listener has its own configuration.
+//! [`Hello`](crate::peers::Hello) as metadata. TLS is the matter of `tandem-trust`: `Channels` takes a
+//! `Trust`, and the listener has its gate.
 
 mod channels;
+mod connector;
 mod hello;
 mod pool;
 mod server;
@@ -12,6 +13,7 @@ mod server;
 use std::time::Duration;
 
 pub use channels::Channels;
+pub use connector::connect_lazy;
 pub use server::{RaftServer, server};
 
 /// The maximum size of a message, in bytes: an envelope of the largest size, and other entries in the same message.

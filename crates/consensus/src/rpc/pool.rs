@@ -7,7 +7,11 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use futures::future::BoxFuture;
+use tokio::task::JoinHandle;
+use tonic::body::Body;
+use tonic::codegen::http;
 use tonic::transport::Channel;
+use tower::ServiceExt as _;
 
 use crate::peers::Purpose;
 
@@ -16,15 +20,28 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(10);
 /// The same for [`Purpose::Heartbeat`]. Heartbeats either follow each other within a second or two, or have ended.
 const HEARTBEAT_IDLE_TIMEOUT: Duration = Duration::from_secs(3);
 
+/// How recently a channel must have carried a heartbeat to stay in use while its successor connects.
+const BUSY_TIME: Duration = Duration::from_millis(500);
+/// How long it stays in use at most.
+const HANDOVER_TIMEOUT: Duration = Duration::from_secs(2);
+
 /// One channel for each address and purpose.
 #[derive(Default)]
-pub(super) struct Pool(HashMap<(String, Purpose), Slot>);
+pub(super) struct Pool {
+    slots: HashMap<(String, Purpose), Slot>,
+    /// The generation of the certificates with which the channels were opened.
+    generation: u64,
+}
 
 #[derive(Default)]
 struct Slot {
     open: Option<OpenChannel>,
     /// The tasks of the channel that was closed last. They run for as long as it has streams.
     closing: Weak<()>,
+    /// The channel of the previous generation, which is used until `open` has connected.
+    outgoing: Option<Channel>,
+    /// The first request on `open`, while there is an outgoing channel.
+    connecting: Option<JoinHandle<()>>,
 }
 
 struct OpenChannel {
@@ -50,6 +67,25 @@ impl hyper::rt::Executor<BoxFuture<'static, ()>> for Tasks {
 }
 
 impl Pool {
+    /// Closes all channels if the certificates have changed since they were opened.
+    pub(super) fn follow_generation(&mut self, generation: u64, now: Instant) {
+        if generation <= self.generation {
+            return;
+        }
+        self.generation = generation;
+        self.slots.retain(|(_, purpose), slot| {
+            // Heartbeats that waited for a handshake could cost the leader its term.
+            let is_busy = |open: &OpenChannel| {
+                *purpose == Purpose::Heartbeat
+                    && now.saturating_duration_since(open.used_at) < BUSY_TIME
+            };
+            let busy = slot.open.take().filter(is_busy);
+            slot.outgoing = busy.map(|open| open.channel);
+            slot.connecting = None;
+            slot.outgoing.is_some()
+        });
+    }
+
     /// The channel to an address. If there is none, `open` makes one that runs on the given executor.
     pub(super) fn channel<E>(
         &mut self,
@@ -58,10 +94,11 @@ impl Pool {
         now: Instant,
         open: impl FnOnce(Tasks) -> Result<Channel, E>,
     ) -> Result<Channel, E> {
-        let slot = self.0.entry((address.to_owned(), purpose)).or_default();
+        let slot = self.slots.entry((address.to_owned(), purpose)).or_default();
         if let Some(open) = &mut slot.open {
             open.used_at = now;
-            return Ok(open.channel.clone());
+            let channel = open.channel.clone();
+            return Ok(slot.hand_over(channel));
         }
         let executor = Tasks::default();
         let tasks = Arc::downgrade(&executor.0);
@@ -71,11 +108,11 @@ impl Pool {
             tasks,
             used_at: now,
         });
-        Ok(channel)
+        Ok(slot.hand_over(channel))
     }
 
     pub(super) fn close_idle(&mut self, now: Instant, is_needed: impl Fn(&str) -> bool) {
-        self.0.retain(|(address, purpose), slot| {
+        self.slots.retain(|(address, purpose), slot| {
             // A second channel stays while the first is closing. Otherwise each long stream could end up with a
             // connection of its own.
             if slot.is_closing() {
@@ -88,6 +125,7 @@ impl Pool {
             if let Some(idle) = slot.open.take_if(is_idle) {
                 tracing::debug!(address, ?purpose, "closing an idle connection");
                 slot.closing = idle.tasks;
+                slot.outgoing = None;
             }
             slot.open.is_some() || slot.is_closing()
         });
@@ -95,9 +133,30 @@ impl Pool {
 }
 
 impl Slot {
+    /// The channel to use: `open`, unless it has a predecessor and is still connecting.
+    fn hand_over(&mut self, open: Channel) -> Channel {
+        let Some(outgoing) = self.outgoing.clone() else {
+            return open;
+        };
+        let start = || tokio::spawn(connect(open.clone()));
+        if !self.connecting.get_or_insert_with(start).is_finished() {
+            return outgoing;
+        }
+        self.outgoing = None;
+        self.connecting = None;
+        open
+    }
+
     fn is_closing(&self) -> bool {
         self.closing.strong_count() > 0
     }
+}
+
+/// Makes a channel connect, which it does only for a request. No service has this one's path.
+async fn connect(channel: Channel) {
+    let request = channel.oneshot(http::Request::new(Body::empty()));
+    // After a failure, the next request connects again.
+    let _ = tokio::time::timeout(HANDOVER_TIMEOUT, request).await;
 }
 
 fn idle_timeout(purpose: Purpose) -> Duration {
@@ -156,7 +215,7 @@ mod tests {
         drop(in_use);
         wait_until_async("both channels have ended", || {
             pool.close_idle(start + 3 * IDLE_TIMEOUT, |_| false);
-            pool.0.is_empty()
+            pool.slots.is_empty()
         })
         .await;
     }

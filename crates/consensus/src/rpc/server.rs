@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use futures::StreamExt;
 use futures::stream::BoxStream;
-use tonic::metadata::MetadataMap;
+use tandem_trust::{check_sender, check_voter};
 use tonic::{Request, Response, Status, Streaming};
 
 use super::{MAX_MESSAGE_BYTES, hello};
@@ -33,9 +33,16 @@ pub struct Endpoint {
 }
 
 impl Endpoint {
-    fn admit(&self, metadata: &MetadataMap) -> Result<Arc<dyn Peer>, Status> {
-        let caller = hello::from_metadata(metadata)?;
+    /// Admits a member for a request that changes nothing.
+    fn admit<T>(&self, request: &Request<T>) -> Result<Arc<dyn Peer>, Status> {
+        let caller = hello::from_metadata(request.metadata())?;
+        check_sender(request, caller.from)?;
         self.service.admit(&caller).map_err(hello::to_status)
+    }
+
+    fn admit_voter<T>(&self, request: &Request<T>) -> Result<Arc<dyn Peer>, Status> {
+        check_voter(request)?;
+        self.admit(request)
     }
 }
 
@@ -62,7 +69,7 @@ impl raft_server::Raft for Endpoint {
         &self,
         request: Request<Streaming<wire::AppendRequest>>,
     ) -> Result<Response<Self::AppendStream>, Status> {
-        let peer = self.admit(request.metadata())?;
+        let peer = self.admit_voter(&request)?;
         let replies = peer.append(incoming(request.into_inner())).await;
         replies.map(answers).map_err(hello::to_status)
     }
@@ -71,7 +78,7 @@ impl raft_server::Raft for Endpoint {
         &self,
         request: Request<wire::VoteRequest>,
     ) -> Result<Response<wire::VoteReply>, Status> {
-        let peer = self.admit(request.metadata())?;
+        let peer = self.admit_voter(&request)?;
         let reply = peer.vote(request.into_inner()).await;
         reply.map(Response::new).map_err(hello::to_status)
     }
@@ -80,7 +87,7 @@ impl raft_server::Raft for Endpoint {
         &self,
         request: Request<wire::TransferLeaderRequest>,
     ) -> Result<Response<wire::TransferLeaderReply>, Status> {
-        let peer = self.admit(request.metadata())?;
+        let peer = self.admit_voter(&request)?;
         let reply = peer.transfer_leader(request.into_inner()).await;
         reply.map(Response::new).map_err(hello::to_status)
     }
@@ -89,7 +96,7 @@ impl raft_server::Raft for Endpoint {
         &self,
         request: Request<Streaming<wire::SnapshotChunk>>,
     ) -> Result<Response<wire::SnapshotReply>, Status> {
-        let peer = self.admit(request.metadata())?;
+        let peer = self.admit_voter(&request)?;
         let reply = peer.install_snapshot(incoming(request.into_inner())).await;
         reply.map(Response::new).map_err(hello::to_status)
     }
@@ -98,7 +105,7 @@ impl raft_server::Raft for Endpoint {
         &self,
         request: Request<wire::JournalRequest>,
     ) -> Result<Response<Self::FetchJournalStream>, Status> {
-        let peer = self.admit(request.metadata())?;
+        let peer = self.admit(&request)?;
         let replies = peer.fetch_journal(request.into_inner()).await;
         replies.map(answers).map_err(hello::to_status)
     }
@@ -107,7 +114,11 @@ impl raft_server::Raft for Endpoint {
         &self,
         request: Request<wire::DescribeRequest>,
     ) -> Result<Response<wire::Description>, Status> {
-        let peer = self.admit(request.metadata())?;
+        if request.get_ref().report.is_some() {
+            // The called node takes the report for the leader's.
+            check_voter(&request)?;
+        }
+        let peer = self.admit(&request)?;
         let reply = peer.describe(request.into_inner()).await;
         reply.map(Response::new).map_err(hello::to_status)
     }
@@ -116,7 +127,7 @@ impl raft_server::Raft for Endpoint {
         &self,
         request: Request<wire::RepairRequest>,
     ) -> Result<Response<wire::RepairReply>, Status> {
-        let peer = self.admit(request.metadata())?;
+        let peer = self.admit_voter(&request)?;
         let reply = peer.repair(request.into_inner()).await;
         reply.map(Response::new).map_err(hello::to_status)
     }

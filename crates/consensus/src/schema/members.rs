@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use tandem_provisioning::joining::Joining;
 use tokio::sync::watch;
 
 use super::{LEDGER, SchemaLevel};
@@ -45,21 +46,24 @@ impl MemberLevels {
             .send_if_modified(|levels| levels.insert(node, level) != Some(level));
     }
 
-    fn of(&self, node: NodeId) -> SchemaLevel {
+    fn of(&self, node: NodeId, joining: &Joining) -> SchemaLevel {
         if node == self.own {
             return SchemaLevel::own();
         }
         let reported = self.levels.borrow().get(&node).copied();
-        reported.unwrap_or(SchemaLevel::FIRST)
+        // A node may vanish between its admission and its first report, and must not block changes until it is removed.
+        let enrolled = || Some(SchemaLevel::new(joining.enrolment(node)?.schema_level));
+        reported.or_else(enrolled).unwrap_or(SchemaLevel::FIRST)
     }
 
     /// Fails if one of the members cannot read an encoded envelope.
     pub(crate) fn check(
         &self,
         members: impl Iterator<Item = NodeId>,
+        joining: &Joining,
         envelope: &[u8],
     ) -> Result<(), NotApplied> {
-        match members.map(|node| (self.of(node), node)).min() {
+        match members.map(|node| (self.of(node, joining), node)).min() {
             // Envelopes are parsed only during an upgrade, while some member knows less than this node.
             Some((level, node)) if level < SchemaLevel::own() => LEDGER
                 .check("Envelope", envelope, level)

@@ -123,7 +123,6 @@ impl Simulation {
         let life = self.lives.fetch_add(1, Ordering::Relaxed);
         let disk = Disk::new(self.seed ^ (life << 40));
         let profile = Profile {
-            key_check: 0,
             routes_calls: id % 2 == 1,
             prefers_lead: self.seed.is_multiple_of(4) && self.layout.region(id) == "us",
         };

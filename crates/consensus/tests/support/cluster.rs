@@ -16,8 +16,8 @@ use tempfile::TempDir;
 use tokio::net::TcpListener;
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
+use tonic::transport::Server;
 use tonic::transport::server::TcpIncoming;
-use tonic::transport::{Server, ServerTlsConfig};
 
 use super::memory::Memory;
 use super::{CLUSTER, RecordingObserver, STEADY, create_trunk};
@@ -134,7 +134,7 @@ impl Cluster {
         match &self.net {
             Net::Memory(memory) => memory.join(id, consensus.service()),
             Net::Grpc(_) => {
-                let Listening { address, serving } = serve(&consensus, None).await;
+                let Listening { address, serving } = serve(&consensus).await;
                 member.address = address.to_string();
                 listener = Some(serving);
             }
@@ -274,15 +274,12 @@ pub(crate) struct Listening {
     pub(crate) serving: JoinHandle<()>,
 }
 
-pub(crate) async fn serve(consensus: &Consensus, tls: Option<ServerTlsConfig>) -> Listening {
+pub(crate) async fn serve(consensus: &Consensus) -> Listening {
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
     let address = listener.local_addr().expect("bound");
     let service = server(consensus);
     let incoming = TcpIncoming::from(listener).with_nodelay(Some(true));
     let mut listening = Server::builder();
-    if let Some(tls) = tls {
-        listening = listening.tls_config(tls).expect("usable");
-    }
     let serving = tokio::spawn(async move {
         let served = listening.add_service(service).serve_with_incoming(incoming);
         served.await.expect("serves");

@@ -67,6 +67,13 @@ impl ControlPlane {
         (level < SchemaLevel::own()).then_some(node)
     }
 
+    /// Whether a member has reported that it runs a release which knows fewer settings than this one.
+    #[must_use]
+    pub fn has_older_member(&self) -> bool {
+        let levels = self.reported_levels();
+        levels.values().any(|level| *level < SchemaLevel::own())
+    }
+
     /// Notes which stored settings a member can read, as its heartbeat has reported.
     pub fn set_schema_level(&self, node: NodeId, level: SchemaLevel) {
         self.consensus().set_schema_level(node, level);
@@ -119,7 +126,19 @@ impl ControlPlane {
     /// # Errors
     /// [`MembershipError`]
     pub async fn add_learner(&self, node: NodeId, member: Member) -> Result<(), MembershipError> {
-        self.consensus().add_learner(node, member).await
+        self.check_pin(node, member.roles.voter)?;
+        let _invitation = self.trust().map(|trust| trust.invite(node));
+        let added = self.consensus().add_learner(node, member).await;
+        self.publish_members();
+        added
+    }
+
+    /// Checks that a node answers at the address in `member`.
+    ///
+    /// # Errors
+    /// [`PeerError`]
+    pub async fn reach(&self, node: NodeId, member: &Member) -> Result<(), PeerError> {
+        self.consensus().reach(node, member).await
     }
 
     /// Gives a learner a vote.
@@ -127,6 +146,7 @@ impl ControlPlane {
     /// # Errors
     /// [`MembershipError`]
     pub async fn promote(&self, node: NodeId) -> Result<(), MembershipError> {
+        self.check_pin(node, true)?;
         self.consensus().promote(node).await
     }
 
@@ -143,7 +163,10 @@ impl ControlPlane {
     /// # Errors
     /// [`MembershipError`]
     pub async fn remove(&self, node: NodeId) -> Result<(), MembershipError> {
-        self.consensus().remove(node).await
+        let removed = self.consensus().remove(node).await;
+        // The node is refused by the time that the operator has the answer.
+        self.publish_members();
+        removed
     }
 
     /// Transfers leadership to another voter.

@@ -8,10 +8,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use tandem_consensus::{NotApplied, SubmitError, Unknown};
 use tandem_dispatch::policy_tests;
 use tandem_model::{EventId, Revision};
-use tandem_provisioning::{Actor, Catalog, Command, Envelope, Facts, Refusal, decide};
+use tandem_provisioning::{Actor, Catalog, Command, Envelope, Facts, Refusal};
 
 use super::ControlPlane;
 use crate::once;
+use crate::sealed_decision::{Undecidable, decide_sealed, resealed};
 
 /// A command with its author and its conditions.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -97,6 +98,7 @@ impl ControlPlane {
             let is_decided = Arc::clone(&is_decided);
             let event_id = event_id.clone();
             let view = Arc::clone(&self.inner.view);
+            let vault = self.vault().clone();
             move |catalog: &Catalog| {
                 is_decided.store(true, Ordering::Relaxed);
                 // Randomness and time are fixed here, on the deciding node. Replicas only apply the resulting events.
@@ -108,7 +110,7 @@ impl ControlPlane {
                     comment: request.comment,
                     expected_revision: request.expected_revision,
                 };
-                let envelope = decide(catalog, &command, facts)?;
+                let envelope = decide_sealed(&vault, catalog, &command, facts)?;
                 // Inside the decision, so that two changes that pass alone cannot break a test together.
                 policy_tests::check_change(&view.routing(), catalog, &envelope.events)?;
                 Ok(envelope)
@@ -135,20 +137,33 @@ impl ControlPlane {
             .submit_once(event_id, decide)
             .await
             .map_err(|error| match error {
-                SubmitError::Refused(refusal) => ExecuteError::Refused(refusal),
-                SubmitError::NotApplied(reason) => ExecuteError::NotApplied(reason),
+                SubmitError::Refused(Undecidable::Refused(refusal)) => {
+                    ExecuteError::Refused(refusal)
+                }
+                SubmitError::Refused(Undecidable::NotApplied(reason))
+                | SubmitError::NotApplied(reason) => ExecuteError::NotApplied(reason),
                 SubmitError::Unknown(reason) => ExecuteError::Unknown(reason),
             })?;
         // The log skips `decide` if it knows the event id, and returns the earlier envelope. That envelope may belong
         // to another command with the same id.
         let is_repeat = !is_decided.load(Ordering::Relaxed);
-        if is_repeat && !once::may_have_led_to(self.vault(), &command, &recorded.envelope) {
+        if is_repeat && !self.may_have_led_to(&command, &recorded.envelope) {
             return Err(ExecuteError::NameTaken(recorded.revision));
         }
         Ok(Receipt {
             revision: recorded.revision,
             envelope: recorded.envelope,
         })
+    }
+
+    /// A rotation may lie between a request and its repeat, so both are first brought to the key in use.
+    fn may_have_led_to(&self, command: &Command, recorded: &Envelope) -> bool {
+        let vault = self.vault();
+        // Without objects, so that each side keeps its own.
+        let catalog = self.catalog().only_rotations();
+        let mut recorded = recorded.clone();
+        vault.resealing(&catalog, |resealing| resealing.events(&mut recorded.events));
+        once::may_have_led_to(vault, &resealed(vault, &catalog, command), &recorded)
     }
 
     /// Whether this node has applied the event, so that a repeat of its request needs no leader. Only the newest events

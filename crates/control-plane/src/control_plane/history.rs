@@ -48,7 +48,7 @@ impl ControlPlane {
         }
     }
 
-    /// The catalog with the objects of a revision.
+    /// The catalog with the objects of a revision. Its PIN tags are those of the vault key in use.
     ///
     /// # Errors
     /// As [`Self::read_history`]; [`JournalError::Missing`] also if this node has not applied the revision.
@@ -62,8 +62,13 @@ impl ControlPlane {
             let last = revision;
             return Err(JournalError::Missing { first, last });
         }
-        self.read_history(move |history| history.catalog_at(revision).map(Arc::new))
-            .await
+        let vault = self.vault().clone();
+        let read = move |history: &History| {
+            let catalog = history.catalog_at(revision)?;
+            let retagged = vault.resealing(&catalog, |resealing| resealing.retagged_catalog());
+            Ok(Arc::new(retagged.unwrap_or(catalog)))
+        };
+        self.read_history(read).await
     }
 
     /// Up to `limit` recorded envelopes from a revision on, in order.

@@ -1,8 +1,10 @@
 //! The handle for changing and reading trunks and rules.
 
+mod api_keys;
 mod cluster;
 mod commands;
 mod history;
+mod trust;
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
@@ -95,6 +97,7 @@ impl ControlPlane {
             config.metrics,
             calls.clone(),
             config.calls_without_trunk,
+            vault.clone(),
         ));
         let name = cluster.as_ref().map(|cluster| cluster.name.clone());
         let log = ConsensusConfig {
@@ -110,7 +113,6 @@ impl ControlPlane {
                 .map_or(Timing::ALONE, |cluster| cluster.timing),
             retention: Retention::default(),
             profile: Profile {
-                key_check: vault.key_check(),
                 routes_calls: cluster
                     .as_ref()
                     .is_none_or(|cluster| cluster.own.roles.gateway),
@@ -136,6 +138,7 @@ impl ControlPlane {
         let plane = Self {
             inner: Arc::new(inner),
         };
+        plane.publish_members();
         Ok((plane, ControlPlaneOwner { consensus: owner }))
     }
 

@@ -3,6 +3,7 @@
 use std::sync::{Arc, Weak};
 
 use tandem_failover::{self as failover, StaleTerm};
+use tandem_trust::check_sender;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::standby_server::{Standby, StandbyServer};
 use tonic::{Request, Response, Status};
@@ -39,6 +40,7 @@ impl Standby for StandbyService {
         &self,
         request: Request<wire::StoreCopiesRequest>,
     ) -> Result<Response<wire::CopiesReply>, Status> {
+        check_sender(&request, request.get_ref().source.unwrap_or_default().node)?;
         let replication = self.replication()?;
         if !replication.copies().is_enabled() {
             return Err(Status::unimplemented(
@@ -61,6 +63,7 @@ impl Standby for StandbyService {
         &self,
         request: Request<wire::CopySource>,
     ) -> Result<Response<wire::CopiesReply>, Status> {
+        check_sender(&request, request.get_ref().node)?;
         let (owner, term) = from_wire::source(request.into_inner());
         self.handle(failover::Request::Release { owner, term })
     }
@@ -69,6 +72,9 @@ impl Standby for StandbyService {
         &self,
         request: Request<wire::SurveyRequest>,
     ) -> Result<Response<wire::SurveyReply>, Status> {
+        if let Some(asker) = &request.get_ref().asker {
+            check_sender(&request, asker.node)?;
+        }
         let survey = from_wire::survey(request.into_inner());
         let report = self
             .replication()?
@@ -82,6 +88,7 @@ impl Standby for StandbyService {
         &self,
         request: Request<wire::TakeOverNotices>,
     ) -> Result<Response<wire::CopiesReply>, Status> {
+        check_sender(&request, request.get_ref().node)?;
         self.handle(from_wire::notices(request.into_inner()))
     }
 }

@@ -7,6 +7,7 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use tandem_consensus::NodeId;
+use tandem_trust::check_sender;
 use tandem_wire::internal::LineReport;
 use tandem_wire::internal::lines_client::LinesClient;
 use tandem_wire::internal::lines_server::{self, LinesServer};
@@ -108,6 +109,7 @@ pub struct LinesService(Weak<Lines>);
 #[tonic::async_trait]
 impl lines_server::Lines for LinesService {
     async fn exchange(&self, request: Request<LineReport>) -> Result<Response<LineReport>, Status> {
+        check_sender(&request, request.get_ref().node)?;
         let lines = self.0.upgrade();
         let lines = lines.ok_or_else(|| Status::unavailable("this node is shutting down"))?;
         lines.merge(request.into_inner());

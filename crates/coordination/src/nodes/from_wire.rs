@@ -7,7 +7,7 @@ use tandem_model::{CountryCode, Region, Revision};
 use tandem_wire::internal as wire;
 
 use super::report::{Answer, Cursor, Report, Request};
-use super::{DiskUsage, HEARTBEAT_EXPIRY, Incarnation, NodeFacts, Pulse};
+use super::{CertificateReport, DiskUsage, HEARTBEAT_EXPIRY, Incarnation, NodeFacts, Pulse};
 
 /// The hold is limited to [`HEARTBEAT_EXPIRY`].
 pub(super) fn request(request: &wire::PulseRequest) -> Request {
@@ -69,6 +69,10 @@ fn pulse(pulse: &wire::PulseReply) -> Option<Pulse> {
         facts,
         is_ready: pulse.is_ready,
         shares_trunks: pulse.shares_trunks,
+        certificate: pulse
+            .certificate
+            .as_ref()
+            .and_then(CertificateReport::from_wire),
         is_draining: pulse.is_draining,
         revision: Revision(pulse.revision),
         staleness: pulse.staleness_ms.map(Duration::from_millis),

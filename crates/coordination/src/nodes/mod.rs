@@ -1,6 +1,7 @@
 //! The state of the cluster's nodes, from their heartbeats.
 
 mod capacity;
+mod certificate;
 mod close_watch;
 mod detector;
 mod from_wire;
@@ -27,6 +28,7 @@ use tokio::sync::watch;
 use crate::lock;
 
 pub use capacity::Capacity;
+pub use certificate::CertificateReport;
 pub use close_watch::CloseWatch;
 use close_watch::CloseWatches;
 pub use links::{Link, Links};
@@ -243,6 +245,7 @@ impl Nodes {
             uptime: self.process.started_at.elapsed(),
             disk: *lock(&self.disk),
             shares_trunks: true,
+            certificate: CertificateReport::own(&self.plane),
         }
     }
 

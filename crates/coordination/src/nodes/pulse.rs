@@ -6,7 +6,7 @@ use tandem_consensus::SchemaLevel;
 use tandem_dispatch::placement::{GatewayState, Load};
 use tandem_model::{CountryCode, Region, Revision};
 
-use super::Incarnation;
+use super::{CertificateReport, Incarnation};
 
 /// The time between two heartbeats of a member in a small cluster.
 pub const PULSE_INTERVAL: Duration = Duration::from_millis(250);
@@ -53,6 +53,8 @@ pub struct Pulse {
     pub disk: Option<DiskUsage>,
     /// Whether the node hands registered trunks over, and paces calls. Earlier releases do neither.
     pub shares_trunks: bool,
+    /// `None` without TLS between the nodes, and from earlier releases.
+    pub certificate: Option<CertificateReport>,
 }
 
 /// The file system of a node's data directory.
@@ -103,6 +105,7 @@ pub(super) mod tests {
             uptime: Duration::ZERO,
             disk: None,
             shares_trunks: true,
+            certificate: None,
         }
     }
 

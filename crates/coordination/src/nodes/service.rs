@@ -3,6 +3,7 @@
 use std::sync::{Arc, Weak};
 use std::time::Instant;
 
+use tandem_trust::check_sender;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::nodes_server::{self, NodesServer};
 use tokio::sync::watch;
@@ -33,6 +34,7 @@ impl nodes_server::Nodes for NodesService {
         &self,
         request: Request<wire::PulseRequest>,
     ) -> Result<Response<wire::PulseReply>, Status> {
+        check_sender(&request, request.get_ref().from)?;
         let arrived_at = Instant::now();
         let request = from_wire::request(request.get_ref());
         // The handle is not kept meanwhile, so that a held request does not delay the shutdown.

@@ -3,8 +3,8 @@ use std::time::Duration;
 use tandem_telemetry::now;
 use tandem_wire::internal as wire;
 
-use super::links;
 use super::report::{Answer, Cursor, Report, Request};
+use super::{CertificateReport, links};
 
 pub(super) fn request(request: Request) -> wire::PulseRequest {
     wire::PulseRequest {
@@ -55,6 +55,7 @@ fn report(report: &Report) -> wire::PulseReply {
         is_overloaded: pulse.load.is_overloaded,
         is_ready: pulse.is_ready,
         shares_trunks: pulse.shares_trunks,
+        certificate: pulse.certificate.map(CertificateReport::to_wire),
         is_draining: pulse.is_draining,
         revision: pulse.revision.0,
         staleness_ms: pulse.staleness.map(millis),

@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use tandem_model::{CallId, Revision, TrunkId};
 use tandem_provisioning::Catalog;
+use tandem_trust::check_sender;
 use tandem_wire::internal::pacing_server::{Pacing, PacingServer};
 use tandem_wire::internal::{
     EndTurnReply, EndTurnRequest, TakeTurnReply, TakeTurnRequest, TurnOutcome,
@@ -192,6 +193,7 @@ impl Pacing for PacingService {
         &self,
         request: Request<TakeTurnRequest>,
     ) -> Result<Response<TakeTurnReply>, Status> {
+        check_sender(&request, request.get_ref().from)?;
         let (sender, outcome) = oneshot::channel();
         // The handle is not kept during the wait.
         {

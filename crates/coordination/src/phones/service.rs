@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use tandem_registrar::UnknownSender;
 use tandem_telemetry::now;
+use tandem_trust::check_sender;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::phones_server::{Phones, PhonesServer};
 use tonic::{Request, Response, Status};
@@ -46,6 +47,7 @@ impl Phones for PhonesService {
         &self,
         request: Request<wire::PhoneBatch>,
     ) -> Result<Response<wire::PhoneBatchReply>, Status> {
+        check_sender(&request, request.get_ref().node)?;
         let registry = self.registry()?;
         let batch = from_wire::batch(request.get_ref(), now());
         // The sender may have just joined, or this node may have just started.

@@ -3,6 +3,7 @@
 use std::sync::{Arc, Weak};
 
 use tandem_sip_proto::{Limits, Message, Transmit};
+use tandem_trust::check_sender;
 use tandem_wire::internal::sip_relay_server::{self, SipRelayServer};
 use tandem_wire::internal::{FindCallRequest, RelayReply, RelayedMessage};
 use tonic::{Request, Response, Status};
@@ -43,6 +44,7 @@ impl sip_relay_server::SipRelay for SipRelayService {
         &self,
         request: Request<RelayedMessage>,
     ) -> Result<Response<RelayReply>, Status> {
+        check_sender(&request, request.get_ref().node)?;
         let relay = self.relay()?;
         let relayed = request.into_inner();
         let call = wire::call(&relayed.call_id)?;
@@ -61,6 +63,7 @@ impl sip_relay_server::SipRelay for SipRelayService {
         &self,
         request: Request<RelayedMessage>,
     ) -> Result<Response<RelayReply>, Status> {
+        check_sender(&request, request.get_ref().node)?;
         let relay = self.relay()?;
         let relayed = request.into_inner();
         let call = wire::call(&relayed.call_id)?;

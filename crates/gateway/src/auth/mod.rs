@@ -170,7 +170,7 @@ impl Authenticator {
         let user = credentials.username();
         let now = Instant::now();
         let is_right = !self.is_locked_out(source, user, now) && is_right;
-        let mut nonces = self.shared.nonces(principal);
+        let mut nonces = self.nonces(principal, unix_s);
         // A wrong password uses up no nonce count, so a forged request cannot spoil the next one of the real peer.
         let nonce = if is_right {
             nonces.accept(credentials, source, unix_s)
@@ -191,6 +191,15 @@ impl Authenticator {
         }
     }
 
+    /// Those of trunks follow a rotation of the vault key.
+    fn nonces(&self, principal: Principal, unix_s: u64) -> MutexGuard<'_, NonceKeeper> {
+        let mut nonces = self.shared.nonces(principal);
+        if matches!(principal, Principal::Trunk) {
+            nonces.set_key(self.services.plane.vault().key().digest_nonce_key(), unix_s);
+        }
+        nonces
+    }
+
     /// The values of `Proxy-Authenticate`, one for each offered digest algorithm.
     pub(crate) fn challenges(
         &self,
@@ -202,8 +211,7 @@ impl Authenticator {
     ) -> Vec<String> {
         let unix_s = tandem_telemetry::now().unix_nanos / 1_000_000_000;
         let nonce = self
-            .shared
-            .nonces(Principal::Trunk)
+            .nonces(Principal::Trunk, unix_s)
             .issue(flow.peer.ip(), unix_s);
         let realm = self.realm(auth);
         let digests = self.config.digests.iter();

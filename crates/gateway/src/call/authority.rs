@@ -27,12 +27,17 @@ pub(crate) struct Claimant<'a> {
 }
 
 impl<'a> Claimant<'a> {
-    /// The sender of an INVITE whose Replaces has this `to-tag`.
-    pub(super) fn of_replaces(services: &'a Services, flow: Flow, to_tag: &[u8]) -> Self {
+    /// The sender of an INVITE whose Replaces has this `to-tag`, for a call with the tag `own`.
+    pub(super) fn of_replaces(
+        services: &'a Services,
+        flow: Flow,
+        to_tag: &[u8],
+        own: &str,
+    ) -> Self {
         Self {
             services,
             flow,
-            knows_secret: services.tags().has_secret(to_tag),
+            knows_secret: to_tag == own.as_bytes(),
         }
     }
 

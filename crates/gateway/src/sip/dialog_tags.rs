@@ -1,10 +1,11 @@
 //! Our tag in the dialogs of a call: the call's id, a dot, and a secret.
 //!
 //! Rooms, records and webhooks show the id, the Call-ID and the peer's tag. Only the peer learns the secret. It is a
-//! keyed hash of the id, so every thread and node can check it without a table.
+//! keyed hash of the id, so every thread and node can check it without a table. A call keeps its tag when the vault
+//! key is rotated.
 
-use tandem_control_plane::Vault;
-use tandem_model::{CallId, IdSuffix};
+use tandem_control_plane::{Vault, VaultKey};
+use tandem_model::{CallId, IdSuffix, Timestamp};
 use tandem_sip_io::TAG_SEPARATOR;
 
 /// The longest call id that is searched for in a text, in bytes. Those of branches have about 20.
@@ -21,15 +22,24 @@ impl<'a> DialogTags<'a> {
         Self { vault }
     }
 
-    /// Our tag in the dialogs of a call.
+    /// Our tag in the dialogs of a new call.
     pub(crate) fn of(self, call_id: &str) -> String {
-        let secret = self.vault.dialog_secret(call_id);
-        format!("{call_id}{TAG_SEPARATOR}{}", secret.as_str())
+        tag(self.vault.ring().in_use().newest(), call_id)
     }
 
-    /// Whether a tag has the secret of the call that it names.
-    pub(crate) fn has_secret(self, tag: &[u8]) -> bool {
-        self.of(named_call(tag)).as_bytes() == tag
+    /// Our tag in the dialogs of a call that has started at this time.
+    fn of_started(self, call_id: &str, started: Timestamp) -> String {
+        let ring = self.vault.ring();
+        let key = ring.rotations().key_at(started).and_then(|id| ring.get(id));
+        tag(key.unwrap_or(ring.in_use().newest()), call_id)
+    }
+
+    /// Whether a tag has the secret of the call that it names, under any vault key. An earlier key may have leaked, so
+    /// only a comparison with the call's own tag gives authority.
+    pub(crate) fn has_secret(self, text: &[u8]) -> bool {
+        let ring = self.vault.ring();
+        ring.keys()
+            .any(|key| tag(key, named_call(text)).as_bytes() == text)
     }
 
     /// Removes the secrets of our tags from a header field that applications get to see.
@@ -47,21 +57,29 @@ impl<'a> DialogTags<'a> {
         shown
     }
 
-    /// Adds the secret to the `from-tag` of a Replaces in a URI, if it is the id of a call that `may_name` accepts.
+    /// Adds the secret to the `from-tag` of a Replaces in a URI, if it is the id of a call whose start `started` gives.
     /// Applications write `sip.callID` there, because that is the tag of LiveKit's SIP service.
-    pub(crate) fn with_secret(self, uri: &str, may_name: impl Fn(&str) -> bool) -> String {
+    pub(crate) fn with_secret(
+        self,
+        uri: &str,
+        started: impl Fn(&str) -> Option<Timestamp>,
+    ) -> String {
         const PARAMETER: &str = "from-tag%3d";
         let Some(at) = uri.to_ascii_lowercase().find(PARAMETER) else {
             return uri.to_owned();
         };
         let (before, rest) = uri.split_at(at + PARAMETER.len());
         let (id, after) = rest.split_at(rest.find(['%', '&', '>']).unwrap_or(rest.len()));
-        if may_name(id) {
-            [before, &self.of(id), after].concat()
-        } else {
-            uri.to_owned()
+        match started(id) {
+            Some(started) => [before, &self.of_started(id, started), after].concat(),
+            None => uri.to_owned(),
         }
     }
+}
+
+fn tag(key: &VaultKey, call_id: &str) -> String {
+    let secret = key.dialog_secret(call_id);
+    format!("{call_id}{TAG_SEPARATOR}{}", secret.as_str())
 }
 
 /// The id of the call that a tag names, whether or not its secret is right. The tag of a call that an earlier release has
@@ -107,7 +125,8 @@ mod tests {
         let vault = Vault::from_key([1; 32]);
         let tags = DialogTags::new(&vault);
         let uri = |tag: &str| format!("<sip:h?Replaces=c%3Bfrom-tag%3D{tag}%3Bto-tag%3Dt>");
-        let completed = |tag| tags.with_secret(&uri(tag), |id| id == "SCL_a");
+        let completed =
+            |tag| tags.with_secret(&uri(tag), |id| (id == "SCL_a").then(tandem_telemetry::now));
         assert_eq!(completed("SCL_a"), uri(&tags.of("SCL_a")));
         assert_eq!(completed("SCL_b"), uri("SCL_b"));
     }

@@ -48,7 +48,7 @@ impl StatusCallbacks {
             return;
         }
         let key = callbacks.keys().choose(record.details.api_key.as_deref());
-        let Some(request) = form::request(event, policy, record, key) else {
+        let Some(request) = form::request(event, policy, record, &key) else {
             return;
         };
         tracing::debug!(call = %record.id, ?event, "a call sends a status callback");

@@ -191,7 +191,7 @@ impl Bench {
         let clock = Arc::clone(&clock_offset);
         let config_of_sip = tandem_sip_io::Config::new(vec![listener]);
         let sip = tandem_sip_io::start(config_of_sip, |command_sender, _| GatewayWithClock {
-            gateway: Gateway::new(config, services, command_sender, [1; 32]),
+            gateway: Gateway::new(config, services, command_sender),
             clock_offset: clock,
         });
         let sip = sip.expect("a port");

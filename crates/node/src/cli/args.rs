@@ -5,14 +5,6 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use tandem_cli::{Common, Output};
 
-/// Options of `tandem serve`.
-#[derive(Clone, Debug, Args)]
-pub struct ServeArgs {
-    /// Configuration file; `tandem config check` lists its mistakes
-    #[arg(long, value_name = "FILE")]
-    pub config: PathBuf,
-}
-
 /// Check or show a configuration.
 #[derive(Debug, Subcommand)]
 pub enum ConfigCommand {
@@ -21,6 +13,9 @@ pub enum ConfigCommand {
         /// Configuration file
         #[arg(value_name = "FILE")]
         file: PathBuf,
+        /// The file is for `tandem serve --init` or `--join`, which need no cluster.name and no certificates
+        #[arg(long)]
+        managed: bool,
         /// Output options.
         #[command(flatten)]
         output: Output,
@@ -67,6 +62,9 @@ pub struct RestoreArgs {
     /// Configuration of the new node; its storage must contain no log, and its cluster must be new
     #[arg(long, value_name = "FILE")]
     pub config: PathBuf,
+    /// The node will start with `tandem serve --init`, and needs no cluster.name and no certificates
+    #[arg(long)]
+    pub init: bool,
     /// Output options.
     #[command(flatten)]
     pub output: Output,

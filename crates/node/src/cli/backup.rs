@@ -8,12 +8,14 @@ use std::path::Path;
 use serde_json::{Value, json};
 use tandem_cli::{Client, Fault, Progress, record, show};
 use tandem_control_plane::{Summary, restore};
+use tandem_trust::Directory;
 use tokio::runtime::Builder;
 
 use super::args::{BackupArgs, RestoreArgs, VerifyArgs};
 use super::backup_file::BackupFile;
 use crate::config::{Config, load};
-use crate::{member, private_data};
+use crate::managed::load_for_restore;
+use crate::{member, private_data, secrets};
 
 /// File extension of a backup until it is complete.
 const PARTIAL_EXTENSION: &str = "new";
@@ -45,7 +47,11 @@ pub(super) fn run_verify(args: &VerifyArgs, out: &mut dyn Write) -> Result<(), F
 
 /// Creates the data of the configured node from a backup.
 pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(), Fault> {
-    let config = load(&args.config)?;
+    let config = if args.init {
+        load_for_restore(&args.config)?
+    } else {
+        load(&args.config)?
+    };
     private_data::restrict_new_files();
     let cluster = config.cluster.as_ref();
     let first = cluster.map(|cluster| (cluster.name.as_str(), member::own(&config, cluster)));
@@ -58,6 +64,10 @@ pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(),
         runtime.block_on(restore(backup.log(), &dir, config.node.id, first))
     });
     let summary = restored.map_err(|error| file_error(&args.file, &error))?;
+    if let Some(key) = summary.vault_key {
+        secrets::note_restored_key(&config, key).map_err(|error| file_error(&dir, &error))?;
+    }
+    reset_trust(&config).map_err(|error| file_error(&config.trust_dir(), &error))?;
     // After the log, whose restore refuses the directory of an existing node.
     let left_out = Progress::during("restoring recordings", || {
         backup.restore_recordings(&config)
@@ -77,7 +87,22 @@ pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(),
         writeln!(out, "{remark}")?;
     }
     let file = args.config.display();
-    writeln!(out, "next: tandem serve --config {file}")?;
+    let init = if args.init { " --init" } else { "" };
+    writeln!(out, "next: tandem serve{init} --config {file}")?;
+    Ok(())
+}
+
+/// Removes the keys that the directory has from the lost cluster. The restored one makes a new authority, so that it
+/// refuses the lost nodes.
+fn reset_trust(config: &Config) -> io::Result<()> {
+    let directory = Directory::new(config.trust_dir());
+    let was_managed = directory.is_managed();
+    if config.trust_dir().exists() {
+        fs::remove_dir_all(config.trust_dir())?;
+    }
+    if was_managed {
+        directory.create_managed()?;
+    }
     Ok(())
 }
 
@@ -85,10 +110,20 @@ pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(),
 fn remarks(config: &Config, summary: &Summary, left_out: u64) -> Vec<String> {
     let mut remarks = Vec::new();
     let key = config.key_file();
+    let needed = summary.vault_key;
     if config.secrets.key_env.is_none() && !key.exists() {
+        let id = needed.map(|id| format!(" (id {id})")).unwrap_or_default();
         remarks.push(format!(
-            "before the first start: copy the vault key of the lost nodes to {}; without it, their passwords and PINs are lost",
+            "before the first start: copy the vault key of the lost nodes{id} to {}; without it, their passwords and PINs are lost",
             key.display()
+        ));
+    } else if let Some(needed) = needed
+        && let Ok(vault) = secrets::existing_vault(config)
+        && vault.ring().get(needed).is_none()
+    {
+        remarks.push(format!(
+            "before the first start: the backup needs the vault key {needed}, and this node has {}: give it that key",
+            vault.key_id()
         ));
     }
     let cluster = config.cluster.as_ref();
@@ -139,6 +174,7 @@ fn sync_folder(file: &Path) -> io::Result<()> {
 fn summary_json(backup: &BackupFile<'_>, summary: &Summary) -> Value {
     json!({
         "cluster": summary.cluster,
+        "vault_key_id": summary.vault_key.map(|key| key.to_string()),
         "revision": summary.revision.0,
         "envelopes": summary.revision.0,
         "recordings": backup.recordings(),

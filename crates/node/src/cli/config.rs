@@ -7,7 +7,9 @@ use tandem_cli::{Fault, show};
 
 use super::args::ConfigCommand;
 use crate::certificates::sip_tls;
+use crate::config::sections::Oidc;
 use crate::config::{Config, ConfigError, load};
+use crate::managed::load_for_joining;
 use crate::sounds::{load_recording_announcement, load_sounds};
 
 impl From<ConfigError> for Fault {
@@ -21,10 +23,21 @@ impl From<ConfigError> for Fault {
 
 pub(super) fn run(command: &ConfigCommand, out: &mut dyn Write) -> Result<(), Fault> {
     match command {
-        ConfigCommand::Check { file, output } => {
-            let config = load(file)?;
+        ConfigCommand::Check {
+            file,
+            managed,
+            output,
+        } => {
+            let config = if *managed {
+                load_for_joining(file)?
+            } else {
+                load(file)?
+            };
             // `load` opens no other file, but a bad certificate or sound would also keep the node from starting.
             sip_tls(&config).map_err(|error| Fault::Input(format!("sip.tls: {error}")))?;
+            if let Some(Err(error)) = config.oidc.as_ref().map(Oidc::http_client) {
+                return Err(Fault::Input(format!("oidc.ca: {error}")));
+            }
             load_sounds(&config)
                 .and_then(|_| load_recording_announcement(&config))
                 .map_err(|error| Fault::Input(format!("{error:#}")))?;

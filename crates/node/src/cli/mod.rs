@@ -13,18 +13,21 @@ mod help;
 mod invocation;
 mod public_ip;
 mod recording;
+mod serve;
+mod vault;
 
 use std::io::{self, Write};
 
 use clap::{Parser, Subcommand};
 use tandem_cli::{AdminCommand, TelephonyCommand, VersionArgs};
 
-pub use self::args::ServeArgs;
 use self::args::{BackupArgs, ConfigCommand, RestoreArgs, VerifyArgs};
 pub use self::dev::DevArgs;
 pub use self::invocation::invoke;
 use self::public_ip::PublicIpArgs;
 use self::recording::RecordingCommand;
+pub use self::serve::ServeArgs;
+use self::vault::VaultCommand;
 pub use tandem_cli::Fault;
 
 /// A SIP platform in one binary: trunks, dispatch rules, rooms
@@ -41,7 +44,7 @@ pub struct Cli {
 pub enum Command {
     /// Run one node for development, with all roles and well-known API keys
     Dev(DevArgs),
-    /// Run one node from a configuration file
+    /// Run one node: from a configuration file, as the first of a cluster, or with a join token
     Serve(ServeArgs),
     /// Commands that query a running node or read a file
     #[command(flatten)]
@@ -63,6 +66,9 @@ pub enum ClientCommand {
     /// Commands from `history` to `import`.
     #[command(flatten)]
     Admin(AdminCommand),
+    /// Show, rotate and export the key that seals secrets
+    #[command(subcommand)]
+    Vault(VaultCommand),
     /// Back up everything that a running cluster has recorded
     Backup(BackupArgs),
     /// Verify that a backup is complete and that this release can restore it
@@ -92,6 +98,7 @@ pub fn run(command: ClientCommand) -> Result<(), Fault> {
         ClientCommand::Telephony(command) => command.run(out),
         ClientCommand::Recording(command) => recording::run(&command, out),
         ClientCommand::Admin(command) => command.run(tandem_api::check_objects, out),
+        ClientCommand::Vault(command) => vault::run(&command, out),
         ClientCommand::Backup(args) => backup::run_backup(&args, out),
         ClientCommand::BackupVerify(args) => backup::run_verify(&args, out),
         ClientCommand::Restore(args) => backup::run_restore(&args, out),

@@ -5,8 +5,9 @@ use std::io::{BufReader, Write};
 use std::path::{Path, PathBuf};
 
 use tandem_cli::{Fault, save_recording};
+use tandem_recorder::RecordingKeys;
 
-use crate::{config, secrets};
+use crate::{managed, secrets};
 
 /// Commands for recordings.
 #[derive(Debug, clap::Subcommand)]
@@ -38,13 +39,12 @@ pub(super) fn run(command: &RecordingCommand, out: &mut dyn Write) -> Result<(),
 }
 
 fn decrypt(encrypted: &Path, file: &Path, config: &Path) -> Result<(), Fault> {
-    let vault = secrets::existing_vault(&config::load(config)?)
+    let vault = secrets::existing_vault(&managed::load_for_joining(config)?)
         .map_err(|error| Fault::Input(format!("{error:#}")))?;
+    let keys = RecordingKeys::new(move || vault.recording_keys());
     save_recording(file, |to| {
         File::open(encrypted)
-            .and_then(|from| {
-                tandem_recorder::decrypt(&vault.recording_key(), &mut BufReader::new(from), to)
-            })
+            .and_then(|from| tandem_recorder::decrypt(&keys, &mut BufReader::new(from), to))
             .map_err(|error| Fault::Input(format!("{}: {error}", encrypted.display())))
     })
 }

@@ -2,6 +2,9 @@
 
 use std::net::SocketAddr;
 
+use tandem_api::PERSON_PREFIX;
+use tandem_model::ApiKeyId;
+
 use super::Config;
 use super::duration::format_duration;
 use super::mistakes::Mistakes;
@@ -27,6 +30,29 @@ pub(super) fn check(config: &Config, mistakes: &mut Mistakes<'_>) {
     check_key_source(&config.secrets, mistakes);
     check_bucket(&config.recordings, mistakes);
     check_postgres(&config.records, mistakes);
+    check_people(config, mistakes);
+}
+
+fn check_people(config: &Config, mistakes: &mut Mistakes<'_>) {
+    let api = &config.api;
+    let keys = api.keys.keys().chain(api.videosdk_keys.keys());
+    for key in keys.filter(|key| key.starts_with(PERSON_PREFIX)) {
+        let text = format!(
+            "the API key {key:?} begins with {PERSON_PREFIX:?}, which marks people in the history: rename the key"
+        );
+        mistakes.at_key("api", text);
+    }
+    let Some(oidc) = &config.oidc else {
+        return;
+    };
+    if oidc.role_by_group().is_empty() {
+        let text = "oidc.roles has no group, so nobody could sign in: add one, as in roles.admin = [\"staff\"]";
+        mistakes.at_key("oidc", text.to_owned());
+    }
+    for name in oidc.reserved_parameters() {
+        let text = format!("oidc.parameters has {name:?}, which a node sets itself: remove it");
+        mistakes.at_key("oidc.parameters", text);
+    }
 }
 
 fn check_roles(config: &Config, mistakes: &mut Mistakes<'_>) {
@@ -197,11 +223,14 @@ fn check_networks(sip: &Sip, mistakes: &mut Mistakes<'_>) {
 fn check_webhooks(config: &Config, mistakes: &mut Mistakes<'_>) {
     let keys = &config.api.keys;
     match &config.webhooks.api_key {
-        Some(key) if !keys.contains_key(key) => {
-            let text = format!("webhooks.api_key is {key:?}: name a key of [api.keys]");
+        // The log is not open yet, so only the form of its keys can be checked.
+        Some(key) if !keys.contains_key(key) && !ApiKeyId::is_generated(key) => {
+            let text = format!(
+                "webhooks.api_key is {key:?}: name a key of [api.keys] or of `tandem key list`"
+            );
             mistakes.at_key("webhooks.api_key", text);
         }
-        None if !config.webhooks.urls.is_empty() && keys.len() != 1 => {
+        None if !config.webhooks.urls.is_empty() && keys.len() > 1 => {
             let text = format!(
                 "webhooks.urls is set, and [api.keys] has {} keys: name the signing key in webhooks.api_key",
                 keys.len()
@@ -241,6 +270,12 @@ fn check_cluster(config: &Config, mistakes: &mut Mistakes<'_>) {
     let Some(cluster) = &config.cluster else {
         return;
     };
+    if cluster.is_managed {
+        return;
+    }
+    if cluster.name.is_empty() && !mistakes.given_keys().contains("cluster.name") {
+        mistakes.at_key("cluster", "cluster: name is missing".to_owned());
+    }
     let is_here = cluster.listen.ip().to_canonical().is_loopback();
     if cluster.tls.is_none() && !cluster.insecure && !is_here {
         let text = format!(

@@ -1,6 +1,6 @@
 //! Mistakes in a configuration, with their positions in the file.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::ops::Range;
 use std::path::PathBuf;
@@ -53,6 +53,18 @@ pub struct Position {
     pub column: usize,
 }
 
+/// The keys and sections that a file sets, such as `http.listen`.
+#[derive(Clone, Default, Debug)]
+pub struct GivenKeys(BTreeSet<String>);
+
+impl GivenKeys {
+    /// Whether the file sets the key, even if to its default.
+    #[must_use]
+    pub fn contains(&self, key: &str) -> bool {
+        self.0.contains(key)
+    }
+}
+
 /// Collects mistakes while a file is read, and remembers the position of each key.
 pub(super) struct Mistakes<'t> {
     source: &'t str,
@@ -85,6 +97,11 @@ impl<'t> Mistakes<'t> {
     pub(super) fn remember_position(&mut self, key: String, span: Range<usize>) {
         let position = self.position(span);
         self.positions.insert(key, position);
+    }
+
+    /// The keys that have been read.
+    pub(super) fn given_keys(&self) -> GivenKeys {
+        GivenKeys(self.positions.keys().cloned().collect())
     }
 
     /// All mistakes, in the order of the file.

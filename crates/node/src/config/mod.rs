@@ -27,11 +27,11 @@ use serde::{Deserialize, Serialize};
 
 use self::commented::commented;
 use self::mistakes::Mistakes;
-pub use self::mistakes::{ConfigError, Mistake, Position};
+pub use self::mistakes::{ConfigError, GivenKeys, Mistake, Position};
 use self::schema::Schema;
 use self::sections::{
-    Api, Capture, Cluster, Failover, Grpc, Http, Limits, Metrics, Node, Recordings, Records, Rooms,
-    Rtp, Secrets, Sip, Siprec, Storage, Streams, Telemetry, WebRtc, Webhooks,
+    Api, Capture, Cluster, Failover, Grpc, Http, Limits, Metrics, Node, Oidc, Recordings, Records,
+    Rooms, Rtp, Secrets, Sip, Siprec, Storage, Streams, Telemetry, WebRtc, Webhooks,
 };
 pub use self::threads::Threads;
 
@@ -50,17 +50,29 @@ pub const DEV_VIDEOSDK_SECRET: &str = "videosdk-secret";
 /// # Errors
 /// [`ConfigError`] with every mistake, in the order of the file.
 pub fn load(file: &Path) -> Result<Config, ConfigError> {
-    let text = fs::read_to_string(file).map_err(|error| ConfigError {
-        file: file.to_owned(),
-        mistakes: vec![Mistake {
+    load_with(Some(file), |_, _| {})
+}
+
+/// Like [`load`], but `adjust` may change the values before their relations are checked. Without a file, it begins with
+/// the defaults.
+///
+/// # Errors
+/// [`ConfigError`] with every mistake, in the order of the file.
+pub fn load_with(
+    file: Option<&Path>,
+    adjust: impl FnOnce(&mut Config, &GivenKeys),
+) -> Result<Config, ConfigError> {
+    let failure = |mistakes| ConfigError {
+        file: file.unwrap_or(Path::new("the options")).to_owned(),
+        mistakes,
+    };
+    let text = file.map(fs::read_to_string).transpose().map_err(|error| {
+        failure(vec![Mistake {
             position: None,
             text: format!("cannot be read: {error}"),
-        }],
+        }])
     })?;
-    parse(&text).map_err(|mistakes| ConfigError {
-        file: file.to_owned(),
-        mistakes,
-    })
+    parse_with(&text.unwrap_or_default(), adjust).map_err(failure)
 }
 
 /// Parses the text of a configuration file.
@@ -68,10 +80,18 @@ pub fn load(file: &Path) -> Result<Config, ConfigError> {
 /// # Errors
 /// Every [`Mistake`], in the order of the text.
 pub fn parse(text: &str) -> Result<Config, Vec<Mistake>> {
+    parse_with(text, |_, _| {})
+}
+
+pub(crate) fn parse_with(
+    text: &str,
+    adjust: impl FnOnce(&mut Config, &GivenKeys),
+) -> Result<Config, Vec<Mistake>> {
     let mut mistakes = Mistakes::new(text);
-    let Some(config) = read::read(text, &mut mistakes) else {
+    let Some(mut config) = read::read(text, &mut mistakes) else {
         return Err(mistakes.into_sorted());
     };
+    adjust(&mut config, &mistakes.given_keys());
     check::check(&config, &mut mistakes);
     mistakes.into_result(config)
 }
@@ -125,6 +145,8 @@ pub struct Config {
     pub streams: Streams,
     /// Access to the API.
     pub api: Api,
+    /// The OpenID Connect provider at which people sign in; without it, only API keys have access.
+    pub oidc: Option<Oidc>,
 }
 
 impl Config {
@@ -151,6 +173,12 @@ impl Config {
     #[must_use]
     pub fn log_dir(&self) -> PathBuf {
         self.storage.dir.join("log")
+    }
+
+    /// Returns the directory of the node's certificate and keys.
+    #[must_use]
+    pub fn trust_dir(&self) -> PathBuf {
+        self.storage.dir.join("trust")
     }
 
     /// Returns the file with the encryption key, which is unused if the key is in the environment.

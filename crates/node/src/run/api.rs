@@ -3,7 +3,7 @@
 use std::convert::Infallible;
 
 use anyhow::{Context as _, Result};
-use tandem_api::{ApiConfig, Keys, VideoSdkKeys};
+use tandem_api::{ApiConfig, Keys, OidcConfig, VideoSdkKeys};
 use tandem_gateway::TestPhone;
 use tandem_node::config::values::Secret;
 use tandem_node::config::{Config, DEV_KEY};
@@ -37,6 +37,7 @@ pub(super) fn api_config(
         grpc_tls: server(config.grpc.tls, &[b"h2"])?,
         keys: Keys::new(config.api.keys.iter().map(revealed)),
         videosdk_keys: VideoSdkKeys::new(config.api.videosdk_keys.iter().map(revealed)),
+        oidc: oidc_config(config)?,
         access: config.api.access(&config.http, &config.metrics),
         max_body: config.http.max_body_bytes,
         timeout: config.http.request_timeout,
@@ -50,13 +51,14 @@ pub(super) fn api_config(
             .records
             .to_store(&config.storage, &config.limits, &config.failover)
             .context("records.postgres_url")?,
+        audit_dir: config.storage.dir.join("audit"),
         capture: capture.clone(),
         streams: streams.clone(),
         webhooks: config
             .webhooks
             .delivery(config.webhook_journal())
             .context("webhooks.ca")?,
-        livekit_webhooks: config.webhooks.livekit(&config.api),
+        livekit_webhooks: config.webhooks.livekit(),
         rtc: webrtc.map(|webrtc| webrtc.rtc().clone()),
         relayed: tandem_api::RelayedParticipants {
             clients: config.webrtc.relay_clients,
@@ -69,6 +71,17 @@ pub(super) fn api_config(
         sounds: config.sounds.keys().cloned().collect(),
         refused: refused_networks(config),
     })
+}
+
+fn oidc_config(config: &Config) -> Result<Option<OidcConfig>> {
+    let Some(oidc) = &config.oidc else {
+        return Ok(None);
+    };
+    let settings = oidc.settings(&config.storage).map_err(anyhow::Error::msg);
+    Ok(Some(OidcConfig {
+        settings: settings.context("oidc.issuer")?,
+        client: oidc.http_client().context("oidc.ca")?,
+    }))
 }
 
 /// Starts the phone behind the page for test calls. The page has the API key of `tandem dev` built in, so a node

@@ -4,6 +4,8 @@ use std::io::Write as _;
 
 use tandem_node::config::Config;
 use tandem_node::config::{DEV_KEY, DEV_VIDEOSDK_KEY};
+use tandem_node::managed::NodeFiles;
+use tandem_node::member;
 
 use super::{Mode, Node};
 
@@ -30,6 +32,13 @@ pub(super) fn print(config: &Config, node: &Node, mode: Mode) {
     if let Some(peers) = &node.peers {
         text.push_str(&format!("  nodes  {}\n", peers.address()));
     }
+    if let Some(cluster) = config.cluster.as_ref().filter(|cluster| cluster.is_managed) {
+        let address = member::own(config, cluster).address;
+        text.push_str(&format!(
+            "  Member node {} of {:?}, at {address}\n",
+            config.node.id, cluster.name
+        ));
+    }
     if let Some(backend) = node.rooms.all().backend() {
         text.push_str(&format!("  rooms  {}\n", backend.url()));
     }
@@ -51,6 +60,13 @@ pub(super) fn print(config: &Config, node: &Node, mode: Mode) {
         ));
     }
     text.push_str(&format!("export LIVEKIT_URL={url}\n"));
+    let admin_key = NodeFiles::new(&config.storage.dir).admin_key_path();
+    if admin_key.exists() {
+        text.push_str(&format!(
+            "source {} # the first API key\n",
+            admin_key.display()
+        ));
+    }
     // Only the well-known keys of `tandem dev` are printed, never an operator's own secret.
     if let Some((key, secret)) = config
         .api

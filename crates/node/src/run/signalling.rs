@@ -67,11 +67,10 @@ impl Signalling {
     ) -> Result<Self> {
         let coordination = services.coordination.clone();
         // All nodes derive the same key, so a caller can answer one gateway's digest challenge at another.
-        let nonce_key = services.plane.vault().digest_nonce_key();
         let sip_config = sip_config(config, tls, &services.capture, services.refused.clone());
         let resolver_config = resolver_config(config, services.refused.clone());
 
-        let gateway = Gateway::for_threads(gateway, services.clone(), rooms.clone(), nonce_key);
+        let gateway = Gateway::for_threads(gateway, services.clone(), rooms.clone());
         let io = tandem_sip_io::start_threads(sip_config, Threads::of(config).sip, gateway)?;
         media.deliver_events_to(&io.command_sender());
         let (resolver, resolver_owner) =

@@ -10,11 +10,14 @@ use tandem_model::Revision;
 use tandem_node::config::Config;
 use tandem_node::{member, private_data};
 use tandem_telemetry::instruments;
+use tokio::task::JoinSet;
 
 use crate::peers::Credentials;
 
 /// The control plane and the coordination, with their owners.
 pub(super) struct State {
+    /// Has one task at most, which replaces a lost vault key.
+    key_replacement: JoinSet<()>,
     coordination_owner: CoordinationOwner,
     coordination: Coordination,
     plane_owner: ControlPlaneOwner,
@@ -29,7 +32,13 @@ impl State {
             Coordination::start(plane.clone(), &config.log_dir(), Arc::new(NodeMetrics)).await;
         coordination.nodes().introduce(member::facts(config));
         tracing::debug!(node = config.node.id, revision = %plane.revision(), "opened the log");
+        let mut key_replacement = JoinSet::new();
+        if config.secrets.accept_new_key {
+            let keys = Arc::clone(coordination.vault_keys());
+            key_replacement.spawn(tandem_node::secrets::replace_lost_key(plane.clone(), keys));
+        }
         Ok(Self {
+            key_replacement,
             coordination_owner,
             coordination,
             plane_owner,
@@ -59,7 +68,8 @@ impl State {
     }
 
     /// Stops the coordination first, because it uses the control plane.
-    pub(super) async fn shutdown(self) {
+    pub(super) async fn shutdown(mut self) {
+        self.key_replacement.shutdown().await;
         drop(self.coordination);
         self.coordination_owner.shutdown().await;
         drop(self.plane);
@@ -89,7 +99,7 @@ async fn open_log(
     };
     let (plane, owner) = opened.context("the log")?;
     // The key can only be checked now, because the check tries it on the secrets in the catalog.
-    if let Err(error) = tandem_node::secrets::check_key(config, &plane) {
+    if let Err(error) = tandem_node::secrets::check_key(config, &plane).await {
         drop(plane);
         owner.shutdown().await;
         return Err(error);

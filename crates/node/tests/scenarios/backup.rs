@@ -132,7 +132,8 @@ fn restore_keeps_secrets_and_history() {
         &["backup-verify", "kept", "--json"],
     ));
     let proven: Value = serde_json::from_str(&proven).expect("JSON");
-    assert_eq!(proven["revision"], 31);
+    // The download of the first backup is revision 31.
+    assert_eq!(proven["revision"], 32);
 
     configure(dir, 1);
     let restore = |file: &str| tandem(dir, http(1), &["restore", file, "--config", "1.toml"]);
@@ -176,7 +177,7 @@ fn restore_keeps_secrets_and_history() {
     let second = until("the second node creates a backup", || {
         let taken = tandem(dir, http(2), &["backup", "second", "--json"]);
         let taken: Value = serde_json::from_slice(&taken.stdout).ok()?;
-        (taken["revision"] == 32).then_some(taken)
+        (taken["revision"].as_u64()? >= 33).then_some(taken)
     });
     assert_eq!(second["cluster"], "restored");
     let whole = std::fs::read(dir.join("second")).expect("readable");

@@ -1,5 +1,6 @@
 //! Clusters of several processes, connected with TLS.
 
+mod certificates;
 mod line_provider;
 mod lines;
 mod maintenance;
@@ -8,6 +9,7 @@ mod regions;
 mod relayed_clients;
 mod replication;
 mod room_loss;
+mod vault;
 
 use std::net::{IpAddr, SocketAddr, UdpSocket};
 use std::path::{Path, PathBuf};

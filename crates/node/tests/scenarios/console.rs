@@ -66,3 +66,12 @@ fn overview_names_the_lossy_trunk() {
     let node = Node::start(data.path(), &["--answer", "at-once"]);
     Script::start_behind(node.http, node.http, data.path(), "console_trunks.mjs", "").wait();
 }
+
+#[test]
+#[ignore = "needs LiveKit's SDKs and Node.js"]
+fn key_is_created_changed_and_revoked() {
+    require_packages();
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &[]);
+    Script::start_behind(node.http, node.http, data.path(), "console_keys.mjs", "").wait();
+}

@@ -236,6 +236,55 @@ fn tones_keep_their_second_and_channel_over_pauses() {
 }
 
 #[test]
+fn encrypted_file_and_link_survive_vault_rotations() {
+    let dir = tempdir().expect("a folder");
+    let node = recording_node(dir.path(), "meeting", "encrypt = true\n");
+    let mut anna = call(node.sip, "anna", "100", Codec::Pcmu);
+    recording_with(node.http, "status", "EGRESS_ACTIVE");
+    sing(&mut [&mut anna], &[1000.0]);
+    run(node.http, TANDEM, &["vault", "rotate"]);
+    sing(&mut [&mut anna], &[1000.0]);
+    anna.bye();
+    let info = recording_with(node.http, "status", "EGRESS_COMPLETE");
+    run(node.http, TANDEM, &["vault", "rotate"]);
+
+    let link = text(&info["download_url"]);
+    let path = &link[link.find("/v1/").expect("a path")..];
+    let mut response = crate::support::send(node.http, "GET", path, "", "").expect("sent");
+    let mut status = [0; 12];
+    std::io::Read::read_exact(&mut response, &mut status).expect("a response");
+    assert!(status.ends_with(b" 200"));
+    let [config, downloaded, decrypted] =
+        ["node.toml", "a.wav", "b.wav"].map(|name| dir.path().join(name).display().to_string());
+    run(
+        node.http,
+        TANDEM,
+        &[
+            "recording",
+            "download",
+            text(&info["egress_id"]),
+            &downloaded,
+        ],
+    );
+    let stored = text(&info["file"]["location"]);
+    run(
+        node.http,
+        TANDEM,
+        &[
+            "recording",
+            "decrypt",
+            stored,
+            &decrypted,
+            "--config",
+            &config,
+        ],
+    );
+    let [downloaded, decrypted] =
+        [downloaded, decrypted].map(|file| std::fs::read(file).expect("readable"));
+    assert!(downloaded.starts_with(b"RIFF") && downloaded == decrypted);
+}
+
+#[test]
 fn files_for_speakers_with_announcement_and_webhooks() {
     let (dir, receiver) = (tempdir().expect("a folder"), Receiver::start());
     let lines = format!(

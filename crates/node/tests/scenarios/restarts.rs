@@ -12,13 +12,13 @@ use crate::support::{Node, TANDEM, write_node_config};
 /// An environment variable of refused starts, with a key that no data has.
 const OTHER_KEY: &str = "OTHER_KEY";
 
-fn stop(node: Node) {
+pub(crate) fn stop(node: Node) {
     node.signal("INT");
     assert_eq!(node.wait(), Some(0));
 }
 
 /// Returns the message of a start that fails.
-fn refusal(config: &Path) -> String {
+pub(crate) fn refusal(config: &Path) -> String {
     let mut command = Command::new("timeout");
     command
         .args(["60", TANDEM, "serve", "--config"])
@@ -29,7 +29,7 @@ fn refusal(config: &Path) -> String {
     String::from_utf8_lossy(&output.stderr).into_owned()
 }
 
-fn write_key(file: &Path, key: &str) {
+pub(crate) fn write_key(file: &Path, key: &str) {
     fs::write(file, key).expect("written");
     fs::set_permissions(file, fs::Permissions::from_mode(0o600)).expect("set");
 }

@@ -1,6 +1,7 @@
 //! Validates fields. Errors have LiveKit's texts; where it has none, they name field, value and remedy.
 
 mod account;
+mod api_key;
 mod auth;
 mod claims;
 mod habits;
@@ -23,6 +24,7 @@ use tandem_model::{
 use crate::{Refusal, texts};
 
 pub(crate) use account::check as check_account;
+pub(crate) use api_key::{check_api_key, check_key_expiry};
 pub(crate) use auth::check as check_auth;
 pub(crate) use claims::{check_rule as check_rule_claims, check_trunk as check_trunk_claims};
 pub(crate) use headers::check_rule as check_rule_headers;

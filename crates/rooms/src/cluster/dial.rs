@@ -19,11 +19,12 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Connects to other nodes.
 pub trait Dial: Send + Sync + 'static {
-    /// The endpoint of a node. It is connected on first use, and reconnected when it is lost.
-    ///
-    /// # Errors
-    /// A description of what is wrong with the node's address.
-    fn endpoint(&self, node: &RoomNode) -> Result<Endpoint, String>;
+    /// A channel to a node, with the settings of `endpoint`. It is connected on first use, and reconnected when it is
+    /// lost.
+    fn channel(&self, node: &RoomNode, endpoint: &Endpoint) -> Channel;
+
+    /// Increases when earlier channels must get no more requests, such as after a change of certificates.
+    fn generation(&self) -> u64;
 
     /// Adds metadata to a request for `node`, such as the name of the cluster.
     fn introduce(&self, node: u64, metadata: &mut MetadataMap);
@@ -34,9 +35,12 @@ pub trait Dial: Send + Sync + 'static {
 pub struct PlainDial;
 
 impl Dial for PlainDial {
-    fn endpoint(&self, node: &RoomNode) -> Result<Endpoint, String> {
-        let uri = format!("http://{}", node.address);
-        Endpoint::from_shared(uri).map_err(|error| error.to_string())
+    fn channel(&self, _: &RoomNode, endpoint: &Endpoint) -> Channel {
+        endpoint.connect_lazy()
+    }
+
+    fn generation(&self) -> u64 {
+        0
     }
 
     fn introduce(&self, _: u64, _: &mut MetadataMap) {}
@@ -50,6 +54,7 @@ pub(crate) struct Connections {
 
 struct Connection {
     address: String,
+    generation: u64,
     channel: Channel,
     used_at: Instant,
 }
@@ -76,21 +81,24 @@ impl Connections {
     /// A client for a node. Must be called within the Tokio runtime.
     pub(crate) fn client(&self, node: &RoomNode) -> Result<RoomsClient<Channel>, String> {
         let mut connections = self.by_node.lock().unwrap_or_else(PoisonError::into_inner);
+        let generation = self.dial.generation();
         if let Some(connection) = connections.get_mut(&node.id)
             && connection.address == node.address
+            && connection.generation == generation
         {
             connection.used_at = Instant::now();
             return Ok(RoomsClient::new(connection.channel.clone()));
         }
-        let endpoint = self.dial.endpoint(node)?;
-        let channel = endpoint
+        let endpoint = Endpoint::from_shared(format!("http://{}", node.address))
+            .map_err(|error| error.to_string())?
             .connect_timeout(super::REQUEST_TIMEOUT)
             .http2_keep_alive_interval(KEEP_ALIVE_INTERVAL)
             .keep_alive_timeout(KEEP_ALIVE_TIMEOUT)
-            .tcp_nodelay(true)
-            .connect_lazy();
+            .tcp_nodelay(true);
+        let channel = self.dial.channel(node, &endpoint);
         let connection = Connection {
             address: node.address.clone(),
+            generation,
             channel: channel.clone(),
             used_at: Instant::now(),
         };

@@ -5,6 +5,7 @@ use std::time::Instant;
 
 use tandem_model::Timestamp;
 use tandem_telemetry::spans;
+use tandem_trust::check_sender;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::room_notice::Notice;
 use tokio::sync::mpsc;
@@ -56,6 +57,7 @@ impl wire::rooms_server::Rooms for Service {
         &self,
         request: Request<wire::EnterRequest>,
     ) -> Result<Response<Self::EnterStream>, Status> {
+        check_sender(&request, request.get_ref().from)?;
         let (metadata, _, request) = request.into_parts();
         self.may_have_rooms()?;
         let room = from_wire::name(&request.room)?;
@@ -159,6 +161,7 @@ impl wire::rooms_server::Rooms for Service {
         &self,
         request: Request<wire::FindRequest>,
     ) -> Result<Response<wire::FindReply>, Status> {
+        check_sender(&request, request.get_ref().from)?;
         self.may_have_rooms()?;
         let query = from_wire::query(request.into_inner())?;
         let now = Instant::now();
@@ -190,6 +193,7 @@ impl wire::rooms_server::Rooms for Service {
         &self,
         request: Request<wire::HeldRequest>,
     ) -> Result<Response<wire::HeldReply>, Status> {
+        check_sender(&request, request.get_ref().from)?;
         let report = from_wire::report(request.into_inner())?;
         let now = Instant::now();
         let receipt = self
@@ -215,6 +219,7 @@ impl wire::rooms_server::Rooms for Service {
         &self,
         request: Request<wire::AdoptRequest>,
     ) -> Result<Response<wire::Done>, Status> {
+        check_sender(&request, request.get_ref().from)?;
         moves::adopt(&self.local, &self.rooms, request.into_inner())?;
         Ok(Response::new(wire::Done {}))
     }

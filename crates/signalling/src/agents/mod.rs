@@ -7,6 +7,7 @@
 //!
 //! Every node knows every worker, and offers it the jobs of its own rooms.
 
+mod job_tokens;
 mod sites;
 pub(crate) mod to_wire;
 mod webhooks;
@@ -350,10 +351,8 @@ impl RegisteredWorker {
                 return None;
             }
             let job = state.dispatcher.answer(id, &response.job_id, answer, now)?;
-            let token =
-                self.agents
-                    .keys
-                    .sign(&to_wire::claims(job, &self.registration, response))?;
+            let claims = to_wire::claims(job, &self.registration, response);
+            let token = job_tokens::sign(&self.agents.keys, &claims);
             tracing::debug!(job = %job.id, worker = %id, room = %job.room.sid, "a job is assigned");
             Some(wire::JobAssignment {
                 job: Some(to_wire::job(job)),
@@ -377,6 +376,13 @@ impl Drop for RegisteredWorker {
             state.senders.remove(id);
             state.dispatcher.remove_worker(id, now);
         });
+    }
+}
+
+impl Agents {
+    /// Signs the token in a message for a worker of this API key, if the node of the job could not.
+    pub(crate) fn complete_token(&self, message: Bytes, key: &str) -> Bytes {
+        job_tokens::complete(&self.keys, &message, key).unwrap_or(message)
     }
 }
 

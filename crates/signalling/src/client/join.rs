@@ -149,7 +149,20 @@ impl JoinClaims {
     }
 }
 
+/// The API key that has signed these claims; empty without a token.
+pub(super) fn issuer(claims: &Map<String, Value>) -> &str {
+    claims
+        .get("iss")
+        .and_then(Value::as_str)
+        .unwrap_or_default()
+}
+
 impl Joiner {
+    /// The API key that has signed the client's token.
+    pub(crate) fn key(&self) -> &str {
+        issuer(&self.claims)
+    }
+
     /// Checks the metadata and attributes that a client adds to those of its token.
     ///
     /// # Errors

@@ -34,9 +34,11 @@ use prost::Message as _;
 use serde_json::{Map, Value};
 use tandem_api_base::Handles;
 use tandem_api_base::auth::Keys;
+use tandem_api_base::key_lookup::KeyLookup;
+use tandem_api_base::keys::{KeyLease, KeyLeases};
 use tandem_api_base::shutdown::until;
 use tandem_control_plane::ControlPlane;
-use tandem_model::{ReasonCode, Residency, RoomName};
+use tandem_model::{ReasonCode, Residency, Role, RoomName};
 use tandem_rooms::{
     Client, ClientFeatures, Cluster, EntryNode, Join, ParticipantInfo, ParticipantSink, PeerId,
     Replaces, Rtc,
@@ -70,6 +72,9 @@ const PROTOCOL: i32 = 17;
 /// The longest message of a client, in octets.
 const MAX_MESSAGE_LEN: usize = 2 << 20;
 
+/// The least role of a key whose tokens join rooms or register workers.
+const LEAST_ROLE: Role = Role::Application;
+
 /// Sessions that may wait to be started.
 const START_BOUND: usize = 1_024;
 
@@ -80,6 +85,8 @@ pub(crate) struct Signal {
     rooms: Cluster,
     agents: Agents,
     keys: Keys,
+    leases: KeyLeases,
+    key_lookup: KeyLookup,
     /// The media of this node's rooms; `None` if it has no rooms.
     rtc: Option<Rtc>,
     relayed: RelayedParticipants,
@@ -100,6 +107,8 @@ struct Admitted {
 
 /// A session that its client may resume.
 struct RunningSession {
+    /// The API key that the session ends with.
+    key: Box<str>,
     identity: Box<str>,
     room: RoomName,
     events: mpsc::Sender<Event>,
@@ -150,6 +159,8 @@ impl Signal {
             rooms: handles.rooms.clone(),
             agents,
             keys: config.keys,
+            leases: handles.key_leases.clone(),
+            key_lookup: handles.key_lookup.clone(),
             rtc: config.rtc,
             relayed: config.relayed,
             ice_servers: config.ice_servers,
@@ -159,6 +170,11 @@ impl Signal {
             budgets: Arc::new(Budgets::new()),
         };
         (signal, SignalOwner(inbox))
+    }
+
+    /// The lease of a client or worker whose token this API key has signed.
+    pub(crate) fn lease(&self, key: &str) -> KeyLease {
+        self.leases.lease(key, LEAST_ROLE)
     }
 
     /// Checks a request, whose `claims` have been verified. It is decoded by `request` only if its identity may join now.
@@ -285,6 +301,8 @@ impl Signal {
         sink.receiving
             .get_or_init(|| (rtc.clone(), peers.receiving()));
         let tokens = TokenRenewal::new(self.keys.clone(), &joiner.claims);
+        let key: Box<str> = joiner.key().into();
+        let lease = self.lease(&key);
         let rooms = self.rooms.here();
         let entry = Join {
             room_config,
@@ -304,7 +322,7 @@ impl Signal {
             peers.close(&rtc);
             (StatusCode::SERVICE_UNAVAILABLE, text)
         })?;
-        self.remember(&own, &joined.handle.room, events);
+        self.remember(&own, &joined.handle.room, key, events);
         Ok(Session {
             rooms: rooms.clone(),
             turn: self.turn(media_node, || rtc.ip_for(client)),
@@ -314,6 +332,7 @@ impl Signal {
             room_sid: joined.room_sid,
             own: Arc::new(own),
             tokens,
+            lease,
             sink,
             events: inbox,
             request,
@@ -341,8 +360,15 @@ impl Signal {
     }
 
     /// Lets the client resume its session.
-    fn remember(&self, own: &ParticipantInfo, room: &RoomName, events: mpsc::Sender<Event>) {
+    fn remember(
+        &self,
+        own: &ParticipantInfo,
+        room: &RoomName,
+        key: Box<str>,
+        events: mpsc::Sender<Event>,
+    ) {
         let session = RunningSession {
+            key,
             identity: own.identity.clone(),
             room: room.clone(),
             events,
@@ -402,6 +428,8 @@ impl Signal {
             let session = session.filter(|session| {
                 session.identity == joiner.identity && session.room == joiner.room
             });
+            // With the token of another key, the client would outlast that key, and get renewals of the first one.
+            let session = session.filter(|session| &*session.key == joiner.key());
             session.map(|session| session.events.clone())
         };
         let unsent = match events {

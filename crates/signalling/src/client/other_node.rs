@@ -5,21 +5,24 @@ use std::net::IpAddr;
 use http::StatusCode;
 use prost::Message as _;
 use serde_json::{Map, Value};
+use tandem_api_base::keys::KeyLease;
 use tandem_rooms::Sharing;
 use tandem_wire::internal::forward_client::ForwardClient;
 use tandem_wire::internal::signal_frame::Frame;
 use tandem_wire::internal::{SignalFrame, SignalJoin};
 use tandem_wire::livekit_rtc::JoinRequest;
 use tokio::sync::mpsc;
+use tokio::time::sleep;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Code, Status, Streaming};
 
 use super::connection::{Transport, copy};
 use super::job_token::JobToken;
-use super::join::{Joiner, Refusal};
+use super::join::{Joiner, Refusal, issuer};
 use super::remote_peer::MediaOffer;
 use super::request::ClientRequest;
-use super::{Origin, Signal};
+use super::session::FAREWELL_TIMEOUT;
+use super::{LEAST_ROLE, Origin, Signal};
 
 /// Messages that may wait for the other node.
 const MESSAGE_BOUND: usize = 64;
@@ -30,6 +33,7 @@ pub(super) struct OtherNode {
     from: Streaming<SignalFrame>,
     offer: Option<MediaOffer>,
     sharing: Option<Sharing>,
+    lease: KeyLease,
 }
 
 impl OtherNode {
@@ -78,12 +82,21 @@ impl OtherNode {
             from,
             offer,
             sharing: signal.rooms.share_room_with(host.id),
+            lease: signal.lease(joiner.key()),
         }))
     }
 
     /// Relays messages until one side ends the connection.
     pub(super) async fn relay(self, client: Transport) {
-        copy(client, self.to, self.from).await;
+        // The room's node ends the session too, and tells the client why. But it may be cut off from the log.
+        let key_ended = async {
+            self.lease.ended().await;
+            sleep(FAREWELL_TIMEOUT).await;
+        };
+        tokio::select! {
+            () = copy(client, self.to, self.from) => {}
+            () = key_ended => {}
+        }
         // The offer keeps the client's TURN credentials valid, so it must live as long as the relay.
         drop(self.offer);
         drop(self.sharing);
@@ -127,6 +140,7 @@ impl Signal {
         // The client's node has verified the token, and this node trusts its claims.
         let claims: Map<String, Value> = serde_json::from_str(&join.claims)
             .map_err(|_| Status::invalid_argument("the claims are malformed"))?;
+        self.check_relayed_key(issuer(&claims)).await?;
         let client = join.client.parse().map_err(malformed)?;
         let request = ClientRequest {
             message: JoinRequest::decode(join.request)
@@ -149,6 +163,13 @@ impl Signal {
             })?;
         self.serve(accepted, node).await;
         Ok(())
+    }
+
+    /// Checks the API key of a client or worker that another node has accepted. Either node may be behind the other.
+    pub(crate) async fn check_relayed_key(&self, key: &str) -> Result<(), Status> {
+        self.key_lookup.for_node(key).await;
+        let checked = self.keys.ring().check_accepted(key, LEAST_ROLE);
+        checked.map_err(|fault| Status::unauthenticated(fault.to_string()))
     }
 
     pub(super) fn cluster_name(&self) -> &str {

@@ -9,14 +9,15 @@ use axum::{Extension, Router};
 use http::header::AUTHORIZATION;
 use http::{HeaderMap, StatusCode};
 use serde_json::{Map, Value};
+use tandem_api_base::auth::check_role;
 use tandem_api_base::request::ClientAddress;
 use tandem_api_base::rooms::check_own_rooms;
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
 use super::connection::Transport;
-use super::join::Refusal;
+use super::join::{Refusal, issuer};
 use super::request::{ClientRequest, Parameters};
-use super::{MAX_MESSAGE_LEN, Origin, Signal};
+use super::{LEAST_ROLE, MAX_MESSAGE_LEN, Origin, Signal};
 
 /// The path of clients with one connection.
 const PATH: &str = "/rtc/v1";
@@ -124,6 +125,10 @@ impl Signal {
             .keys
             .claims(authorization, &parameters.access_token)
             .map_err(|text| (StatusCode::UNAUTHORIZED, text))?;
+        if let Some(claims) = &claims {
+            let role = self.keys.role(issuer(claims)).unwrap_or_default();
+            check_role(role, LEAST_ROLE).map_err(|error| (error.code.status(), error.message))?;
+        }
         if claims.is_some()
             && let Err(error) = check_own_rooms(&self.rooms)
         {

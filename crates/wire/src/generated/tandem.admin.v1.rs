@@ -572,7 +572,8 @@ pub struct Webhook {
 /// The difference between two states of one object.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ObjectChange {
-    /// "create", "update" or "delete".
+    /// "create", "update" or "delete". The history also has audit entries: "download" for the kinds "recording" and "backup", and
+    /// "erase" for "recording" and "calls".
     #[prost(string, tag = "1")]
     pub action: ::prost::alloc::string::String,
     /// "inbound_trunk", "outbound_trunk", "route_set", "dispatch_rule", "account", "country_route" or "webhook".
@@ -1083,6 +1084,36 @@ pub struct ReadCallEventsRequest {
     #[prost(message, optional, tag = "1")]
     pub start: ::core::option::Option<CallEventPosition>,
 }
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RotateAuthorityRequest {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RotateAuthorityResponse {
+    /// The authority that will sign all certificates. ClusterStatus shows when the rotation has ended.
+    #[prost(string, tag = "1")]
+    pub authority: ::prost::alloc::string::String,
+}
+/// The certificate of a node.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct NodeCertificate {
+    /// The first 12 digits of the SHA-256 of its authority's public key, or "files" for a certificate of \[cluster.tls\].
+    #[prost(string, tag = "1")]
+    pub authority: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "2")]
+    pub expires_at: ::core::option::Option<crate::well_known::Timestamp>,
+}
+/// A change of the authorities, or of the key of a node.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TrustChange {
+    /// "authority" or "node_key".
+    #[prost(string, tag = "1")]
+    pub kind: ::prost::alloc::string::String,
+    /// The authority that signs, or the id of the node.
+    #[prost(string, tag = "2")]
+    pub id: ::prost::alloc::string::String,
+    /// The new state, in words.
+    #[prost(string, tag = "3")]
+    pub state: ::prost::alloc::string::String,
+}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListHistoryRequest {
     /// Only changes of the object with this id, or of the route of this country. Empty for all.
@@ -1238,6 +1269,252 @@ pub struct RollbackResponse {
     pub revision: u64,
     #[prost(bool, tag = "3")]
     pub applied: bool,
+}
+/// A join token without its secret.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct JoinTokenInfo {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// "gateway" or "voter".
+    #[prost(string, tag = "2")]
+    pub role: ::prost::alloc::string::String,
+    /// "valid", "used-up", "expired", "revoked", or "superseded" if the authority that it pins was replaced.
+    #[prost(string, tag = "3")]
+    pub state: ::prost::alloc::string::String,
+    /// How many nodes may join with it, and how many have.
+    #[prost(uint32, tag = "4")]
+    pub uses: u32,
+    #[prost(uint32, tag = "5")]
+    pub used: u32,
+    #[prost(message, optional, tag = "6")]
+    pub created_at: ::core::option::Option<crate::well_known::Timestamp>,
+    #[prost(message, optional, tag = "7")]
+    pub expires_at: ::core::option::Option<crate::well_known::Timestamp>,
+    #[prost(string, tag = "8")]
+    pub description: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CreateJoinTokenRequest {
+    /// "gateway", the default, allows calls and rooms. "voter" also allows a vote.
+    #[prost(string, tag = "1")]
+    pub role: ::prost::alloc::string::String,
+    /// 1 s to 365 days; 24 hours by default.
+    #[prost(message, optional, tag = "2")]
+    pub ttl: ::core::option::Option<crate::well_known::Duration>,
+    /// How many nodes may join: 1 to 1,000,000, and 1 by default.
+    #[prost(uint32, optional, tag = "3")]
+    pub uses: ::core::option::Option<u32>,
+    /// One line of at most 256 bytes.
+    #[prost(string, tag = "4")]
+    pub description: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CreateJoinTokenResponse {
+    /// For `tandem serve --token`. It is not stored, and cannot be shown again.
+    #[prost(string, tag = "1")]
+    pub token: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "2")]
+    pub info: ::core::option::Option<JoinTokenInfo>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListJoinTokensRequest {
+    /// The most tokens of the page; all by default.
+    #[prost(uint32, tag = "1")]
+    pub limit: u32,
+    /// From the previous page.
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListJoinTokensResponse {
+    /// By id.
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<JoinTokenInfo>,
+    /// Empty on the last page.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RevokeJoinTokenRequest {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+}
+/// An API key, without its secret.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Key {
+    /// The name that tokens have as their issuer, such as "APIw3kq9TzRb4xF".
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub description: ::prost::alloc::string::String,
+    /// "viewer", "application", "editor" or "admin".
+    #[prost(string, tag = "3")]
+    pub role: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "4")]
+    pub limits: ::core::option::Option<KeyLimits>,
+    /// Absent for a key that never expires.
+    #[prost(message, optional, tag = "5")]
+    pub expires_at: ::core::option::Option<crate::well_known::Timestamp>,
+    /// The key is marked to sign callbacks, media streams and webhooks. Of several marked keys, the newest signs.
+    #[prost(bool, tag = "6")]
+    pub signs: bool,
+    /// "active", "expired" or "revoked".
+    #[prost(string, tag = "7")]
+    pub state: ::prost::alloc::string::String,
+    /// "log", or "configuration" for a key in the files of nodes, which this API cannot change.
+    #[prost(string, tag = "8")]
+    pub source: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "9")]
+    pub created_at: ::core::option::Option<crate::well_known::Timestamp>,
+    /// For a revoked key, the time of its revocation.
+    #[prost(message, optional, tag = "10")]
+    pub updated_at: ::core::option::Option<crate::well_known::Timestamp>,
+    /// Only in ListKeys: the last request at any node, or the present while a stream or WebSocket is open. A node forgets
+    /// its part when it restarts.
+    #[prost(message, optional, tag = "11")]
+    pub last_used_at: ::core::option::Option<crate::well_known::Timestamp>,
+    /// Only in ListKeys: the nodes that have the key in their configuration.
+    #[prost(uint64, repeated, tag = "12")]
+    pub configured_at_nodes: ::prost::alloc::vec::Vec<u64>,
+    /// Only in ListKeys: the nodes that sign with this key unless a call has a key of its own.
+    #[prost(uint64, repeated, tag = "13")]
+    pub signing_at_nodes: ::prost::alloc::vec::Vec<u64>,
+}
+/// The limits of an API key, as in the section api.key_limits of the configuration. 0 means no limit.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct KeyLimits {
+    /// Countries ("DE") and prefixes ("+4930"). Empty allows all but premium-rate and satellite numbers.
+    #[prost(string, repeated, tag = "1")]
+    pub allowed_destinations: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Ids of trunks and route sets, and "accounts" for registered phones. Empty allows all, and trunks inside requests.
+    #[prost(string, repeated, tag = "2")]
+    pub allowed_trunks: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Refuses all changes of the catalog and the cluster, and backups.
+    #[prost(bool, tag = "3")]
+    pub deny_changes: bool,
+    /// The four limits of calls count in the whole cluster.
+    #[prost(uint32, tag = "4")]
+    pub calls_per_day: u32,
+    #[prost(uint32, tag = "5")]
+    pub minutes_per_day: u32,
+    #[prost(uint32, tag = "6")]
+    pub calls_at_once: u32,
+    #[prost(uint32, tag = "7")]
+    pub calls_per_second: u32,
+    /// At each node.
+    #[prost(uint32, tag = "8")]
+    pub requests_per_second: u32,
+    /// HTTP, WebSocket and gRPC connections at each node.
+    #[prost(uint32, tag = "9")]
+    pub connections: u32,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CreateKeyRequest {
+    /// At most 256 bytes.
+    #[prost(string, tag = "1")]
+    pub description: ::prost::alloc::string::String,
+    /// Required.
+    #[prost(string, tag = "2")]
+    pub role: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "3")]
+    pub limits: ::core::option::Option<KeyLimits>,
+    #[prost(message, optional, tag = "4")]
+    pub expires_at: ::core::option::Option<crate::well_known::Timestamp>,
+    #[prost(bool, tag = "5")]
+    pub signs: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CreateKeyResponse {
+    #[prost(message, optional, tag = "1")]
+    pub key: ::core::option::Option<Key>,
+    /// No other response has it.
+    #[prost(string, tag = "2")]
+    pub secret: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListKeysRequest {
+    /// The size of a page: at most 10,000, and 0 for no limit.
+    #[prost(uint32, tag = "1")]
+    pub limit: u32,
+    /// `next_page_token` of the previous page.
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+    /// Also lists the 1,000 keys that were revoked last.
+    #[prost(bool, tag = "3")]
+    pub include_revoked: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListKeysResponse {
+    /// Ordered by id.
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<Key>,
+    /// Empty on the last page.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+    /// Nodes that did not answer. Their configured keys are missing, and a key may have been used there later.
+    #[prost(uint32, tag = "3")]
+    pub unreachable_nodes: u32,
+}
+/// Absent fields keep their values.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UpdateKeyRequest {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, optional, tag = "2")]
+    pub description: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(string, optional, tag = "3")]
+    pub role: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(message, optional, tag = "4")]
+    pub limits: ::core::option::Option<KeyLimitsUpdate>,
+    #[prost(message, optional, tag = "5")]
+    pub expires_at: ::core::option::Option<crate::well_known::Timestamp>,
+    /// Removes the expiry.
+    #[prost(bool, tag = "6")]
+    pub never_expires: bool,
+    #[prost(bool, optional, tag = "7")]
+    pub signs: ::core::option::Option<bool>,
+}
+/// The fields of KeyLimits. Absent ones keep their values.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct KeyLimitsUpdate {
+    #[prost(message, optional, tag = "1")]
+    pub allowed_destinations: ::core::option::Option<KeyLimitList>,
+    #[prost(message, optional, tag = "2")]
+    pub allowed_trunks: ::core::option::Option<KeyLimitList>,
+    #[prost(bool, optional, tag = "3")]
+    pub deny_changes: ::core::option::Option<bool>,
+    #[prost(uint32, optional, tag = "4")]
+    pub calls_per_day: ::core::option::Option<u32>,
+    #[prost(uint32, optional, tag = "5")]
+    pub minutes_per_day: ::core::option::Option<u32>,
+    #[prost(uint32, optional, tag = "6")]
+    pub calls_at_once: ::core::option::Option<u32>,
+    #[prost(uint32, optional, tag = "7")]
+    pub calls_per_second: ::core::option::Option<u32>,
+    #[prost(uint32, optional, tag = "8")]
+    pub requests_per_second: ::core::option::Option<u32>,
+    #[prost(uint32, optional, tag = "9")]
+    pub connections: ::core::option::Option<u32>,
+}
+/// Replaces a list. An empty one removes the limit.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct KeyLimitList {
+    #[prost(string, repeated, tag = "1")]
+    pub values: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RevokeKeyRequest {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+}
+/// Only between nodes: a node that lacks a key asks the leader how far it has to catch up.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetLeaderRevisionRequest {}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetLeaderRevisionResponse {
+    /// Has all changes that were acknowledged before the request.
+    #[prost(uint64, tag = "1")]
+    pub revision: u64,
 }
 /// One server that an outbound call has tried.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1554,6 +1831,97 @@ pub struct Usage {
     /// The destinations that a key or account has ever called, such as "DE".
     #[prost(string, repeated, tag = "7")]
     pub known_destinations: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetVaultStatusRequest {
+    /// Also tries to open each secret, which takes about a second for a million.
+    #[prost(bool, tag = "1")]
+    pub count_secrets: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct GetVaultStatusResponse {
+    /// The id of the key that seals new secrets.
+    #[prost(string, tag = "1")]
+    pub key_id: ::prost::alloc::string::String,
+    /// Whether the leader is still sealing stored secrets with that key.
+    #[prost(bool, tag = "2")]
+    pub resealing: bool,
+    /// All keys that have been in use, the newest first.
+    #[prost(message, repeated, tag = "3")]
+    pub keys: ::prost::alloc::vec::Vec<VaultKey>,
+    #[prost(message, repeated, tag = "4")]
+    pub nodes: ::prost::alloc::vec::Vec<VaultNode>,
+    /// Only with count_secrets.
+    #[prost(message, optional, tag = "5")]
+    pub secrets: ::core::option::Option<SecretCounts>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct VaultKey {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// Absent for the cluster's first key.
+    #[prost(message, optional, tag = "2")]
+    pub used_since: ::core::option::Option<crate::well_known::Timestamp>,
+    /// "in-use"; "replaced" if the key in use opens it; otherwise "lost".
+    #[prost(string, tag = "3")]
+    pub state: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct VaultNode {
+    #[prost(uint64, tag = "1")]
+    pub node_id: u64,
+    /// The key that the node seals with. Empty if the node does not answer.
+    #[prost(string, tag = "2")]
+    pub key_id: ::prost::alloc::string::String,
+    /// The key in the node's key file or environment.
+    #[prost(string, tag = "3")]
+    pub configured_key_id: ::prost::alloc::string::String,
+    /// All keys that the node has.
+    #[prost(string, repeated, tag = "4")]
+    pub key_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Why the node does not answer.
+    #[prost(string, tag = "5")]
+    pub error: ::prost::alloc::string::String,
+}
+/// The secrets of the present catalog, by the key that opens them.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SecretCounts {
+    /// The key in use.
+    #[prost(uint32, tag = "1")]
+    pub current: u32,
+    /// An earlier key.
+    #[prost(uint32, tag = "2")]
+    pub earlier: u32,
+    /// No key of this node. These secrets must be set again.
+    #[prost(uint32, tag = "3")]
+    pub unopened: u32,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RotateVaultKeyRequest {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RotateVaultKeyResponse {
+    #[prost(string, tag = "1")]
+    pub key_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub former_key_id: ::prost::alloc::string::String,
+    /// From this revision on, the former key opens nothing.
+    #[prost(uint64, tag = "3")]
+    pub revision: u64,
+    /// Whether the leader is still sealing stored secrets with the new key. GetVaultStatus shows the end.
+    #[prost(bool, tag = "4")]
+    pub resealing: bool,
+    /// Members that have not received the key, and links without TLS.
+    #[prost(string, repeated, tag = "5")]
+    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// A step of a rotation. It changes no object's settings.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct VaultChange {
+    /// The new key. Empty in the steps that only seal secrets again.
+    #[prost(string, tag = "1")]
+    pub key_id: ::prost::alloc::string::String,
+    #[prost(uint32, tag = "2")]
+    pub resealed_secrets: u32,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListCallsRequest {
@@ -2196,7 +2564,7 @@ pub struct Change {
 pub struct ChangeEvent {
     #[prost(
         oneof = "change_event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 90, 91, 92"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110, 100, 101, 102"
     )]
     pub kind: ::core::option::Option<change_event::Kind>,
 }
@@ -2227,6 +2595,8 @@ pub mod change_event {
         /// The country's code, or "default".
         #[prost(string, tag = "11")]
         CountryRouteDeleted(::prost::alloc::string::String),
+        #[prost(message, tag = "140")]
+        TrustChanged(super::TrustChange),
         #[prost(message, tag = "12")]
         WebhookCreated(super::Webhook),
         #[prost(message, tag = "13")]
@@ -2235,6 +2605,8 @@ pub mod change_event {
         WebhookDeleted(::prost::alloc::string::String),
         #[prost(message, tag = "15")]
         WebhookKeySet(super::WebhookKey),
+        #[prost(message, tag = "130")]
+        Vault(super::VaultChange),
         #[prost(message, tag = "16")]
         PolicyTestsSet(super::PolicyTests),
         #[prost(message, tag = "17")]
@@ -2249,6 +2621,18 @@ pub mod change_event {
         RouteSetUpdated(super::RouteSet),
         #[prost(string, tag = "92")]
         RouteSetDeleted(::prost::alloc::string::String),
+        /// A change of a join token, or of a node that has joined with one.
+        #[prost(message, tag = "150")]
+        Joining(super::ObjectChange),
+        /// A download or an erasure, as in the history. It changes no setting.
+        #[prost(message, tag = "110")]
+        Audited(super::ObjectChange),
+        #[prost(message, tag = "100")]
+        KeyCreated(super::Key),
+        #[prost(message, tag = "101")]
+        KeyUpdated(super::Key),
+        #[prost(message, tag = "102")]
+        KeyRevoked(super::Key),
     }
 }
 /// The key pair that signs webhook events.
@@ -2530,6 +2914,15 @@ pub struct ClusterStatusResponse {
     /// Configuration of the answering node, even if it belongs to no cluster.
     #[prost(message, optional, tag = "11")]
     pub own: ::core::option::Option<ClusterNode>,
+    /// The authority that signs the certificates of nodes, as in NodeCertificate. Empty without TLS between the nodes.
+    #[prost(string, tag = "140")]
+    pub authority: ::prost::alloc::string::String,
+    /// The step of a replacement of the authority: "announcing", "reissuing" or "finishing". Empty if none is under way.
+    #[prost(string, tag = "141")]
+    pub authority_rotation: ::prost::alloc::string::String,
+    /// Why the answering node cannot renew its certificate, with the remedy.
+    #[prost(string, tag = "142")]
+    pub certificate_problem: ::prost::alloc::string::String,
     /// Whether the cluster can record changes, as far as the answering node knows.
     #[prost(bool, tag = "12")]
     pub can_write: bool,
@@ -2603,6 +2996,9 @@ pub struct ClusterMember {
     /// A fault that the leader has found, and its remedy.
     #[prost(string, tag = "15")]
     pub notice: ::prost::alloc::string::String,
+    /// Absent without TLS between the nodes, and if the node has never reported its state.
+    #[prost(message, optional, tag = "140")]
+    pub certificate: ::core::option::Option<NodeCertificate>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ClusterInitRequest {}
@@ -3634,6 +4030,101 @@ pub mod admin_client {
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ListUsage"));
             self.inner.unary(req, path, codec).await
         }
+        /// Creates an API key, and returns its secret, which is never shown again. A repeat with the same Idempotency-Key fails
+        /// with already_exists.
+        pub async fn create_key(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CreateKeyRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CreateKeyResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/CreateKey",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "CreateKey"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists the API keys of the log and of all nodes' configurations, with their last use.
+        pub async fn list_keys(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListKeysRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListKeysResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/ListKeys",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ListKeys"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Changes the description, role, limits or expiry of an API key.
+        pub async fn update_key(
+            &mut self,
+            request: impl tonic::IntoRequest<super::UpdateKeyRequest>,
+        ) -> std::result::Result<tonic::Response<super::Key>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/UpdateKey",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "UpdateKey"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Revokes an API key for ever, and ends its streams. Succeeds for a key that is revoked already.
+        pub async fn revoke_key(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RevokeKeyRequest>,
+        ) -> std::result::Result<tonic::Response<super::Key>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/RevokeKey",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "RevokeKey"));
+            self.inner.unary(req, path, codec).await
+        }
         /// Lists the agent workers and jobs of all nodes.
         pub async fn list_agents(
             &mut self,
@@ -4081,6 +4572,153 @@ pub mod admin_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ClusterRepair"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Creates a token with which nodes join. Only this answer has its secret, so a repeated request fails.
+        pub async fn create_join_token(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CreateJoinTokenRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CreateJoinTokenResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/CreateJoinToken",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "CreateJoinToken"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists a page of join tokens, without their secrets.
+        pub async fn list_join_tokens(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListJoinTokensRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListJoinTokensResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/ListJoinTokens",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ListJoinTokens"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Ends a join token, and returns it. The nodes that have joined with it stay.
+        pub async fn revoke_join_token(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RevokeJoinTokenRequest>,
+        ) -> std::result::Result<tonic::Response<super::JoinTokenInfo>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/RevokeJoinToken",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "RevokeJoinToken"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Shows the ids of the vault keys, and which node has which.
+        pub async fn get_vault_status(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetVaultStatusRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetVaultStatusResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/GetVaultStatus",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "GetVaultStatus"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Replaces the vault key on all nodes, and seals all secrets again.
+        pub async fn rotate_vault_key(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RotateVaultKeyRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RotateVaultKeyResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/RotateVaultKey",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "RotateVaultKey"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Begins to replace the authority that signs the certificates of nodes, unless that is under way.
+        pub async fn rotate_authority(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RotateAuthorityRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RotateAuthorityResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/RotateAuthority",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "RotateAuthority"));
             self.inner.unary(req, path, codec).await
         }
         /// Makes a node refuse new calls and rooms until Undrain or a restart. Its current calls and rooms continue,

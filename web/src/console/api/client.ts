@@ -2,7 +2,8 @@
 import {signal} from "@preact/signals";
 import {ApiError, twirp, type RequestOptions} from "../../shared/twirp";
 import type {AdminResponses} from "./messages";
-import {EXPIRED, claims, describeRefusal, token, tokenProblem} from "./session";
+import {currentToken} from "./provider";
+import {EXPIRED, claims, describeRefusal, holder, reloadHolder, token, tokenProblem} from "./session";
 
 /** A Date header has whole seconds and takes time to arrive, so smaller differences between clocks are ignored. */
 const CLOCK_TOLERANCE_MS = 5000;
@@ -29,11 +30,13 @@ export function noteApplied(applied: string) {
 }
 
 export async function request<T>(method: string, body: object, options: RequestOptions = {}) {
-  const usedToken = token.value;
+  let usedToken = token.value;
   const headers: Record<string, string> = writtenRevision ? {"Tandem-Wait-Revision": writtenRevision} : {};
   try {
+    usedToken = await currentToken();
     const hasExpired = clockOffsetMs !== undefined && (claims.value.exp ?? 0) * 1000 < now();
-    if (hasExpired) throw new ApiError("invalid_token", EXPIRED);
+    // A node accepts the token of an API key a little longer, but not that of a person.
+    if (hasExpired && !holder.value.is_person) throw new ApiError("invalid_token", EXPIRED);
     const response = await twirp<T>(usedToken, method, body, {headers, ...options});
     const offset = Date.parse(response.headers.get("Date") ?? "") - Date.now();
     clockOffsetMs = Math.abs(offset) > CLOCK_TOLERANCE_MS ? offset : 0;
@@ -44,6 +47,7 @@ export async function request<T>(method: string, body: object, options: RequestO
     if (error instanceof ApiError && usedToken === token.value) {
       isDisconnected.value = error.code === "disconnected";
       if (error.code === "invalid_token") tokenProblem.value = describeRefusal(error);
+      if (error.meta.required_role) void reloadHolder();
     }
     throw error;
   }

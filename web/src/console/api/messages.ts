@@ -205,7 +205,8 @@ export type Settings = Record<string, any>;
 export type CatalogObject = Record<string, Settings>;
 
 export interface ObjectChange {
-  action: "create" | "update" | "delete";
+  /** Only the history has "download" and "erase", for its audit entries. */
+  action: "create" | "update" | "delete" | "download" | "erase";
   kind: string;
   id: string;
   name: string;
@@ -263,6 +264,8 @@ export interface Member {
   journal_differs: boolean;
   /** A fault that the leader has found, and its remedy. */
   notice: string;
+  /** Absent without TLS between the nodes. The authority is "files" for a certificate of `[cluster.tls]`. */
+  certificate?: {authority: string; expires_at: string};
 }
 
 export interface ClusterStatus {
@@ -274,6 +277,8 @@ export interface ClusterStatus {
   members: Member[];
   can_write: boolean;
   write_obstacle: string;
+  /** Why the answering node cannot renew its certificate. */
+  certificate_problem: string;
 }
 
 export interface TrunkHealth {
@@ -403,10 +408,70 @@ export interface SipServer {
   port: number;
 }
 
+export interface VaultNode {
+  node_id: Uint64;
+  key_id: string;
+  configured_key_id: string;
+  key_ids: string[];
+  error: string;
+}
+
+export interface VaultStatus {
+  key_id: string;
+  resealing: boolean;
+  keys: {id: string; used_since?: string; state: "in-use" | "replaced" | "lost"}[];
+  nodes: VaultNode[];
+}
+
 /** The response of each method of `tandem.admin.v1.Admin`. */
+export interface JoinToken {
+  id: string;
+  role: string;
+  state: "valid" | "used-up" | "expired" | "revoked" | "superseded";
+  uses: number;
+  used: number;
+  expires_at: string;
+  description: string;
+}
+
+export interface KeyLimits {
+  allowed_destinations: string[];
+  allowed_trunks: string[];
+  deny_changes: boolean;
+  calls_per_day: number;
+  minutes_per_day: number;
+  calls_at_once: number;
+  calls_per_second: number;
+  requests_per_second: number;
+  connections: number;
+}
+
+export interface Key {
+  id: string;
+  description: string;
+  role: string;
+  limits: KeyLimits;
+  expires_at?: string;
+  signs: boolean;
+  state: "active" | "expired" | "revoked";
+  source: "log" | "configuration";
+  last_used_at?: string;
+  configured_at_nodes: Uint64[];
+  signing_at_nodes: Uint64[];
+}
+
+export interface CreatedKey {
+  key: Key;
+  secret: string;
+}
+
 export interface AdminResponses {
   Apply: Plan;
   ClusterStatus: ClusterStatus;
+  CreateJoinToken: {token: string; info: JoinToken};
+  ListJoinTokens: {items: JoinToken[]};
+  RevokeJoinToken: JoinToken;
+  CreateKey: CreatedKey;
   Diff: {changes: ObjectChange[]; next_page_token: string; from_revision: Uint64; to_revision: Uint64};
   Drain: ClusterStatus;
   Explain: Explanation;
@@ -417,7 +482,9 @@ export interface AdminResponses {
   GetCallStats: CallStats;
   GetObjects: {objects: CatalogObject[]; next_page_token: string; revision: Uint64};
   HangUpCall: object;
+  ListKeys: Gaps & {items: Key[]};
   ListAgents: {workers: AgentWorker[]; jobs: Job[]} & Gaps;
+  GetVaultStatus: VaultStatus;
   ListCalls: {calls: Call[]; next_page_token: string} & Gaps;
   ListHistory: {entries: HistoryEntry[]; next_page_token: string};
   ListSIPPresence: {items: Presence[]; next_page?: {after_id: string}};
@@ -426,6 +493,9 @@ export interface AdminResponses {
   ListUsage: {items: Usage[]};
   ListWebhookEvents: {events: WebhookEvent[]} & Gaps;
   ResendWebhookEvents: {queued: number} & Gaps;
+  RotateVaultKey: {key_id: string; warnings: string[]};
+  RevokeKey: Key;
+  UpdateKey: Key;
   Rollback: Plan;
   TraceCall: CallTrace;
   Undrain: ClusterStatus;

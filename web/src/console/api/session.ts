@@ -1,52 +1,92 @@
-// The user's token. Its grants only select the controls to show: the node checks every request.
+// The user's token and role. They only select the controls to show: the node checks every request.
 import {computed, signal} from "@preact/signals";
 import {claimsOf, type Claims} from "../../shared/token";
-import {ApiError, twirp} from "../../shared/twirp";
+import {ApiError, exchange} from "../../shared/twirp";
 
-const STORAGE_KEY = "tandem.token";
+const TOKEN_KEY = "tandem.token";
+const HOLDER_KEY = "tandem.holder";
 export const EXPIRED = "The token has expired.";
 
-export const token = signal(sessionStorage.getItem(STORAGE_KEY) ?? "");
+/** Each role includes those before it. */
+const ROLES = ["viewer", "application", "editor", "admin"] as const;
+export type Role = (typeof ROLES)[number];
+
+/** The person or API key that the node finds in a token. */
+export interface Holder {
+  name: string;
+  role: Role;
+  is_person: boolean;
+}
+
+/** A person has every grant that their role allows. */
+const PERSON_GRANTS: Claims = {sip: {admin: true}, video: {roomList: true, roomRecord: true}};
+const NOBODY: Holder = {name: "", role: "viewer", is_person: false};
+
+export const token = signal(sessionStorage.getItem(TOKEN_KEY) ?? "");
+export const holder = signal<Holder>(JSON.parse(sessionStorage.getItem(HOLDER_KEY) ?? "null") ?? NOBODY);
 /** The reason why the token no longer works. Empty while it does. */
 export const tokenProblem = signal("");
 export const claims = computed(() => claimsOf(token.value) ?? {});
-export const may = computed(() => permissions(claims.value));
+export const may = computed(() => permissions(claims.value, holder.value));
 
-function permissions({sip, video}: Claims) {
+export const includes = (role: Role, required: Role) => ROLES.indexOf(role) >= ROLES.indexOf(required);
+
+function permissions(claimed: Claims, {role, is_person}: Holder) {
+  const {sip, video} = is_person ? PERSON_GRANTS : claimed;
   return {
     read: Boolean(sip?.admin || sip?.read),
-    write: Boolean(sip?.admin),
+    hangUp: Boolean(sip?.admin) && includes(role, "application"),
+    write: Boolean(sip?.admin) && includes(role, "editor"),
+    operate: Boolean(sip?.admin) && includes(role, "admin"),
     listRooms: Boolean(video?.roomList),
-    listen: Boolean(video?.roomRecord),
+    listen: Boolean(video?.roomRecord) && includes(role, "application"),
   };
 }
 
 /** Puts an error with the code "invalid_token" into the user's words. */
 export function describeRefusal({message}: ApiError) {
-  if (/expired/i.test(message)) return EXPIRED;
-  if (/InvalidSignature|API key/.test(message)) return "The API key or its secret is wrong.";
+  if (/ExpiredSignature|token has expired/.test(message)) return EXPIRED;
+  if (/InvalidSignature|^invalid API key$/.test(message)) return "The API key or its secret is wrong.";
   return `The node refuses the token: ${message}.`;
 }
 
-/** Keeps a token for this tab, after the node has accepted it. */
-export async function signIn(candidate: string) {
-  const claimed = claimsOf(candidate);
-  if (!claimed) throw new Error("This text is not a token. Create one with `tandem token create --sip-admin --list`.");
-  const {read, listRooms} = permissions(claimed);
-  if (!read && !listRooms) {
-    throw new Error("This token may see nothing here. It needs the grant sip.admin, sip.read or video.roomList.");
-  }
-  const method = read ? "tandem.admin.v1.Admin/ClusterStatus" : "livekit.RoomService/ListRooms";
-  await twirp(candidate, method, {}).catch((error: ApiError) => {
-    throw error.code === "invalid_token" ? new Error(describeRefusal(error)) : error;
-  });
-  sessionStorage.setItem(STORAGE_KEY, candidate);
-  token.value = candidate;
+async function holderOf(candidate: string) {
+  const {message} = await exchange<Holder>("/v1/whoami", {headers: {Authorization: `Bearer ${candidate}`}});
+  return {name: message.name, role: message.role, is_person: message.is_person};
+}
+
+/** Keeps a token for this tab. */
+export function keep(accepted: string, found: Holder) {
+  sessionStorage.setItem(TOKEN_KEY, accepted);
+  sessionStorage.setItem(HOLDER_KEY, JSON.stringify(found));
+  holder.value = found;
+  token.value = accepted;
   tokenProblem.value = "";
 }
 
+/** Keeps a token after the node has accepted it. */
+export async function signIn(candidate: string) {
+  const claimed = claimsOf(candidate);
+  if (!claimed) throw new Error("This text is not a token. Create one with `tandem token create --sip-admin --list`.");
+  const found = await holderOf(candidate).catch((error: ApiError) => {
+    throw error.code === "invalid_token" ? new Error(describeRefusal(error)) : error;
+  });
+  const {read, listRooms} = permissions(claimed, found);
+  if (!read && !listRooms) {
+    throw new Error("This token may see nothing here. It needs the grant sip.admin, sip.read or video.roomList.");
+  }
+  keep(candidate, found);
+}
+
+/** Asks for the role again, which an admin may have changed. The next request reports any failure. */
+export async function reloadHolder() {
+  const used = token.value;
+  const found = used && (await holderOf(used).catch(() => undefined));
+  if (found && used === token.value) keep(used, found);
+}
+
 /** Forgets the token, the drafts and all loaded data. */
-export function signOut() {
+export function forget() {
   sessionStorage.clear();
   location.reload();
 }

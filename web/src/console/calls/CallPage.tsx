@@ -49,7 +49,7 @@ function Actions({call}: {call: Call}) {
           Repeat as dry run
         </a>
       )}
-      {call.state !== "ended" && may.value.write && (
+      {call.state !== "ended" && may.value.hangUp && (
         <DialogButton look="danger" icon={PhoneOff} dialog={dialog}>
           Hang up
         </DialogButton>

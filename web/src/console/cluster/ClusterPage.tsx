@@ -1,10 +1,13 @@
 import {Badge, Card} from "../../shared/components";
 import type {ClusterStatus, Member} from "../api/messages";
+import {may} from "../api/session";
 import {link} from "../shell/location";
 import {Loaded} from "../ui/feedback";
-import {NONE, abridged, age, count, gigabytes, number} from "../ui/format";
+import {NONE, abridged, age, count, dateAndTime, gigabytes, number} from "../ui/format";
 import {Bar, Facts, Figure, Page, Table, type Column} from "../ui/layout";
 import {DrainButton} from "./DrainButton";
+import {JoinTokens} from "./JoinTokens";
+import {VaultCard} from "./VaultCard";
 import {NodeState, cluster, isLost, regionOf, stateOf} from "./status";
 
 export const liveCalls = (members: Member[]) =>
@@ -21,7 +24,7 @@ function describeSkew(skewMs: number, ownId: string) {
 
 /** `ownId` is the answering node, which measures the round trips and compares the clocks with its own. */
 function NodeCard({member, ownId}: {member: Member; ownId: string}) {
-  const {load, lag, node_id, round_trip_ms, clock_skew_ms} = member;
+  const {load, lag, certificate, node_id, round_trip_ms, clock_skew_ms} = member;
   const current = !isLost(member) && load;
   const facts = {
     Region: member.region,
@@ -52,6 +55,8 @@ function NodeCard({member, ownId}: {member: Member; ownId: string}) {
     ),
     Uptime: current && current.uptime_s && age(Number(current.uptime_s) * 1000),
     "Last report": load ? `${age(Number(load.heard_ms))} ago` : "Never",
+    "Certificate expires": certificate && dateAndTime(certificate.expires_at),
+    Authority: certificate && (certificate.authority === "files" ? "Files of [cluster.tls]" : certificate.authority),
     Address: member.http,
     Version: load?.version,
   };
@@ -114,6 +119,7 @@ function Cluster({status: {members, leader_id, term, revision, node_id}}: {statu
           empty='This node belongs to no cluster. Run "tandem cluster init" or "tandem cluster join".'
         />
       </Card>
+      <VaultCard />
     </>
   );
 }
@@ -129,6 +135,7 @@ export function ClusterPage() {
       actions={cluster.value && <WriteState canWrite={cluster.value.can_write} />}
     >
       <Loaded query={{data: cluster.value}}>{(status) => <Cluster status={status} />}</Loaded>
+      {may.value.operate && cluster.value?.cluster && <JoinTokens />}
     </Page>
   );
 }

@@ -47,7 +47,7 @@ function ActionButton({member, action}: {member: Member; action: Action}) {
 }
 
 export function DrainButton({member}: {member: Member}) {
-  if (!may.value.write || isLost(member)) return null;
+  if (!may.value.operate || isLost(member)) return null;
   return (
     <div class="actions justify-content-end mt-3">
       <ActionButton member={member} action={HAND_OVER} />

@@ -70,6 +70,11 @@ export function ClusterAlerts() {
           Check its process and its network.
         </Alert>
       ))}
+      {status.certificate_problem && (
+        <Alert tone="warning" title={`Node ${status.node_id} cannot renew its certificate`} announce>
+          <Sentence clause={status.certificate_problem} />
+        </Alert>
+      )}
       {status.members
         .filter((member) => member.notice)
         .map((member) => (

@@ -7,20 +7,34 @@ const ACTIONS = {
   create: {tone: "success", planned: "Create", done: "Created"},
   update: {tone: "primary", planned: "Update", done: "Updated"},
   delete: {tone: "danger", planned: "Delete", done: "Deleted"},
+  download: {tone: "secondary", planned: "Download", done: "Downloaded"},
+  erase: {tone: "warning", planned: "Erase", done: "Erased"},
 } as const;
 /** A rollback may change every object of the catalog. */
 const MAX_SHOWN_CHANGES = 100;
 
 const kindOf = (change: ObjectChange) => change.kind.replaceAll("_", " ");
 
-export const authorOf = ({actor, identity}: HistoryEntry) => (identity ? `${identity} (${actor})` : actor);
+/** Whether a change is a download or an erasure, which changes no setting and cannot be undone. */
+export const isAuditEntry = ({action}: ObjectChange) => action === "download" || action === "erase";
+
+/** Only the actor of a person has this prefix. Any token can claim an identity, so its API key is shown too. */
+const PERSON_PREFIX = "oidc:";
+
+export function authorOf({actor, identity}: HistoryEntry) {
+  if (actor.startsWith(PERSON_PREFIX)) return actor.slice(PERSON_PREFIX.length);
+  return identity ? `${identity} (${actor})` : actor;
+}
 
 /** One line, such as "Updated inbound trunk Berlin". */
 export function summarize({changes, changes_left_out}: HistoryEntry) {
   if (changes.length === 0) return "Changed settings of the cluster";
+  if (changes[0].kind === "vault") {
+    return changes[0].fields[0].path === "key_id" ? "Rotated the vault key" : "Sealed secrets with the new vault key";
+  }
   if (changes.length > 1) return `Changed ${count(changes.length + changes_left_out, "object")}`;
   const [change] = changes;
-  return `${ACTIONS[change.action].done} ${kindOf(change)} ${change.name || change.id}`;
+  return `${ACTIONS[change.action].done} ${kindOf(change)} ${change.name || change.id}`.trimEnd();
 }
 
 function Change({change, isPlan}: {change: ObjectChange; isPlan?: boolean}) {
@@ -43,7 +57,8 @@ function Change({change, isPlan}: {change: ObjectChange; isPlan?: boolean}) {
                   {before}
                 </del>
               )}
-              {after && (
+              {isAuditEntry(change) && after}
+              {after && !isAuditEntry(change) && (
                 <ins>
                   <span class="visually-hidden">After: </span>
                   {after}

@@ -9,7 +9,7 @@ import {link, route} from "../shell/location";
 import {Loaded} from "../ui/feedback";
 import {Age, count} from "../ui/format";
 import {Pager} from "../ui/layout";
-import {Changes, authorOf, summarize} from "./Changes";
+import {Changes, authorOf, isAuditEntry, summarize} from "./Changes";
 import {RollbackDialog} from "./RollbackDialog";
 
 const PAGE_SIZE = 25;
@@ -40,7 +40,7 @@ function EntryBody({entry: {revision, changes, changes_left_out}, scope, onRollb
           <GitCompare size={16} />
           Compare with now
         </a>
-        {may.value.write && (
+        {may.value.write && !changes.some((change) => isAuditEntry(change) || change.kind === "api_key") && (
           <>
             <Button icon={Undo2} onClick={() => onRollback(undo)}>
               Undo

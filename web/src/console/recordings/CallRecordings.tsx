@@ -43,7 +43,9 @@ export function CallRecordings({ids}: {ids: string[]}) {
       {may.value.listen ? (
         ids.map((id) => <CallRecording key={id} id={id} />)
       ) : (
-        <span class="text-body-secondary">This call was recorded. Listening needs the grant video.roomRecord.</span>
+        <span class="text-body-secondary">
+          This call was recorded. Listening needs the grant video.roomRecord and the role application.
+        </span>
       )}
     </Card>
   );

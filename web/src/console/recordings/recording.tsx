@@ -4,8 +4,8 @@ import {useEffect, useRef} from "preact/hooks";
 import {Badge, Button, type Tone} from "../../shared/components";
 import {request} from "../api/client";
 import type {Recording} from "../api/messages";
+import {currentToken} from "../api/provider";
 import {useAction} from "../api/query";
-import {token} from "../api/session";
 import {Failure} from "../ui/feedback";
 import {duration, megabytes, millisecondsOf} from "../ui/format";
 
@@ -35,7 +35,7 @@ export const lengthAndSize = ({file}: Recording) =>
 /** A node serves no ranges, so a player can only seek in a file that the page has loaded whole. */
 async function loadAudio(id: string) {
   const response = await fetch(`/v1/recordings/${encodeURIComponent(id)}`, {
-    headers: {Authorization: `Bearer ${token.value}`},
+    headers: {Authorization: `Bearer ${await currentToken()}`},
     signal: AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS),
   });
   if (response.ok) return response.blob();

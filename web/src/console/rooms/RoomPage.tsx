@@ -5,8 +5,9 @@ import {signToken} from "../../shared/token";
 import type {ApiError} from "../../shared/twirp";
 import {request} from "../api/client";
 import type {Room} from "../api/messages";
+import {currentToken} from "../api/provider";
 import {useQuery} from "../api/query";
-import {claims, describeRefusal, may, token} from "../api/session";
+import {claims, describeRefusal, holder, may} from "../api/session";
 import {link, route} from "../shell/location";
 import {Confirm, DialogButton} from "../ui/dialogs";
 import {Loaded} from "../ui/feedback";
@@ -72,12 +73,14 @@ function Participants({room}: {room: Room}) {
   const {name} = room;
   const {video} = claims.value;
   const [signed, setSigned] = useState("");
-  const roomToken = video?.roomAdmin && video.room === name ? token.value : signed;
+  const hasGrant = holder.value.is_person || (video?.roomAdmin && video.room === name);
+  // A function, because the token of a person is renewed.
+  const roomToken = hasGrant ? currentToken : signed && (async () => signed);
   const load = async () => {
-    if (roomToken) return loadParticipants(name, roomToken);
+    if (roomToken) return loadParticipants(name, await roomToken());
     return may.value.read ? loadPhonesAndAgents(name) : [];
   };
-  const query = useQuery("live", load, [roomToken]);
+  const query = useQuery("live", load, [hasGrant, signed]);
   const unlisted = query.data && !roomToken ? room.num_participants - query.data.length : 0;
   return (
     <>

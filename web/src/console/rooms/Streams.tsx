@@ -38,10 +38,11 @@ const COLUMNS: Column<MediaStream>[] = [
   },
 ];
 
-/** `roomToken` has `roomAdmin` for the room. Shows nothing for a room without streams. */
-export function Streams({room, roomToken}: {room: string; roomToken: string}) {
-  const load = () => twirp<{streams: MediaStream[]}>(roomToken, "tandem.admin.v1.Admin/ListStreams", {room});
-  const query = useQuery("live", load, [roomToken]);
+/** `roomToken` returns a token with `roomAdmin` for the room. Shows nothing for a room without streams. */
+export function Streams({room, roomToken}: {room: string; roomToken(): Promise<string>}) {
+  const load = async () =>
+    twirp<{streams: MediaStream[]}>(await roomToken(), "tandem.admin.v1.Admin/ListStreams", {room});
+  const query = useQuery("live", load, [room]);
   if (!query.error && !query.data?.message.streams.length) return null;
   return (
     <Card title="Media streams" flush>

@@ -5,8 +5,9 @@ import {useErrorBoundary, useState} from "preact/hooks";
 import {Alert, Badge, Brand, Button, type Parent} from "../../shared/components";
 import {ThemeButton} from "../../shared/theme";
 import {isDisconnected} from "../api/client";
+import {signOut} from "../api/provider";
 import {isPaused} from "../api/query";
-import {claims, may, signOut, tokenProblem} from "../api/session";
+import {holder, may, tokenProblem} from "../api/session";
 import {ClusterAlerts, cluster} from "../cluster/status";
 import {Dialog} from "../ui/dialogs";
 import {Failure, Toast} from "../ui/feedback";
@@ -14,6 +15,12 @@ import {focusTitle} from "../ui/layout";
 import {link, route} from "./location";
 import {MENU, isAllowed, resolve} from "./pages";
 import {SignInForm} from "./SignIn";
+
+/** A token may have fewer grants than its role allows. */
+function access() {
+  if (may.value.write) return "May edit";
+  return may.value.hangUp ? "May manage calls" : "Read-only";
+}
 
 function Sidebar({current}: {current?: string}) {
   const [isOpen, setOpen] = useState(false);
@@ -50,8 +57,9 @@ function Sidebar({current}: {current?: string}) {
         ))}
         <div class="hstack gap-2 justify-content-between mt-auto pt-4 px-2">
           <div>
-            <strong>{claims.value.iss}</strong>
-            <small>{may.value.write ? "May edit" : "Read-only"}</small>
+            <strong class="text-break">{holder.value.name}</strong>
+            <small>Role: {holder.value.role}</small>
+            <small>{access()}</small>
           </div>
           <Button icon={LogOut} label="Sign out" onClick={signOut} />
         </div>

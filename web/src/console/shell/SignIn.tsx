@@ -1,13 +1,37 @@
+import {LogIn} from "lucide-preact";
 import {useState} from "preact/hooks";
 import {Brand, Button, Card, Field, Form, Segments} from "../../shared/components";
 import {TOKEN_HOURS, signToken} from "../../shared/token";
+import {issuer, leaveForProvider, signInFailure} from "../api/provider";
 import {useAction} from "../api/query";
 import {signIn} from "../api/session";
 import {Failure} from "../ui/feedback";
 
 const KEY_CLAIMS = {sub: "console", sip: {admin: true, call: true}, video: {roomList: true, roomRecord: true}};
 
+function ProviderButton() {
+  const action = useAction(leaveForProvider);
+  return (
+    <div class="vstack gap-3">
+      <Failure error={action.error ?? signInFailure.value} />
+      <Button look="primary" icon={LogIn} busy={action.busy} onClick={() => action.run()}>
+        Sign in with single sign-on
+      </Button>
+      <small>You sign in at {new URL(issuer.value).host}. Or use an API key or a token:</small>
+    </div>
+  );
+}
+
 export function SignInForm() {
+  return (
+    <>
+      {issuer.value && <ProviderButton />}
+      <CredentialsForm />
+    </>
+  );
+}
+
+function CredentialsForm() {
   const [method, setMethod] = useState("key");
   const action = useAction(({key, secret, token}: Record<string, string>) =>
     signIn(method === "key" ? signToken(key.trim(), secret, KEY_CLAIMS) : token.trim()),
@@ -38,7 +62,7 @@ export function SignInForm() {
         />
       )}
       <Failure error={action.error} />
-      <Button type="submit" look="primary" busy={action.busy}>
+      <Button type="submit" look={issuer.value ? "plain" : "primary"} busy={action.busy}>
         Sign in
       </Button>
     </Form>

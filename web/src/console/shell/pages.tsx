@@ -9,6 +9,7 @@ import {
   Globe,
   Headset,
   History,
+  KeyRound,
   LayoutDashboard,
   Phone,
   Server,
@@ -21,7 +22,7 @@ import type {ComponentChild} from "preact";
 import {Card, Empty} from "../../shared/components";
 import {AccountsPage} from "../accounts/AccountsPage";
 import {AgentsPage} from "../agents/AgentsPage";
-import {may} from "../api/session";
+import {holder, includes, may, type Role} from "../api/session";
 import {CallPage} from "../calls/CallPage";
 import {CallsPage} from "../calls/CallsPage";
 import {DryRunPage} from "../calls/DryRunPage";
@@ -34,6 +35,7 @@ import {EventsPage} from "../cluster/EventsPage";
 import {OverviewPage} from "../cluster/OverviewPage";
 import {TrunksPage} from "../figures/TrunksPage";
 import {DiffPage, HistoryPage} from "../history/HistoryPage";
+import {KeysPage} from "../keys/KeysPage";
 import {RecordingsPage} from "../recordings/RecordingsPage";
 import {RoomPage} from "../rooms/RoomPage";
 import {RoomsPage} from "../rooms/RoomsPage";
@@ -41,15 +43,21 @@ import {Page} from "../ui/layout";
 import {UsagePage} from "../usage/UsagePage";
 import {WebhooksPage} from "../webhooks/WebhooksPage";
 
-/** The grant behind each permission that a page can need. */
-const GRANTS = {read: "sip.read", listRooms: "video.roomList", listen: "video.roomRecord"};
+/** The grant and the lowest role behind each permission that a page can need. */
+const NEEDS = {
+  read: {grant: "sip.read", role: "viewer"},
+  listRooms: {grant: "video.roomList", role: "viewer"},
+  listen: {grant: "video.roomRecord", role: "application"},
+  write: {grant: "sip.admin", role: "editor"},
+  operate: {grant: "sip.admin", role: "admin"},
+} satisfies Record<string, {grant: string; role: Role}>;
 
 interface Section {
   path: string;
   title: string;
   icon: LucideIcon;
   /** "read" by default. */
-  needs?: keyof typeof GRANTS;
+  needs?: keyof typeof NEEDS;
   /** Receives the further segments of the path. */
   page(rest: string[]): ComponentChild;
 }
@@ -61,7 +69,7 @@ function catalogSection(path: string, title: string, icon: LucideIcon, summary: 
     const kind = kinds.find((kind) => kind.name === name);
     if (!kind || !id) return <List title={title} summary={summary} kinds={kinds} />;
     if (id !== "new" && action !== "edit") return <ObjectPage kind={kind} id={id} />;
-    return may.value.write ? <EditorPage kind={kind} id={id === "new" ? "" : id} /> : forbidden("sip.admin");
+    return may.value.write ? <EditorPage kind={kind} id={id === "new" ? "" : id} /> : forbidden("write");
   };
   return {path, title, icon, page};
 }
@@ -107,6 +115,7 @@ export const MENU: Record<string, Section[]> = {
   ],
   System: [
     {path: "cluster", title: "Cluster", icon: Server, page: () => <ClusterPage />},
+    {path: "keys", title: "API keys", icon: KeyRound, needs: "operate", page: () => <KeysPage />},
     {path: "webhooks", title: "Webhooks", icon: Webhook, page: () => <WebhooksPage />},
     {path: "usage", title: "Usage", icon: Gauge, page: () => <UsagePage />},
   ],
@@ -119,8 +128,14 @@ const notice = (title: string, text: string) => (
     </Card>
   </Page>
 );
-const forbidden = (grant: string) =>
-  notice("No permission", `This page needs the grant ${grant}. Sign in with another token.`);
+
+function forbidden(permission: keyof typeof NEEDS) {
+  const {grant, role} = NEEDS[permission];
+  const text = includes(holder.value.role, role)
+    ? `This page needs the grant ${grant}. Sign in with another token.`
+    : `This page needs the role ${role}, and yours is ${holder.value.role}. Ask an admin for it.`;
+  return notice("No permission", text);
+}
 
 export const isAllowed = ({needs = "read"}: Section) => may.value[needs];
 
@@ -131,5 +146,5 @@ export function resolve(path: string) {
     .flat()
     .find(first ? ({path}) => path === first : isAllowed);
   if (!section) return {page: notice("Page not found", "Choose a page from the menu.")};
-  return {section, page: isAllowed(section) ? section.page(rest) : forbidden(GRANTS[section.needs ?? "read"])};
+  return {section, page: isAllowed(section) ? section.page(rest) : forbidden(section.needs ?? "read")};
 }

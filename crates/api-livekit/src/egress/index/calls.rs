@@ -90,13 +90,14 @@ impl CallRecordings {
     }
 
     fn request_for_number(&self, number: &str) -> FindRecordingsRequest {
-        let key = self.egress.index.plane.vault().pseudonym_key();
+        let mut parties = vec![number.to_owned()];
+        // A hidden number has another pseudonym under each vault key.
+        for key in self.egress.index.plane.vault().ring().keys() {
+            let key = key.pseudonym_key();
+            parties.extend([key.pseudonym(number), key.pseudonym(&format!("+{number}"))]);
+        }
         FindRecordingsRequest {
-            parties: vec![
-                number.to_owned(),
-                key.pseudonym(number),
-                key.pseudonym(&format!("+{number}")),
-            ],
+            parties,
             ..FindRecordingsRequest::default()
         }
     }

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 use tandem_control_plane::ControlPlane;
 use tandem_telemetry::instruments;
+use tandem_trust::check_sender;
 use tandem_webhooks::{CopyBatch, HeldCopies, Lease, StoreError, Webhooks};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::webhook_copies_server::WebhookCopies;
@@ -52,6 +53,7 @@ impl WebhookCopies for CopiesService {
         &self,
         request: Request<wire::StoreWebhooksRequest>,
     ) -> Result<Response<wire::StoreWebhooksReply>, Status> {
+        check_sender(&request, request.get_ref().owner)?;
         let request = request.into_inner();
         let lease = Lease {
             owner: request.owner,

@@ -1,6 +1,8 @@
 //! Creates a cluster, shows it, and changes its members.
 
+mod authority;
 mod cert;
+mod token;
 
 use std::io::Write;
 use std::time::{Duration, Instant};
@@ -14,7 +16,9 @@ use tandem_wire::admin::{
     ClusterTransferLeaderRequest, DrainRequest, NodeLoad,
 };
 
+use self::authority::AuthorityCommand;
 use self::cert::CertCommand;
+use self::token::JoinTokenCommand;
 use crate::Fault;
 use crate::age::span;
 use crate::args::Common;
@@ -50,6 +54,12 @@ const MEMBERS: &[Column<ClusterMember>] = &[
     }),
     ("UPTIME", |member| load_cell(member, uptime)),
     ("DISK FREE", |member| load_cell(member, disk_free)),
+    ("AUTHORITY", |member| {
+        Cell::text(&member.certificate.as_ref().map(|one| &one.authority))
+    }),
+    ("CERT EXPIRES", |member| {
+        Cell::text(&member.certificate.as_ref().map(|one| &one.expires_at))
+    }),
 ];
 
 const WIDE: &[Column<ClusterMember>] = &[
@@ -77,10 +87,16 @@ pub enum ClusterCommand {
     /// Create the certificates that nodes need to trust each other
     #[command(subcommand)]
     Cert(CertCommand),
+    /// Replace the authority that signs the certificates of nodes
+    #[command(subcommand)]
+    Authority(AuthorityCommand),
     /// Show the members with roles, regions, leader, lag, round trip, clock skew, version, uptime and free disk
     Status(View),
     /// Create a cluster with the node at --url as its first voter
     Init(Common),
+    /// Create, list and revoke the tokens with which nodes join
+    #[command(subcommand)]
+    Token(JoinTokenCommand),
     /// Add a running node to the cluster
     Join(JoinArgs),
     /// Remove the node at --url from its cluster
@@ -160,6 +176,7 @@ pub struct MemberArgs {
 pub(crate) fn run(command: ClusterCommand, out: &mut dyn Write) -> Result<(), Fault> {
     match command {
         ClusterCommand::Cert(command) => cert::run(&command, out),
+        ClusterCommand::Authority(command) => authority::run(&command, out),
         ClusterCommand::Status(view) => view.show(
             &methods::CLUSTER_STATUS,
             &ClusterStatusRequest {},
@@ -175,6 +192,7 @@ pub(crate) fn run(command: ClusterCommand, out: &mut dyn Write) -> Result<(), Fa
         }
         ClusterCommand::Drain(args) => drain(&args, out),
         ClusterCommand::Undrain(args) => undrain(&args, out),
+        ClusterCommand::Token(command) => token::run(&command, out),
         ClusterCommand::Join(args) => join(&args, out),
         ClusterCommand::Repair(args) => repair(&args, out),
         ClusterCommand::Leave(common) => leave(&common, out),

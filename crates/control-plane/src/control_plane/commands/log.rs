@@ -2,7 +2,7 @@
 
 use tandem_consensus::NotApplied;
 use tandem_model::EventId;
-use tandem_provisioning::{Command, Refusal};
+use tandem_provisioning::{Command, KeyCommand, Refusal};
 use tracing::debug;
 
 use super::{ExecuteError, Receipt};
@@ -56,10 +56,17 @@ pub(super) fn kind_of(command: &Command) -> &'static str {
         Command::CreateWebhook(..) => "create-webhook",
         Command::ReplaceWebhook(..) => "replace-webhook",
         Command::DeleteWebhook(..) => "delete-webhook",
+        Command::Joining(..) => "joining",
+        Command::Trust(..) => "trust",
         Command::CreateAccount(..) => "create-account",
         Command::ReplaceAccount(..) => "replace-account",
         Command::UpdateAccount(..) => "update-account",
         Command::DeleteAccount(..) => "delete-account",
+        Command::Audit(..) => "audit",
+        Command::Vault(..) => "vault",
+        Command::ApiKey(KeyCommand::Create(..)) => "create-key",
+        Command::ApiKey(KeyCommand::Update(..)) => "update-key",
+        Command::ApiKey(KeyCommand::Revoke(..)) => "revoke-key",
         Command::Apply(..) => "apply",
         Command::Rollback(..) => "rollback",
         Command::All(..) => "all",
@@ -71,6 +78,7 @@ fn kind_of_refusal(refusal: &Refusal) -> &'static str {
         Refusal::Invalid { .. } => "invalid",
         Refusal::NotFound { .. } => "not-found",
         Refusal::Conflict { .. } => "conflict",
+        Refusal::ApiKeys { reason, .. } => reason,
         Refusal::PolicyTests { .. } => "policy-tests",
         Refusal::RevisionMismatch { .. } => "revision-mismatch",
     }

@@ -4,6 +4,7 @@ use std::sync::{Arc, Weak};
 
 use tandem_failover::{CallCopy, Process};
 use tandem_model::{CallId, ReasonCode};
+use tandem_trust::check_sender;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::successor_server::{Successor, SuccessorServer};
 use tonic::{Request, Response, Status};
@@ -78,6 +79,7 @@ impl Successor for SuccessorService {
         &self,
         request: Request<wire::OfferRequest>,
     ) -> Result<Response<wire::OfferReply>, Status> {
+        check_sender(&request, request.get_ref().source.unwrap_or_default().node)?;
         let request = request.into_inner();
         let batch = from_wire::batch(request.batch, self.hand_over()?.replication.plane().vault())
             .map_err(|error| Status::invalid_argument(error.to_string()))?;

@@ -125,13 +125,15 @@ impl LiveCall {
         }
         // A call that was taken over before it had a room is routed again.
         self.facts.route_answer.clear();
+        // The tag and the matcher must be of one revision, because a rotation of the vault key changes all tags.
+        let routing = cx.services.plane.routing();
         let pin = pin.map_or(PinInput::Skipped, |pin| {
-            PinInput::Entered(cx.services.plane.vault().pin_tag(pin))
+            PinInput::Entered(cx.services.plane.vault().pin_tag_in(routing.catalog(), pin))
         });
         let Side::Inbound(inbound) = &self.side else {
             return PinCheck::Failed(ReasonCode::Internal);
         };
-        let matcher = cx.services.plane.matcher();
+        let matcher = routing.matcher();
         let attempt = self.profile().attempt(inbound, pin);
         let matching = spans::matching(self.spans.call());
         let decision = matcher.evaluate(&attempt).cloned();

@@ -64,7 +64,10 @@ pub(in crate::call) fn referred_by_phone(
     if let Some(caller) = &call.facts.account {
         // Otherwise a stolen password would place calls after it was changed, from a call that began before.
         let current = &callees.catalog.accounts().by_id(caller.id.as_str())?.spec;
-        if current.options().is_disabled || current.password != caller.spec.password {
+        let vault = node.services.plane.vault();
+        let is_same =
+            vault.is_same_password(current.password.as_ref(), caller.spec.password.as_ref());
+        if current.options().is_disabled || !is_same {
             return None;
         }
     }

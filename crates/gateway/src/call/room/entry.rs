@@ -44,7 +44,7 @@ pub(in crate::call) fn first_entry(call: CallProfile<'_>, node: LocalNode<'_>) -
         &call.facts.caller_host,
         call.id,
         suffix,
-        node.services.plane.vault().pseudonym_key(),
+        &node.services.plane.vault().pseudonym_key(),
     )
     .ok()?;
     if let Some(account) = &call.facts.account {

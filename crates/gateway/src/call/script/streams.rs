@@ -164,8 +164,8 @@ impl Stream {
             method: HttpMethod::Post,
         };
         let callbacks = &services.callbacks;
-        let secret = callbacks.keys().choose(Some(&status.key)).secret();
-        let Ok(request) = tandem_twiml::form(&target, &fields, secret) else {
+        let signer = callbacks.keys().choose(Some(&status.key));
+        let Ok(request) = tandem_twiml::form(&target, &fields, signer.secret()) else {
             return;
         };
         let call = call.clone();

@@ -41,8 +41,8 @@ impl VoiceWebhook {
         let sender = node.command_sender.clone();
         let report = move |document| ScriptEvent::Document(sequence, document).post(slot, &sender);
         let callbacks = &node.services.callbacks;
-        let secret = callbacks.keys().choose(Some(key)).secret();
-        let Ok(request) = tandem_twiml::form(&target, fields, secret) else {
+        let signer = callbacks.keys().choose(Some(key));
+        let Ok(request) = tandem_twiml::form(&target, fields, signer.secret()) else {
             return report(Err(ReasonCode::VoiceUrlFailed));
         };
         let id = call.id.clone();

@@ -196,7 +196,9 @@ pub(super) fn referred_request(
         node.new_call_id(),
         dial,
         room,
-        hides_number.then(|| node.services.plane.vault().pseudonym_key()),
+        hides_number
+            .then(|| node.services.plane.vault().pseudonym_key())
+            .as_ref(),
         catalog.revision(),
     );
     let bridge = call

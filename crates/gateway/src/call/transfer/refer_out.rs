@@ -285,12 +285,17 @@ pub(super) fn refuse_notify(notify: IncomingRequest<'_>, endpoint: &mut Endpoint
 /// Adds our tag's secret to a Replaces that an application has made from the attributes of another call. That call must
 /// be in the same room, because the requester's grant is for one room, and the peer learns the secret.
 fn with_dialog_secret(request: &TransferRequest, services: &Services) -> TransferRequest {
-    let room_of = |id: &str| live_record(services, id.as_bytes())?.room;
-    let room = room_of(request.call.as_str());
-    let is_in_room =
-        |id: &str| named_call(id.as_bytes()) == id && room.is_some() && room_of(id) == room;
+    let record_of = |id: &str| live_record(services, id.as_bytes());
+    let room = record_of(request.call.as_str()).and_then(|record| record.room);
+    let started_in_room = |id: &str| {
+        let record = record_of(id).filter(|_| named_call(id.as_bytes()) == id)?;
+        (room.is_some() && record.room == room).then_some(record.times.started)
+    };
     TransferRequest {
-        to: services.tags().with_secret(&request.to, is_in_room).into(),
+        to: services
+            .tags()
+            .with_secret(&request.to, started_in_room)
+            .into(),
         ..request.clone()
     }
 }

@@ -55,14 +55,15 @@ fn replace_if_allowed(
     cx: &mut CallContext<'_>,
 ) {
     let invite = intake.request();
-    let claimant = Claimant::of_replaces(cx.services, invite.flow, &replaces.to_tag);
+    let tag = own_tag(call, cx.services);
+    let claimant = Claimant::of_replaces(cx.services, invite.flow, &replaces.to_tag, &tag);
     let is_transfer = claimant.is_own_transfer(invite.message, &cx.endpoint.refused_networks());
     let has_authority = is_transfer || claimant.controls(call.profile(), call.peer.addresses());
     if !has_authority && !authenticate_or_refuse(call.profile(), intake, cx) {
         tracing::debug!(call = %call.id, "an INVITE with Replaces lacks the authority");
         return;
     }
-    match prepare_replacement(call.profile(), call.media.local(), intake, cx) {
+    match prepare_replacement(call.profile(), call.media.local(), &tag, intake, cx) {
         Ok(replacement) => {
             tracing::debug!(call = %call.id, is_transfer, "a new peer replaces that of a call");
             // Outside an attended transfer, the new peer has proved to be the same account, which stays liable for the
@@ -74,6 +75,15 @@ fn replace_if_allowed(
         }
         Err(refused) => intake.refuse(None, &refused, cx),
     }
+}
+
+/// The tag of the call's dialog, which may be older than the vault key. A call without such a tag gets a new one.
+fn own_tag(call: &mut LiveCall, services: &Services) -> String {
+    let tag = call.side.local_tag();
+    if services.tags().has_secret(tag.as_bytes()) {
+        return tag.into();
+    }
+    services.tags().of(call.id.as_str())
 }
 
 /// The call to replace, and the field that names it.
@@ -162,6 +172,7 @@ fn authenticate_or_refuse(
 fn prepare_replacement(
     call: CallProfile<'_>,
     former_local: SocketAddr,
+    tag: &str,
     intake: &Intake<'_>,
     cx: &CallContext<'_>,
 ) -> Result<Replacement, Refused> {
@@ -184,8 +195,7 @@ fn prepare_replacement(
     if description.webrtc().is_some() && cx.services.media.is_shared_port(local.port()) {
         return Err(Refused::new(488, ReasonCode::NoCommonCrypto));
     }
-    let tag = cx.services.tags().of(call.id.as_str());
-    let dialog = Dialog::uas(invite.message, &tag, invite.flow)
+    let dialog = Dialog::uas(invite.message, tag, invite.flow)
         .map_err(|_| Refused::new(400, ReasonCode::ProtocolError))?
         .with_host_name(cx.config.host_name(call.options(), invite.flow));
     Ok(Replacement {
@@ -240,7 +250,7 @@ fn replace(
     peer_changed(call, replacement.stream, cx.services);
     let timer = call.session.begin(cx.now);
     let contact = call.side.contact(call.peer.flow());
-    let tag = cx.services.tags().of(call.id.as_str());
+    let tag = own_tag(call, cx.services);
     let mut reply = Reply::new(200)
         .to_tag(&tag)
         .header("Contact", &contact)

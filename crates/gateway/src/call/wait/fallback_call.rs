@@ -155,7 +155,8 @@ fn request(
         dial,
         record.room?,
         call.hides_number()
-            .then(|| node.services.plane.vault().pseudonym_key()),
+            .then(|| node.services.plane.vault().pseudonym_key())
+            .as_ref(),
         catalog.revision(),
     );
     request.owner = call.fallback_owner();

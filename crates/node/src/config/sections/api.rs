@@ -15,7 +15,7 @@ use crate::config::duration::{Between, DAY, SECOND};
 use crate::config::values::Secret;
 
 /// The highest value of a limit.
-const MAX_LIMIT: u32 = 100_000_000;
+const MAX_LIMIT: u32 = tandem_model::KeyLimits::MAX;
 
 /// Access to the API.
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize, JsonSchema)]
@@ -23,7 +23,8 @@ const MAX_LIMIT: u32 = 100_000_000;
 pub struct Api {
     /// Shows stored passwords to clients with the admin grant.
     pub reveal_secrets: bool,
-    /// Secrets by API key; without any, all requests are refused.
+    /// Secrets by API key. These keys are the operator's: they have the role admin, and only a restart changes them. The
+    /// keys of `tandem key create` work without any.
     pub keys: BTreeMap<String, Secret>,
     /// Secrets by API key for the VideoSDK API, which has its own keys.
     pub videosdk_keys: BTreeMap<String, Secret>,
@@ -147,8 +148,8 @@ struct KeyLimits {
 }
 
 impl KeyLimits {
-    fn to_api(&self) -> tandem_api::KeyLimits {
-        tandem_api::KeyLimits {
+    fn to_api(&self) -> tandem_model::KeyLimits {
+        tandem_model::KeyLimits {
             usage: UsageLimits {
                 destinations: self.allowed_destinations.clone(),
                 quota: Quota {

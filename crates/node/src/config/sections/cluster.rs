@@ -2,20 +2,21 @@
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
+use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_consensus::Distance;
 
 use super::loopback;
+use crate::config::duration::{Between, DAY, SECOND};
 use crate::config::syntax::{host_and_port, region_name, socket_address};
 
 /// The cluster of a node.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
-#[schemars(extend("required" = ["name"]))]
 pub struct Cluster {
-    /// Name of the cluster. Nodes of other clusters are rejected.
+    /// Name of the cluster. Nodes of other clusters are rejected. Required, except with `--init` and `--join`.
     #[schemars(length(min = 1))]
     pub name: String,
     /// Address and port for connections from other nodes.
@@ -32,11 +33,22 @@ pub struct Cluster {
     /// Allows `listen` beyond the loopback without certificates. Any program that reaches the port can then read and
     /// change everything.
     pub insecure: bool,
+    /// How long a node that has joined with a token and has no vote may stay away before it is removed. The leader's
+    /// setting applies.
+    #[serde(with = "Between::<{ 5 * SECOND }, { 365 * DAY }>")]
+    pub remove_gateways_after: Duration,
+    /// Whether the cluster provides this node's name and certificate. Set by `--init` and `--join`; not a key.
+    #[serde(skip)]
+    pub is_managed: bool,
     /// The timeouts between voters. The leader's setting applies.
     pub timing: ClusterTiming,
     /// The region whose voters should lead; by default any.
     #[serde(deserialize_with = "region_name")]
     pub leader_region: Option<String>,
+    /// How long the certificates last that this node signs as a voter. Nodes renew theirs after half of this time.
+    #[serde(with = "Between::<{ 5 * SECOND }, { 90 * DAY }>")]
+    #[schemars(with = "Between<{ 5 * SECOND }, { 90 * DAY }>")]
+    pub certificate_lifetime: Duration,
     /// Certificates for TLS between nodes; required unless `listen` is a loopback address or `insecure` is set.
     pub tls: Option<Tls>,
 }
@@ -49,8 +61,11 @@ impl Default for Cluster {
             advertised: None,
             advertised_http: None,
             insecure: false,
+            remove_gateways_after: Duration::from_hours(1),
+            is_managed: false,
             timing: ClusterTiming::Auto,
             leader_region: None,
+            certificate_lifetime: Duration::from_millis(7 * DAY),
             tls: None,
         }
     }

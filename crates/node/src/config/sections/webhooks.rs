@@ -23,8 +23,9 @@ pub struct Webhooks {
     /// Endpoints that receive the events of this node in LiveKit's form. They may be in any network.
     #[serde(deserialize_with = "distinct")]
     pub urls: Vec<ReceiverUrl>,
-    /// The key of `[api.keys]` that signs the requests to `urls`; needed if there are several. It also signs callbacks
-    /// and media streams, for which the first key by name is the default.
+    /// The API key that signs the requests to `urls`, callbacks and media streams; needed for `urls` if `[api.keys]` has
+    /// several. By default it is the key that `tandem key` has marked with `--sign`, the first of `[api.keys]` by name, or
+    /// the oldest key of the log.
     #[schemars(length(min = 1))]
     pub api_key: Option<String>,
     /// The events that `urls` receive; all if empty.
@@ -102,13 +103,11 @@ impl Webhooks {
 
     /// Returns the receivers of webhooks in LiveKit's form.
     #[must_use]
-    pub fn livekit(&self, api: &Api) -> LiveKitWebhooks {
-        // With `urls` but without `api_key`, the check of the configuration allows only one key.
-        let api_key = self.api_key.as_ref().or(api.keys.keys().next());
+    pub fn livekit(&self) -> LiveKitWebhooks {
         let events = LiveKitWebhooks::EVENTS.iter().copied();
         LiveKitWebhooks {
             urls: self.urls.iter().map(|url| url.0.clone()).collect(),
-            api_key: api_key.cloned().unwrap_or_default(),
+            api_key: self.api_key.clone(),
             events: events.filter(|name| self.sends(&EventName(name))).collect(),
         }
     }
@@ -185,10 +184,10 @@ mod tests {
             exclude_events = ["call_dtmf"]
         "#;
         let config = parse(&[START, rest].concat()).expect("no mistakes");
-        let livekit = config.webhooks.livekit(&config.api);
+        let livekit = config.webhooks.livekit();
         assert_eq!(
-            (&*livekit.api_key, livekit.events),
-            ("two", vec!["call_ended"])
+            (livekit.api_key.as_deref(), livekit.events),
+            (Some("two"), vec!["call_ended"])
         );
         assert!(config.show().contains("?token=***"));
     }

@@ -82,6 +82,20 @@ fn start(sections: &str) -> (TempDir, Node, [Client; 2]) {
 }
 
 #[test]
+fn registration_survives_vault_rotation() {
+    let (data, node, [mut ann, mut bob]) = start("");
+    assert_eq!(ann.register(), 200);
+    admin(node.http, "RotateVaultKey", &json!({}));
+    assert_eq!(bob.register(), 200);
+    // A restart checks each stored binding against its account.
+    crate::restarts::stop(node);
+    let node = Node::serve(&data.path().join("node.toml"));
+    assert_eq!(gateways(node.http), Some(vec![1]));
+    update(node.http, "ann", &json!({"password": "another password"}));
+    await_gateways(node.http, &[]);
+}
+
+#[test]
 fn register_reveals_no_user_names() {
     let (_data, node, [mut wrong, disabled]) = start("");
     wrong.password = "guess";

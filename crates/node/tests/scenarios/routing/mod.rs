@@ -1,7 +1,7 @@
 //! Rules that ask a callback, refuse, forward, or choose an agent by weight.
 
 mod rules;
-mod server;
+pub(crate) mod server;
 
 use std::path::Path;
 

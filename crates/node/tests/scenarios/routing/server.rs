@@ -7,33 +7,33 @@ use std::net::{TcpListener, TcpStream};
 use serde_json::Value;
 use tandem_test_kit::{TIMEOUT, until};
 
-pub(super) struct Server(TcpListener);
+pub(crate) struct Server(TcpListener);
 
 /// A request that waits for its response.
-pub(super) struct Asked {
-    pub(super) headers: HashMap<String, String>,
-    pub(super) body: String,
+pub(crate) struct Asked {
+    pub(crate) headers: HashMap<String, String>,
+    pub(crate) body: String,
     stream: TcpStream,
 }
 
 impl Server {
-    pub(super) fn start() -> Self {
+    pub(crate) fn start() -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
         listener.set_nonblocking(true).expect("a socket");
         Self(listener)
     }
 
-    pub(super) fn url(&self) -> String {
+    pub(crate) fn url(&self) -> String {
         let address = self.0.local_addr().expect("bound");
         format!("http://{address}/route?token=private")
     }
 
-    pub(super) fn has_request(&self) -> bool {
+    pub(crate) fn has_request(&self) -> bool {
         self.0.accept().is_ok()
     }
 
     /// Waits for the next request.
-    pub(super) fn next(&self) -> Asked {
+    pub(crate) fn next(&self) -> Asked {
         let (stream, _) = until("a request", || self.0.accept().ok());
         stream.set_read_timeout(Some(TIMEOUT)).expect("a socket");
         let mut reader = BufReader::new(stream);
@@ -56,16 +56,16 @@ impl Server {
 }
 
 impl Asked {
-    pub(super) fn call(&self) -> Value {
+    pub(crate) fn call(&self) -> Value {
         let mut body: Value = serde_json::from_str(&self.body).expect("JSON");
         body["call"].take()
     }
 
-    pub(super) fn answer(self, answer: &Value) {
+    pub(crate) fn answer(self, answer: &Value) {
         self.respond(200, &answer.to_string());
     }
 
-    pub(super) fn respond(mut self, status: u16, body: &str) {
+    pub(crate) fn respond(mut self, status: u16, body: &str) {
         let length = body.len();
         let head = format!(
             "HTTP/1.1 {status} Test\r\nConnection: close\r\nContent-Length: {length}\r\n\r\n"
@@ -75,7 +75,7 @@ impl Asked {
     }
 
     /// Waits until the node has given the request up.
-    pub(super) fn expect_close(mut self) {
+    pub(crate) fn expect_close(mut self) {
         assert_eq!(self.stream.read(&mut [0]).expect("a close in time"), 0);
     }
 }

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use prost::Message as _;
+use tandem_api_base::keys::KeyLease;
 use tandem_api_base::messages::to_wire::{departed, disconnect_reason, participant, room};
 use tandem_api_base::shutdown::until;
 use tandem_model::{RoomSid, TrackId};
@@ -38,7 +39,7 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long a client may be without signalling. Its media continues meanwhile.
 const RESUME_TIMEOUT: Duration = Duration::from_secs(60);
 /// How long a client may take to read its last messages. Until then it keeps its connections and TURN allocations.
-const FAREWELL_TIMEOUT: Duration = Duration::from_secs(1);
+pub(super) const FAREWELL_TIMEOUT: Duration = Duration::from_secs(1);
 /// The interval of the WebSocket's own pings, which keep proxies from closing it, and of the room's counts.
 const PING_INTERVAL: Duration = Duration::from_secs(5);
 /// Seconds between two pings of an agent in a cluster, and until it gives up waiting for an answer. Only this tells it
@@ -66,6 +67,7 @@ pub(crate) struct Session {
     /// The participant as of the last update.
     pub(super) own: Arc<ParticipantInfo>,
     pub(super) tokens: TokenRenewal,
+    pub(super) lease: KeyLease,
     pub(super) sink: Arc<EventSink>,
     pub(super) events: mpsc::Receiver<Event>,
     /// Its offer and tracks are taken at the start.
@@ -186,11 +188,13 @@ impl Session {
             sink.removed().await;
             sleep(FAREWELL_TIMEOUT).await;
         };
+        let lease = self.lease.clone();
         let end = tokio::select! {
             // After a stall of this node, the client should still learn its reason.
             biased;
             Err(end) = self.serve(&mut connection) => end,
             () = until(stopped) => End::Leave(DisconnectReason::ServerShutdown, Action::Reconnect),
+            _ = lease.ended() => End::Leave(DisconnectReason::ParticipantRemoved, Action::Disconnect),
             () = removed_long_ago => End::Gone,
         };
         instruments::webrtc_ended(end.label());

@@ -27,7 +27,7 @@ pub(super) fn ask(
     let identity = first_entry(call, node).map(|entry| entry.identity);
     let facts = facts(call, inbound, identity.as_deref(), node.services);
     let key = callbacks.keys().choose(None);
-    let request = request::signed(url, &facts, key, tandem_telemetry::now())?;
+    let request = request::signed(url, &facts, &key, tandem_telemetry::now())?;
     tracing::debug!(call = %call.id, ?timeout, "the routing callback is asked");
     let slot = call.slot.number();
     let sender = node.command_sender.clone();

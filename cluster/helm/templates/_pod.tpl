@@ -1,0 +1,82 @@
+{{/* The pod of a node. Beside the chart's context it takes `labels`, and `hasClaim`, which is true in the StatefulSet. */}}
+{{- define "tandem.pod" -}}
+{{- $secret := include "tandem.secret" . -}}
+metadata:
+  labels: {{ toJson .labels }}
+  annotations:
+    # Without the list of pods, so that another number of replicas restarts no node.
+    checksum/config: {{ print (include "tandem.config" .) .Values.nodeDomain (.Files.Glob "files/*").AsConfig | sha256sum | quote }}
+    prometheus.io/scrape: "true"
+    prometheus.io/port: {{ include "tandem.metricsPort" . | quote }}
+spec:
+  hostNetwork: true
+  dnsPolicy: ClusterFirstWithHostNet
+  automountServiceAccountToken: false
+  terminationGracePeriodSeconds: {{ add .Values.drainSeconds 60 }}
+  securityContext: {fsGroup: 1000, fsGroupChangePolicy: OnRootMismatch}
+  imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
+  nodeSelector: {{ toJson .Values.nodeSelector }}
+  tolerations: {{ toJson .Values.tolerations }}
+  containers:
+    - name: tandem
+      command: [sh, /etc/tandem/config/start.sh]
+      {{- with .Values.publicIp.source }}
+      args: {{ list . (get $.Values.publicIp .) | compact | toJson }}
+      {{- end }}
+      image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+      securityContext:
+        runAsNonRoot: true
+        readOnlyRootFilesystem: true
+        allowPrivilegeEscalation: false
+        capabilities: {drop: [ALL]}
+      env:
+        {{- if $secret }}
+        - {name: LIVEKIT_API_KEY, valueFrom: {secretKeyRef: {name: {{ $secret }}, key: api-key}}}
+        - {name: LIVEKIT_API_SECRET, valueFrom: {secretKeyRef: {name: {{ $secret }}, key: api-secret}}}
+        - {name: TANDEM_VAULT_KEY, valueFrom: {secretKeyRef: {name: {{ $secret }}, key: vault.key, optional: true}}}
+        {{- end }}
+        - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+        - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+        - {name: LIVEKIT_URL, value: "http://$(POD_IP):7880"}
+        - {name: JOIN_URL, value: {{ quote .Values.join }}}
+        - {name: SERVICE_URL, value: "http://{{ .Release.Name }}.{{ .Release.Namespace }}.svc:7880"}
+        {{- if .hasClaim }}
+        - {name: CLUSTER_NAME, value: {{ include "tandem.clusterName" . | quote }}}
+        - {name: FIRST_NODE_ID, value: {{ int .Values.firstNodeId | quote }}}
+        - {name: VOTERS, value: {{ quote .Values.voters }}}
+        {{- end }}
+        {{- range .Values.env }}
+        - {{ toJson . }}
+        {{- end }}
+      # These are ports of the host, so the scheduler gives each node its own.
+      ports:
+        - {name: http, containerPort: 7880}
+        - {name: sip, containerPort: 5060, protocol: UDP}
+      # A long log takes time to load.
+      startupProbe: {httpGet: {path: /healthz, port: http}, periodSeconds: 2, failureThreshold: 300}
+      livenessProbe: {httpGet: {path: /healthz, port: http}, periodSeconds: 5, failureThreshold: 6}
+      readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 2}
+      resources: {{ toJson .Values.resources }}
+      volumeMounts:
+        - {name: data, mountPath: /var/lib/tandem}
+        - {name: tmp, mountPath: /tmp}
+        - {name: config, mountPath: /etc/tandem/config, readOnly: true}
+        {{- if $secret }}
+        - {name: secret, mountPath: /etc/tandem/secret, readOnly: true}
+        {{- end }}
+        {{- if .Values.joinTokenSecret }}
+        - {name: join, mountPath: /etc/tandem/join, readOnly: true}
+        {{- end }}
+  volumes:
+    {{- if not .hasClaim }}
+    - {name: data, emptyDir: {}}
+    {{- end }}
+    - {name: tmp, emptyDir: {medium: Memory}}
+    - {name: config, configMap: {name: {{ .Release.Name }}}}
+    {{- if $secret }}
+    - {name: secret, secret: {secretName: {{ $secret }}, defaultMode: 0440}}
+    {{- end }}
+    {{- with .Values.joinTokenSecret }}
+    - {name: join, secret: {secretName: {{ . }}, defaultMode: 0440, items: [{key: token, path: token}]}}
+    {{- end }}
+{{- end }}

@@ -1,0 +1,32 @@
+{{- if .Values.gateways.max }}
+{{- $name := printf "%s-gateways" .Release.Name }}
+{{- /* The Services and the disruption budget select these pods too. */}}
+{{- $labels := merge (include "tandem.selector" . | fromYaml) (dict "app.kubernetes.io/component" "gateway") }}
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ $name }}
+spec:
+  # A further pod needs a further host, which may not exist.
+  strategy: {rollingUpdate: {maxSurge: 0, maxUnavailable: 1}}
+  selector:
+    matchLabels: {{ toJson $labels }}
+  template:
+    {{- include "tandem.pod" (merge (dict "labels" $labels "hasClaim" false) .) | nindent 4 }}
+---
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata:
+  name: {{ $name }}
+spec:
+  scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: {{ $name }}}
+  minReplicas: {{ .Values.gateways.min }}
+  maxReplicas: {{ .Values.gateways.max }}
+  metrics:
+    - type: Resource
+      resource: {name: cpu, target: {type: Utilization, averageUtilization: {{ .Values.gateways.cpuPercent }}}}
+  # One at a time, so that the calls of a pod can move to those that stay.
+  behavior:
+    scaleDown:
+      policies: [{type: Pods, value: 1, periodSeconds: 60}]
+{{- end }}

@@ -1,0 +1,281 @@
+//! The sender of a request, and what it may do.
+
+use std::time::Duration;
+
+use jsonwebtoken::get_current_timestamp;
+use serde::Deserialize;
+use tandem_model::Role;
+use tandem_wire::internal as wire;
+
+use super::grant::{Grant, MISSING_GRANT, SipGrant, VideoGrant, check_role};
+use crate::{ApiError, Code};
+
+/// The tolerated clock difference between nodes and clients, in seconds.
+pub(super) const LEEWAY_S: u64 = 60;
+
+/// Begins the key of a person, in forwarded requests and in the history. No API key may have it.
+pub const PERSON_PREFIX: &str = "oidc:";
+
+/// The claims of a LiveKit token that the methods of the API read.
+#[derive(Deserialize)]
+pub(super) struct TokenClaims {
+    /// Unix seconds, which may have a fraction (RFC 7519 §2). Validation requires this claim.
+    #[serde(default)]
+    exp: f64,
+    sub: Option<String>,
+    #[serde(default)]
+    video: VideoGrant,
+    #[serde(default)]
+    sip: SipGrant,
+}
+
+/// An authenticated caller and its grants. The default is an anonymous caller without grants.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct Caller {
+    key: Option<String>,
+    /// The subject of the token. Other nodes receive it in the origin of a request.
+    pub identity: String,
+    /// Bounds `video` and `sip`, which are as the token claims them.
+    role: Role,
+    video: VideoGrant,
+    sip: SipGrant,
+    /// The token's expiry in Unix seconds, where this node has verified it.
+    pub(super) expires: Option<u64>,
+}
+
+impl Caller {
+    /// The caller of a verified LiveKit token.
+    pub(super) fn of_token(key: String, role: Role, claims: TokenClaims) -> Self {
+        Self {
+            key: Some(key),
+            identity: claims.sub.unwrap_or_default(),
+            role,
+            video: claims.video,
+            sip: claims.sip,
+            expires: Some(claims.exp as u64),
+        }
+    }
+
+    /// A caller that has sent the secret of its key, as Twilio's clients do. It may place calls.
+    pub(super) fn of_secret(key: String, role: Role) -> Self {
+        let mut caller = Self::without_grants(key, role);
+        caller.sip.call = true;
+        caller
+    }
+
+    /// The caller of a VideoSDK token, which grants all SIP methods, and to create, list and record rooms.
+    pub fn of_video_sdk(key: String, role: Role) -> Self {
+        let mut caller = Self::without_grants(key, role);
+        caller.sip.admin = true;
+        caller.sip.call = true;
+        caller.sip.read = true;
+        caller.video.room_create = true;
+        caller.video.room_list = true;
+        caller.video.room_record = true;
+        caller
+    }
+
+    /// A caller that only its role bounds, in all rooms. `expires` is in Unix seconds.
+    pub fn with_all_grants(name: String, role: Role, expires: u64) -> Self {
+        let mut caller = Self::of_video_sdk(name, role);
+        caller.video.room_admin = true;
+        caller.video.all_rooms = true;
+        caller.expires = Some(expires);
+        caller
+    }
+
+    /// A person whose ID token is verified. `expires` is in Unix seconds.
+    pub fn of_person(name: &str, subject: String, role: Role, expires: u64) -> Self {
+        let mut caller = Self::with_all_grants(format!("{PERSON_PREFIX}{name}"), role, expires);
+        caller.identity = subject;
+        caller
+    }
+
+    /// The holder of a verified link to a recording.
+    pub fn of_recording_link() -> Self {
+        let mut caller = Self {
+            role: Grant::RoomRecord.least_role(),
+            ..Self::default()
+        };
+        caller.video.room_record = true;
+        caller
+    }
+
+    fn without_grants(key: String, role: Role) -> Self {
+        Self {
+            key: Some(key),
+            role,
+            ..Self::default()
+        }
+    }
+
+    /// Adds the grant to manage this room.
+    pub fn with_room_admin(mut self, room: &str) -> Self {
+        self.video.room_admin = true;
+        room.clone_into(&mut self.video.room);
+        self
+    }
+
+    /// Adds the grant to move participants from one room to another.
+    pub fn with_move_grant(self, from: &str, to: &str) -> Self {
+        let mut caller = self.with_room_admin(from);
+        to.clone_into(&mut caller.video.destination_room);
+        caller
+    }
+
+    /// Whether the request had a token.
+    pub fn is_known(&self) -> bool {
+        self.key.is_some()
+    }
+
+    /// The name of a person who has signed in; `None` for an API key.
+    pub fn person(&self) -> Option<&str> {
+        self.key().strip_prefix(PERSON_PREFIX)
+    }
+
+    /// Whether the caller has signed in at the identity provider, and so has no API key.
+    pub fn is_person(&self) -> bool {
+        self.person().is_some()
+    }
+
+    /// The time until the token ends; `None` if that is unknown. A token that only the tolerance for clocks has let in
+    /// keeps the rest of that tolerance.
+    pub fn time_left(&self) -> Option<Duration> {
+        let now = get_current_timestamp();
+        let expires = self.expires?;
+        let is_tolerated = expires <= now && !self.is_person();
+        let leeway = if is_tolerated { LEEWAY_S } else { 0 };
+        Some(Duration::from_secs(
+            expires.saturating_add(leeway).saturating_sub(now),
+        ))
+    }
+
+    /// The API key, or [`PERSON_PREFIX`] and the name of a person; empty for an anonymous caller.
+    #[must_use]
+    pub fn key(&self) -> &str {
+        self.key.as_deref().unwrap_or_default()
+    }
+
+    /// The trunks that the token limits calls to; empty if it names none.
+    pub fn trunks(&self) -> &[String] {
+        self.sip.trunks.as_deref().unwrap_or_default()
+    }
+
+    /// The destinations that the token limits calls to; empty if it names none.
+    pub fn destinations(&self) -> &[String] {
+        self.sip.destinations.as_deref().unwrap_or_default()
+    }
+
+    /// The role that bounds the caller's grants; the lowest for an anonymous caller.
+    #[must_use]
+    pub fn role(&self) -> Role {
+        self.role
+    }
+
+    /// Checks that the token has a grant, and that the role allows it.
+    ///
+    /// # Errors
+    /// `unauthenticated` if the token lacks the grant, as LiveKit answers. `permission_denied` if the role is too low.
+    pub fn check(&self, grant: Grant<'_>) -> Result<(), ApiError> {
+        self.check_claim(grant)?;
+        check_role(self.role, grant.least_role())
+    }
+
+    /// Like [`Self::check`], but whatever the role.
+    pub(crate) fn check_claim(&self, grant: Grant<'_>) -> Result<(), ApiError> {
+        let is_claimed = match grant {
+            Grant::Operate | Grant::SipAdmin | Grant::CallAdmin => self.sip.admin,
+            Grant::SipRead => self.sip.admin || self.sip.read,
+            Grant::SipCall => self.sip.may_call(),
+            Grant::RoomCreate => self.video.room_create,
+            Grant::RoomList => self.video.room_list,
+            Grant::RoomRecord => self.video.room_record,
+            Grant::RoomRead(room) | Grant::RoomAdmin(room) => self.video.administers(room),
+            Grant::MoveTo { from, to } => self.video.may_move(from, to),
+        };
+        if is_claimed {
+            Ok(())
+        } else {
+            Err(ApiError::new(Code::Unauthenticated, MISSING_GRANT))
+        }
+    }
+
+    /// The claims for another node.
+    pub fn to_wire(&self) -> wire::Claims {
+        let is_admin = self.role == Role::Admin;
+        wire::Claims {
+            key: self.key().to_owned(),
+            role: self.role.name().to_owned(),
+            // A release without roles would let `sip_admin` do everything. For a lower role it sees only `sip_read`.
+            sip_admin: self.sip.admin && is_admin,
+            bounded_sip_admin: self.sip.admin && !is_admin,
+            sip_read: self.sip.read || (self.sip.admin && !is_admin),
+            // The message cannot tell an empty list, which allows no call, from an absent one. So the grant itself is
+            // withheld.
+            sip_call: self.sip.may_call(),
+            sip_trunks: self.trunks().to_vec(),
+            sip_destinations: self.destinations().to_vec(),
+            room_create: self.video.room_create,
+            room_list: self.video.room_list,
+            room_record: self.video.room_record,
+            room_admin: self.video.room_admin,
+            room: self.video.room.clone(),
+            destination_room: self.video.destination_room.clone(),
+            all_rooms: self.video.all_rooms,
+        }
+    }
+
+    /// The caller of a forwarded request, whose token another node has verified.
+    pub(crate) fn from_wire(claims: wire::Claims) -> Self {
+        let role = match claims.role.as_str() {
+            // A release without roles only knows the keys of its configuration.
+            "" => Role::Admin,
+            // A later release may send a role that this one does not know.
+            name => name.parse().unwrap_or(Role::Viewer),
+        };
+        Self {
+            key: Some(claims.key).filter(|key| !key.is_empty()),
+            expires: None,
+            identity: String::new(),
+            role,
+            video: VideoGrant {
+                room_create: claims.room_create,
+                room_list: claims.room_list,
+                room_record: claims.room_record,
+                room_admin: claims.room_admin,
+                room: claims.room,
+                destination_room: claims.destination_room,
+                all_rooms: claims.all_rooms,
+            },
+            sip: SipGrant {
+                admin: claims.sip_admin || claims.bounded_sip_admin,
+                call: claims.sip_call,
+                read: claims.sip_read,
+                // Here an empty list means no limit: `to_wire` has withheld `call` from a token with an empty list.
+                trunks: Some(claims.sip_trunks).filter(|list| !list.is_empty()),
+                destinations: Some(claims.sip_destinations).filter(|list| !list.is_empty()),
+            },
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn release_without_roles_gets_sip_admin_only_for_admins() {
+        for role in Role::ALL {
+            let mut claims = Caller::with_all_grants("ann".to_owned(), role, 0).to_wire();
+            assert_eq!(Caller::from_wire(claims.clone()).role(), role);
+
+            // Such a release drops the fields that it does not know, also when it sends the claims on.
+            claims.role.clear();
+            claims.bounded_sip_admin = false;
+            claims.all_rooms = false;
+            let caller = Caller::from_wire(claims);
+            assert!(caller.check(Grant::SipRead).is_ok());
+            assert_eq!(caller.check(Grant::Operate).is_ok(), role == Role::Admin);
+        }
+    }
+}

@@ -1,0 +1,173 @@
+//! Verifies and signs the tokens of LiveKit's API with the API keys.
+
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use jsonwebtoken::{EncodingKey, Header, encode, get_current_timestamp};
+use ring::digest::{SHA256, digest};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use tandem_control_plane::StoredKeys;
+use tandem_model::Role;
+
+use super::caller::{Caller, LEEWAY_S, TokenClaims};
+use super::jwt::{is_signed_by, token, unverified, verified};
+use crate::keys::{KeyFault, KeyRing};
+
+/// The most cached tokens: enough for some hundred clients that each reuse one token. A full cache is cleared.
+const MAX_CACHED_TOKENS: usize = 1_024;
+/// The longest cached token, in octets. Usual tokens have some hundred.
+const MAX_CACHED_TOKEN_LEN: usize = 2 << 10;
+
+/// API keys and their secrets.
+#[derive(Clone)]
+pub struct Keys {
+    ring: KeyRing,
+    /// Cache of verified tokens.
+    verified: Arc<Mutex<HashMap<Box<str>, Caller>>>,
+}
+
+impl Keys {
+    /// Takes the configured pairs of API key and secret.
+    #[must_use]
+    pub fn new(secrets: impl IntoIterator<Item = (String, String)>) -> Self {
+        Self {
+            ring: KeyRing::new(secrets),
+            verified: Arc::default(),
+        }
+    }
+
+    /// Adds the keys of the log.
+    #[must_use]
+    pub fn with_store(self, stored: StoredKeys) -> Self {
+        Self {
+            ring: self.ring.with_store(stored),
+            ..self
+        }
+    }
+
+    /// The keys themselves.
+    #[must_use]
+    pub fn ring(&self) -> &KeyRing {
+        &self.ring
+    }
+
+    /// Authenticates by an `Authorization` value, or by an `access_token` if that is empty. Without a token the caller
+    /// has no grants.
+    ///
+    /// # Errors
+    /// The text of the 401 response, which is not a Twirp error.
+    pub fn caller(&self, authorization: &str, access_token: &str) -> Result<Caller, String> {
+        let token = token(authorization, access_token)?;
+        if token.is_empty() {
+            return Ok(Caller::default());
+        }
+        // The key of the cache is the whole token with its signature, so a hit proves as much as a verification.
+        if let Some(caller) = self.cached(token) {
+            return Ok(caller);
+        }
+        let caller = self.verify(token)?;
+        if token.len() <= MAX_CACHED_TOKEN_LEN {
+            let mut cached = self.lock();
+            if cached.len() >= MAX_CACHED_TOKENS {
+                cached.clear();
+            }
+            cached.insert(token.into(), caller.clone());
+        }
+        Ok(caller)
+    }
+
+    /// Authenticates by the secret of a key itself. The caller may place calls.
+    ///
+    /// # Errors
+    /// [`KeyFault::Unknown`] also for a wrong secret.
+    pub fn caller_by_secret(&self, key: &str, secret: &str) -> Result<Caller, KeyFault> {
+        // Hashes are compared, so that the time of the comparison reveals nothing about the secret.
+        let given = digest(&SHA256, secret.as_bytes());
+        let wanted = digest(&SHA256, self.ring.open(key)?.secret().as_bytes());
+        if given.as_ref() != wanted.as_ref() {
+            return Err(KeyFault::Unknown);
+        }
+        Ok(Caller::of_secret(key.to_owned(), self.ring.role(key)?))
+    }
+
+    /// The role of a key; `None` for an unknown, expired or revoked one.
+    #[must_use]
+    pub fn role(&self, key: &str) -> Option<Role> {
+        self.ring.role(key).ok()
+    }
+
+    /// The claims of a token, which comes as for [`Self::caller`]; `None` without one.
+    ///
+    /// # Errors
+    /// The text of the 401 response.
+    pub fn claims<T: DeserializeOwned>(
+        &self,
+        authorization: &str,
+        access_token: &str,
+    ) -> Result<Option<T>, String> {
+        let token = token(authorization, access_token)?;
+        if token.is_empty() {
+            return Ok(None);
+        }
+        let issuer: Issuer = unverified(token)?;
+        self.ring.role(&issuer.iss)?;
+        verified(token, &self.ring.decoding_key(&issuer.iss)?).map(Some)
+    }
+
+    /// The API key that a token names, which comes as for [`Self::caller`] and may be forged.
+    #[must_use]
+    pub fn named_by(authorization: &str, access_token: &str) -> Option<String> {
+        let token = token(authorization, access_token).ok()?;
+        unverified(token).ok().map(|issuer: Issuer| issuer.iss)
+    }
+
+    /// Whether one of the keys has signed a token, which comes as for [`Self::caller`] and may still be invalid.
+    pub fn has_signed(&self, authorization: &str, access_token: &str) -> bool {
+        let token = token(authorization, access_token).unwrap_or_default();
+        let issuer = unverified::<Issuer>(token);
+        issuer.is_ok_and(|issuer| {
+            self.ring
+                .may_have_signed(&issuer.iss, |key| is_signed_by(token, key))
+        })
+    }
+
+    /// Signs claims with the key that `iss` names; `None` if that is unknown, expired or revoked.
+    pub fn sign(&self, claims: &impl Serialize) -> Option<String> {
+        let claims = serde_json::to_value(claims).expect("claims have a JSON form");
+        let issuer = claims.get("iss")?.as_str()?;
+        self.role(issuer)?;
+        let key = EncodingKey::from_secret(self.ring.open(issuer).ok()?.secret().as_bytes());
+        encode(&Header::default(), &claims, &key).ok()
+    }
+
+    /// The caller of a cached token that has not expired, and whose key is as it was. `nbf` was checked before it was
+    /// cached.
+    fn cached(&self, token: &str) -> Option<Caller> {
+        let caller = self.lock().get(token)?.clone();
+        let is_valid = get_current_timestamp() <= caller.expires?.saturating_add(LEEWAY_S);
+        // Asked at each hit. Clearing the cache at a change would race with verifications that are under way.
+        (is_valid && self.role(caller.key()) == Some(caller.role())).then_some(caller)
+    }
+
+    fn lock(&self) -> MutexGuard<'_, HashMap<Box<str>, Caller>> {
+        // A panic cannot corrupt the map: at worst one entry is missing.
+        self.verified.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn verify(&self, token: &str) -> Result<Caller, String> {
+        let issuer: Issuer = unverified(token)?;
+        let role = self.ring.role(&issuer.iss)?;
+        let claims: TokenClaims = verified(token, &self.ring.decoding_key(&issuer.iss)?)?;
+        Ok(Caller::of_token(issuer.iss, role, claims))
+    }
+}
+
+#[derive(Deserialize)]
+struct Issuer {
+    #[serde(default)]
+    iss: String,
+}
+
+#[cfg(test)]
+mod tests;

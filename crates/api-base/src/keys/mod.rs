@@ -1,0 +1,14 @@
+//! The API keys of the configuration and of the log: their secrets, roles and limits, and their use at this node.
+//!
+//! No type here copies a key of the log. Each question reads the last applied revision, so a change holds as soon as the
+//! node has it.
+
+mod lease;
+mod limits;
+mod ring;
+mod uses;
+
+pub use lease::{KeyLease, KeyLeases};
+pub use limits::LimitsByKey;
+pub use ring::{KeyFault, KeyRing};
+pub use uses::KeyUses;

@@ -1,0 +1,97 @@
+//! Counts the requests and connections of each API key, whose limits may change at any time.
+
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use tandem_api_base::Handles;
+use tandem_api_base::keys::{KeyUses, LimitsByKey};
+use tandem_limits::TokenBucket;
+use tandem_tcp_io::Connection;
+use tokio::sync::Semaphore;
+
+use super::rate::exceeds;
+
+/// The shares of the keys that have a limit of requests or connections.
+pub(super) struct KeyShares {
+    limits: LimitsByKey,
+    uses: KeyUses,
+    shares: Mutex<HashMap<String, Share>>,
+}
+
+/// The limit that refuses a request.
+pub(super) struct ReachedLimit {
+    pub(super) field: &'static str,
+    pub(super) value: u32,
+}
+
+struct Share {
+    requests: TokenBucket,
+    connections: Arc<Semaphore>,
+    /// All permits of `connections`, free or held.
+    permits: usize,
+}
+
+impl KeyShares {
+    pub(super) fn new(handles: &Handles) -> Self {
+        Self {
+            limits: handles.key_limits.clone(),
+            uses: handles.key_uses.clone(),
+            shares: Mutex::default(),
+        }
+    }
+
+    /// Counts a request with valid credentials. A name that is no API key has no limits.
+    pub(super) fn admit(&self, key: &str, connection: &Connection) -> Result<(), ReachedLimit> {
+        let limits = self.limits.read(key, |limits| {
+            (limits.requests_per_second, limits.connections)
+        });
+        let Some((per_second, max_connections)) = limits else {
+            return Ok(());
+        };
+        self.uses.note(key);
+        if per_second == 0 && max_connections == 0 {
+            return Ok(());
+        }
+        // After a panic, at worst one request is miscounted.
+        let mut shares = self.shares.lock().unwrap_or_else(PoisonError::into_inner);
+        if !shares.contains_key(key) {
+            // The log remembers a bounded number of keys, and so does this map.
+            shares.retain(|name, _| self.limits.read(name, |_| ()).is_some());
+        }
+        let share = shares.entry(key.to_owned()).or_insert_with(Share::new);
+        if max_connections > 0 && !share.hold(connection, max_connections as usize) {
+            return Err(ReachedLimit {
+                field: "connections",
+                value: max_connections,
+            });
+        }
+        if exceeds(per_second, |rate, now| share.requests.take(rate, now)) {
+            return Err(ReachedLimit {
+                field: "requests_per_second",
+                value: per_second,
+            });
+        }
+        Ok(())
+    }
+}
+
+impl Share {
+    fn new() -> Self {
+        Self {
+            requests: TokenBucket::default(),
+            connections: Arc::new(Semaphore::new(0)),
+            permits: 0,
+        }
+    }
+
+    /// Lets a connection count until it closes; `false` if `limit` others do.
+    fn hold(&mut self, connection: &Connection, limit: usize) -> bool {
+        if self.permits < limit {
+            self.connections.add_permits(limit - self.permits);
+            self.permits = limit;
+        }
+        // Connections above a lowered limit stay open. Their permits are forgotten as they return.
+        self.permits -= self.connections.forget_permits(self.permits - limit);
+        connection.hold_permit(&self.connections)
+    }
+}

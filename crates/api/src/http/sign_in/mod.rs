@@ -1,0 +1,61 @@
+//! The routes by which the console and the command line sign people in. They need no token; see `docs/sign-in.md`.
+
+mod budget;
+mod steps;
+
+use std::sync::Arc;
+
+use axum::extract::{Path, Request, State};
+use axum::response::{IntoResponse, Response};
+use axum::routing::{get, post};
+use axum::{Json, Router};
+use http::header::CACHE_CONTROL;
+use serde_json::{Value, json};
+use tandem_api_base::request::{client_address, collected};
+use tandem_api_base::{ApiError, Code};
+use tandem_oidc::{Provider, SignIn};
+
+use self::budget::Budget;
+use crate::access::callers::NO_PROVIDER;
+
+/// The longest request, in octets. Some providers have refresh tokens of several KiB.
+const MAX_BODY_LEN: usize = 32 << 10;
+
+struct Service {
+    sign_in: Option<SignIn>,
+    budget: Budget,
+}
+
+pub(super) fn routes(provider: Option<Provider>) -> Router {
+    let service = Service {
+        sign_in: provider.map(SignIn::new),
+        budget: Budget::default(),
+    };
+    Router::new()
+        .route("/v1/sign-in", get(describe))
+        .route("/v1/sign-in/{step}", post(serve))
+        .with_state(Arc::new(service))
+}
+
+/// Tells the console whether to offer the provider. The issuer is null without one.
+async fn describe(State(service): State<Arc<Service>>) -> Json<Value> {
+    Json(json!({ "issuer": service.sign_in.as_ref().map(SignIn::issuer) }))
+}
+
+async fn serve(
+    State(service): State<Arc<Service>>,
+    Path(step): Path<String>,
+    request: Request,
+) -> Result<Response, ApiError> {
+    let (parts, mut body) = request.into_parts();
+    let body = match collected(&mut body, MAX_BODY_LEN).await {
+        Ok(body) => body,
+        Err(answer) => return answer,
+    };
+    let sign_in = service.sign_in.as_ref();
+    let sign_in = sign_in.ok_or_else(|| ApiError::new(Code::FailedPrecondition, NO_PROVIDER))?;
+    let _permit = service.budget.take(client_address(&parts.extensions))?;
+    let answer = steps::serve(sign_in, &step, &body).await?;
+    // The answers have tokens (RFC 6749 §5.1).
+    Ok(([(CACHE_CONTROL, "no-store")], Json(answer)).into_response())
+}

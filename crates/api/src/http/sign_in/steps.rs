@@ -1,0 +1,96 @@
+//! The JSON of each step of a sign-in.
+
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+use tandem_api_base::{ApiError, Code};
+use tandem_oidc::{Attempt, DevicePoll, Session, SignIn, SignInError};
+
+#[derive(Deserialize)]
+struct Begin {
+    redirect_uri: String,
+}
+
+#[derive(Deserialize)]
+struct Finish {
+    code: String,
+    attempt: Attempt,
+}
+
+#[derive(Deserialize)]
+struct Poll {
+    device_code: String,
+}
+
+#[derive(Deserialize)]
+struct WithRefreshToken {
+    refresh_token: String,
+}
+
+pub(super) async fn serve(sign_in: &SignIn, step: &str, body: &[u8]) -> Result<Value, ApiError> {
+    let answer = match step {
+        "begin" => {
+            let Begin { redirect_uri } = read(body)?;
+            sign_in.begin(redirect_uri).await.map(|begun| json!(begun))
+        }
+        "finish" => {
+            let Finish { code, attempt } = read(body)?;
+            sign_in.finish(code, attempt).await.map(signed_in)
+        }
+        "begin-device" => sign_in.begin_on_device().await.map(|begun| json!(begun)),
+        "poll-device" => {
+            let Poll { device_code } = read(body)?;
+            sign_in.poll_device(&device_code).await.map(polled)
+        }
+        "refresh" => {
+            let WithRefreshToken { refresh_token } = read(body)?;
+            sign_in.refresh(refresh_token).await.map(signed_in)
+        }
+        "revoke" => {
+            let WithRefreshToken { refresh_token } = read(body)?;
+            let revoked = sign_in.revoke(&refresh_token).await;
+            revoked.map(|is_revoked| json!({ "is_revoked": is_revoked }))
+        }
+        _ => return Err(ApiError::new(Code::BadRoute, "no such step of a sign-in")),
+    };
+    answer.map_err(|error| {
+        let code = code_of(&error);
+        // The text is left out, because it may name the person.
+        tracing::debug!(step, code = code.name(), "a step of a sign-in has failed");
+        ApiError::new(code, error.to_string())
+    })
+}
+
+fn read<T: DeserializeOwned>(body: &[u8]) -> Result<T, ApiError> {
+    serde_json::from_slice(body).map_err(|error| {
+        let text = format!("the request is not this step's JSON: {error}");
+        ApiError::new(Code::Malformed, text)
+    })
+}
+
+fn signed_in(session: Session) -> Value {
+    let person = session.person;
+    let role = person.role.name();
+    tracing::debug!(subject = person.subject, role, "a person has signed in");
+    json!({
+        "token": session.token, "refresh_token": session.refresh_token, "expires_in": session.expires_in,
+        "name": person.name, "role": role,
+    })
+}
+
+fn polled(poll: DevicePoll) -> Value {
+    match poll {
+        DevicePoll::Pending => json!({}),
+        DevicePoll::SlowDown => json!({ "slow_down": true }),
+        DevicePoll::SignedIn(session) => json!({ "session": signed_in(session) }),
+    }
+}
+
+/// Clients keep their session after `unavailable`, and try again.
+fn code_of(error: &SignInError) -> Code {
+    match error {
+        SignInError::Unavailable(_) => Code::Unavailable,
+        SignInError::Unsupported(_) => Code::FailedPrecondition,
+        SignInError::Denied { .. } | SignInError::Refused(_) => Code::PermissionDenied,
+    }
+}

@@ -1,0 +1,27 @@
+//! Tells a client what the node makes of its token.
+
+use axum::Json;
+use axum::extract::State;
+use axum::response::{IntoResponse, Response};
+use http::{HeaderMap, StatusCode};
+use serde_json::json;
+use tandem_api_base::request::header;
+
+use super::state::Http;
+
+/// `GET /v1/whoami`. It needs a valid token, but no grant.
+pub(super) async fn whoami(State(http): State<Http>, headers: HeaderMap) -> Response {
+    let caller = match http.callers.caller(header(&headers, "authorization"), "") {
+        Ok(caller) if caller.is_known() => caller,
+        Ok(_) => return (StatusCode::UNAUTHORIZED, "send a bearer token").into_response(),
+        Err(text) => return (StatusCode::UNAUTHORIZED, text).into_response(),
+    };
+    Json(json!({
+        "name": caller.person().unwrap_or(caller.key()),
+        "is_person": caller.is_person(),
+        "subject": caller.identity,
+        "role": caller.role().name(),
+        "expires_in": caller.time_left().map(|left| left.as_secs()),
+    }))
+    .into_response()
+}

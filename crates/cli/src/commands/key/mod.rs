@@ -1,0 +1,133 @@
+//! API keys.
+
+mod settings;
+mod table;
+
+use std::io::Write;
+
+use clap::{Args, Subcommand};
+use tandem_wire::admin::{ListKeysRequest, RevokeKeyRequest};
+
+use crate::Fault;
+use crate::args::WriteArgs;
+use crate::client::methods;
+use crate::output::show;
+use crate::output::table::rows;
+use crate::style::Style;
+use crate::view::View;
+use settings::Settings;
+use table::{COLUMNS, SETTINGS, WIDE};
+
+const ROLES: [&str; 4] = ["viewer", "application", "editor", "admin"];
+
+/// Commands for API keys.
+#[derive(Debug, Subcommand)]
+pub enum KeyCommand {
+    /// Create a key, and show its secret once
+    Create(Box<CreateArgs>),
+    /// List the keys of the log and of the nodes' configurations, with their last use
+    List(ListArgs),
+    /// Change the description, role, limits or expiry of a key; other settings stay
+    Update(Box<UpdateArgs>),
+    /// Revoke a key for ever, and end its streams and WebSockets; phone calls go on
+    Revoke(RevokeArgs),
+}
+
+/// Arguments of `key create`.
+#[derive(Debug, Args)]
+pub struct CreateArgs {
+    /// The most that its tokens can grant
+    #[arg(long, value_parser = ROLES)]
+    role: String,
+    #[command(flatten)]
+    settings: Settings,
+    #[command(flatten)]
+    write: WriteArgs,
+}
+
+/// Arguments of `key list`.
+#[derive(Debug, Args)]
+pub struct ListArgs {
+    /// Also list revoked keys
+    #[arg(long)]
+    all: bool,
+    #[command(flatten)]
+    view: View,
+}
+
+/// Arguments of `key update`.
+#[derive(Debug, Args)]
+pub struct UpdateArgs {
+    /// The key, as in `tandem key list`
+    id: String,
+    /// The most that its tokens can grant
+    #[arg(long, value_parser = ROLES)]
+    role: Option<String>,
+    #[command(flatten)]
+    settings: Settings,
+    #[command(flatten)]
+    write: WriteArgs,
+}
+
+/// Arguments of `key revoke`.
+#[derive(Debug, Args)]
+pub struct RevokeArgs {
+    /// The key, as in `tandem key list`
+    id: String,
+    #[command(flatten)]
+    write: WriteArgs,
+}
+
+pub(crate) fn run(command: KeyCommand, out: &mut dyn Write) -> Result<(), Fault> {
+    match command {
+        KeyCommand::Create(args) => create(*args, out),
+        KeyCommand::List(args) => list(&args, out),
+        KeyCommand::Update(args) => update(*args, out),
+        KeyCommand::Revoke(args) => revoke(args, out),
+    }
+}
+
+fn create(args: CreateArgs, out: &mut dyn Write) -> Result<(), Fault> {
+    let request = args.settings.into_creation(args.role);
+    let created = args.write.client()?.call(&methods::CREATE_KEY, &request)?;
+    let output = &args.write.common.output;
+    // The text has nothing but these lines, so that a shell can read it.
+    show(output, created.json(), out, |_| {
+        let id = created.key.as_ref().map_or("", |key| &key.id);
+        format!(
+            "export LIVEKIT_API_KEY={id}\nexport LIVEKIT_API_SECRET={}\n",
+            created.secret
+        )
+    })?;
+    if output.is_text() {
+        Style::Dim.report("note", "store the secret now: it is never shown again");
+    }
+    Ok(())
+}
+
+fn list(args: &ListArgs, out: &mut dyn Write) -> Result<(), Fault> {
+    let request = ListKeysRequest {
+        include_revoked: args.all,
+        ..ListKeysRequest::default()
+    };
+    args.view
+        .show(&methods::LIST_KEYS, &request, out, |output, list| {
+            output.table(COLUMNS, WIDE, &list.items)
+        })
+}
+
+fn update(args: UpdateArgs, out: &mut dyn Write) -> Result<(), Fault> {
+    let request = args.settings.into_update(args.id, args.role);
+    let key = args.write.client()?.call(&methods::UPDATE_KEY, &request)?;
+    show(&args.write.common.output, key.json(), out, |_| {
+        rows(SETTINGS, std::slice::from_ref(&*key))
+    })
+}
+
+fn revoke(args: RevokeArgs, out: &mut dyn Write) -> Result<(), Fault> {
+    let request = RevokeKeyRequest { id: args.id };
+    let key = args.write.client()?.call(&methods::REVOKE_KEY, &request)?;
+    show(&args.write.common.output, key.json(), out, |_| {
+        format!("revoked {}\n", key.id)
+    })
+}

@@ -1,0 +1,143 @@
+//! The options that `key create` and `key update` share.
+
+use chrono::{DateTime, NaiveDate, NaiveTime, TimeDelta, Utc};
+use clap::Args;
+use tandem_wire::admin::{
+    CreateKeyRequest, KeyLimitList, KeyLimits, KeyLimitsUpdate, UpdateKeyRequest,
+};
+use tandem_wire::well_known::Timestamp;
+
+use crate::age::{now, parse_duration, to_timestamp};
+
+const LIMITS: &str = "Limits (0 or \"\" for none)";
+
+/// The settings of a key besides its role.
+#[derive(Debug, Args)]
+pub(super) struct Settings {
+    /// The program or person that has the key
+    #[arg(long, value_name = "TEXT")]
+    description: Option<String>,
+    /// When the key ends: a duration such as 30d, a time such as 2027-03-01T14:00:00Z, or never (the default)
+    #[arg(long, value_name = "WHEN", value_parser = parse_expiry)]
+    expires: Option<Expiry>,
+    /// Sign callbacks, media streams and webhooks with this key; of several such keys, the newest signs
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    sign: Option<bool>,
+    /// Countries and prefixes that it may call, such as DE,+1415
+    #[arg(long, value_name = "LIST", value_delimiter = ',', help_heading = LIMITS)]
+    allowed_destinations: Option<Vec<String>>,
+    /// Ids of the trunks that its calls may use; accounts allows registered phones
+    #[arg(long, value_name = "IDS", value_delimiter = ',', help_heading = LIMITS)]
+    allowed_trunks: Option<Vec<String>>,
+    /// Refuse its changes and backups, whatever its role
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true", help_heading = LIMITS)]
+    deny_changes: Option<bool>,
+    /// Calls that begin in a day, in the whole cluster
+    #[arg(long, value_name = "COUNT", help_heading = LIMITS)]
+    calls_per_day: Option<u32>,
+    /// Minutes of all calls in a day, in the whole cluster
+    #[arg(long, value_name = "COUNT", help_heading = LIMITS)]
+    minutes_per_day: Option<u32>,
+    /// Calls that ring or talk, in the whole cluster
+    #[arg(long, value_name = "COUNT", help_heading = LIMITS)]
+    calls_at_once: Option<u32>,
+    /// Calls that begin in a second, in the whole cluster
+    #[arg(long, value_name = "COUNT", help_heading = LIMITS)]
+    calls_per_second: Option<u32>,
+    /// Requests a second to each node
+    #[arg(long, value_name = "COUNT", help_heading = LIMITS)]
+    requests_per_second: Option<u32>,
+    /// HTTP, WebSocket and gRPC connections to each node
+    #[arg(long, value_name = "COUNT", help_heading = LIMITS)]
+    connections: Option<u32>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Expiry {
+    Never,
+    At(DateTime<Utc>),
+}
+
+impl Settings {
+    pub(super) fn into_creation(self, role: String) -> CreateKeyRequest {
+        let limits = KeyLimits {
+            allowed_destinations: self
+                .allowed_destinations
+                .map(list)
+                .unwrap_or_default()
+                .values,
+            allowed_trunks: self.allowed_trunks.map(list).unwrap_or_default().values,
+            deny_changes: self.deny_changes.unwrap_or_default(),
+            calls_per_day: self.calls_per_day.unwrap_or_default(),
+            minutes_per_day: self.minutes_per_day.unwrap_or_default(),
+            calls_at_once: self.calls_at_once.unwrap_or_default(),
+            calls_per_second: self.calls_per_second.unwrap_or_default(),
+            requests_per_second: self.requests_per_second.unwrap_or_default(),
+            connections: self.connections.unwrap_or_default(),
+        };
+        CreateKeyRequest {
+            description: self.description.unwrap_or_default(),
+            role,
+            limits: Some(limits),
+            expires_at: self.expires.and_then(Expiry::timestamp),
+            signs: self.sign.unwrap_or_default(),
+        }
+    }
+
+    pub(super) fn into_update(self, id: String, role: Option<String>) -> UpdateKeyRequest {
+        let limits = KeyLimitsUpdate {
+            allowed_destinations: self.allowed_destinations.map(list),
+            allowed_trunks: self.allowed_trunks.map(list),
+            deny_changes: self.deny_changes,
+            calls_per_day: self.calls_per_day,
+            minutes_per_day: self.minutes_per_day,
+            calls_at_once: self.calls_at_once,
+            calls_per_second: self.calls_per_second,
+            requests_per_second: self.requests_per_second,
+            connections: self.connections,
+        };
+        UpdateKeyRequest {
+            id,
+            description: self.description,
+            role,
+            limits: Some(limits),
+            expires_at: self.expires.and_then(Expiry::timestamp),
+            never_expires: self.expires == Some(Expiry::Never),
+            signs: self.sign,
+        }
+    }
+}
+
+impl Expiry {
+    fn timestamp(self) -> Option<Timestamp> {
+        match self {
+            Self::Never => None,
+            Self::At(time) => Some(to_timestamp(time)),
+        }
+    }
+}
+
+/// An empty argument is the empty list.
+fn list(mut values: Vec<String>) -> KeyLimitList {
+    values.retain(|value| !value.is_empty());
+    KeyLimitList { values }
+}
+
+fn parse_expiry(text: &str) -> Result<Expiry, String> {
+    if text == "never" {
+        return Ok(Expiry::Never);
+    }
+    let date = || {
+        Some(
+            text.parse::<NaiveDate>()
+                .ok()?
+                .and_time(NaiveTime::MIN)
+                .and_utc(),
+        )
+    };
+    let after = || now().checked_add_signed(TimeDelta::from_std(parse_duration(text).ok()?).ok()?);
+    let time = text.parse().ok().or_else(date).or_else(after);
+    time.map(Expiry::At).ok_or_else(|| {
+        "write a duration such as 30d, a time such as 2027-03-01T14:00:00Z, or never".to_owned()
+    })
+}

@@ -1,0 +1,53 @@
+//! Gives the private key of the newest authority to the voters that lack it.
+//!
+//! The key is sent to a voter's address, and never returned to a caller. So a thief of a voter's certificate cannot ask
+//! for the key of the authority that is to shut the thief out.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::join_all;
+use tandem_control_plane::{ControlPlane, NodeId};
+use tandem_trust::{AuthorityKey, Trust};
+use tandem_wire::internal as wire;
+use tandem_wire::internal::certificates_service_client::CertificatesServiceClient;
+use tokio::time::{sleep, timeout};
+
+use super::TICK;
+use crate::nodes::{HEARTBEAT_EXPIRY, Nodes};
+
+/// How long a voter may take to store the key.
+const SEND_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Runs until it is aborted.
+pub(super) async fn run(nodes: Arc<Nodes>, trust: Trust) {
+    let plane = nodes.plane();
+    loop {
+        sleep(TICK).await;
+        let authorities = Arc::clone(plane.catalog().trust().authorities());
+        let newest = authorities.newest();
+        let Some(key) = newest.and_then(|newest| trust.authority_key(newest.id)) else {
+            continue;
+        };
+        let lacks_key = |node: &NodeId| {
+            let pulse = nodes.pulse_of(*node);
+            let fresh = pulse.filter(|(_, age)| *age < HEARTBEAT_EXPIRY);
+            let report = fresh.and_then(|(pulse, _)| pulse.certificate);
+            report.is_some_and(|report| report.epoch == authorities.epoch && !report.has_newest_key)
+        };
+        let voters = plane.voters().into_keys().filter(lacks_key);
+        let sends: Vec<_> = voters.map(|voter| send(plane, voter, &key)).collect();
+        join_all(sends).await;
+    }
+}
+
+async fn send(plane: &ControlPlane, voter: NodeId, key: &AuthorityKey) {
+    let Some(channel) = plane.channel_to(voter) else {
+        return;
+    };
+    let mut client = CertificatesServiceClient::new(channel);
+    let request = wire::StoreAuthorityKeyRequest { key: key.to_pem() };
+    let sent = timeout(SEND_TIMEOUT, client.store_authority_key(request)).await;
+    let is_stored = matches!(sent, Ok(Ok(_)));
+    tracing::debug!(voter, is_stored, "sent the key of the authority");
+}

@@ -1,0 +1,162 @@
+//! Requests about vault keys to other members.
+
+use std::error::Error as _;
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use tandem_control_plane::{ControlPlane, NodeId, Vault, VaultKey};
+use tandem_model::{Sealed, VaultKeyId};
+use tandem_wire::internal as wire;
+use tandem_wire::internal::vault_keys_client::VaultKeysClient;
+use tokio::task::spawn_blocking;
+use tokio::time::timeout;
+use tonic::transport::Channel;
+use tonic::{Code, Response, Status};
+
+/// How long a member may take to answer. It covers a new connection between continents.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// The keys of one node.
+#[derive(Clone, Debug)]
+pub struct NodeKeys {
+    /// The key that it seals with.
+    pub used: VaultKeyId,
+    /// The key in its key file or environment.
+    pub configured: VaultKeyId,
+    /// All of its keys.
+    pub all: Vec<VaultKeyId>,
+    /// The replaced keys in its log, each with the id of the key that seals it, the oldest first.
+    pub(super) former: Vec<(VaultKeyId, Sealed)>,
+}
+
+impl NodeKeys {
+    pub(super) fn of(vault: &Vault) -> Self {
+        let ring = vault.ring();
+        let rotations = ring.rotations().all().iter();
+        let former = rotations.filter_map(|one| Some((one.key, one.sealed_former.clone()?)));
+        Self {
+            used: ring.in_use().newest().id(),
+            configured: ring.configured().id(),
+            all: ring.keys().map(VaultKey::id).collect(),
+            former: former.collect(),
+        }
+    }
+
+    pub(super) fn to_wire(&self) -> wire::DescribeVaultKeysResponse {
+        let former = self
+            .former
+            .iter()
+            .map(|(successor, key)| wire::FormerVaultKey {
+                successor_id: successor.0,
+                sealed: key.0.to_vec().into(),
+            });
+        wire::DescribeVaultKeysResponse {
+            key_ids: self.all.iter().map(|id| id.0).collect(),
+            used_key_id: self.used.0,
+            configured_key_id: self.configured.0,
+            former_keys: former.collect(),
+        }
+    }
+
+    fn from_wire(message: wire::DescribeVaultKeysResponse) -> Self {
+        let former = message.former_keys.into_iter();
+        let former = former.map(|key| (VaultKeyId(key.successor_id), Sealed::new(key.sealed)));
+        Self {
+            used: VaultKeyId(message.used_key_id),
+            configured: VaultKeyId(message.configured_key_id),
+            all: message.key_ids.into_iter().map(VaultKeyId).collect(),
+            former: former.collect(),
+        }
+    }
+}
+
+/// Reaches members, also this node, only at their address in the log. Errors are texts for the operator.
+#[derive(Clone, Copy)]
+pub(super) struct KeyClient<'a>(pub(super) &'a ControlPlane);
+
+impl KeyClient<'_> {
+    /// Returns when the key is on the member's disk.
+    pub(super) async fn store(self, node: NodeId, key: &VaultKey) -> Result<(), String> {
+        if node == self.0.node_id() {
+            let vault = self.0.vault().clone();
+            let key = key.clone();
+            let staged = spawn_blocking(move || vault.holder().stage(&key)).await;
+            let staged = staged.map_err(|error| error.to_string())?;
+            return staged.map_err(|error| format!("storage.dir: {error}"));
+        }
+        let mut client = self.client(node)?;
+        if self.is_exposed(node) {
+            tracing::warn!(node, key = %key.id(), "a vault key is sent without TLS, because of cluster.insecure");
+        }
+        let request = self.0.to_node(wire::StoreVaultKeyRequest {
+            key: key.reveal(),
+            node_id: node,
+        });
+        answer(REQUEST_TIMEOUT, client.store_vault_key(request))
+            .await
+            .map(drop)
+    }
+
+    /// Asks a member to store one of its keys at this node.
+    pub(super) async fn request(self, node: NodeId, key: VaultKeyId) -> Result<(), String> {
+        let request = self.0.to_node(wire::SendVaultKeyRequest {
+            key_id: key.0,
+            node_id: self.0.node_id(),
+        });
+        // The member makes a request of its own.
+        let time_limit = 2 * REQUEST_TIMEOUT;
+        answer(time_limit, self.client(node)?.send_vault_key(request))
+            .await
+            .map(drop)
+    }
+
+    pub(super) async fn describe(self, node: NodeId) -> Result<NodeKeys, String> {
+        if node == self.0.node_id() {
+            return Ok(NodeKeys::of(self.0.vault()));
+        }
+        let request = self.0.to_node(wire::DescribeVaultKeysRequest {});
+        let described = answer(
+            REQUEST_TIMEOUT,
+            self.client(node)?.describe_vault_keys(request),
+        )
+        .await;
+        described.map(NodeKeys::from_wire)
+    }
+
+    /// Whether the link to a member leaves this host without TLS.
+    pub(super) fn is_exposed(self, node: NodeId) -> bool {
+        let cluster = self.0.cluster();
+        if node == self.0.node_id() || cluster.is_none_or(|cluster| cluster.channels.has_tls()) {
+            return false;
+        }
+        let members = self.0.status().members;
+        members
+            .get(&node)
+            .is_some_and(|status| !is_loopback(&status.member.address))
+    }
+
+    fn client(self, node: NodeId) -> Result<VaultKeysClient<Channel>, String> {
+        let channel = self.0.channel_to(node).ok_or("it is no member")?;
+        Ok(VaultKeysClient::new(channel))
+    }
+}
+
+fn is_loopback(address: &str) -> bool {
+    let socket = address.parse::<SocketAddr>();
+    socket.is_ok_and(|socket| socket.ip().is_loopback()) || address.starts_with("localhost:")
+}
+
+async fn answer<T>(
+    time_limit: Duration,
+    request: impl Future<Output = Result<Response<T>, Status>>,
+) -> Result<T, String> {
+    match timeout(time_limit, request).await {
+        Ok(Ok(response)) => Ok(response.into_inner()),
+        Ok(Err(status)) if status.code() == Code::Unimplemented => {
+            Err("it runs an earlier release".to_owned())
+        }
+        // Only a failure of the connection has a source.
+        Ok(Err(status)) if status.source().is_none() => Err(status.message().to_owned()),
+        Ok(Err(_)) | Err(_) => Err("it does not answer".to_owned()),
+    }
+}

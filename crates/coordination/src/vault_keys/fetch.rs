@@ -1,0 +1,91 @@
+//! Gets the keys of rotations that this node has missed.
+
+use std::time::Duration;
+
+use futures::{StreamExt as _, stream};
+use tandem_control_plane::{ControlPlane, NodeId};
+use tandem_model::VaultKeyId;
+use tokio::sync::watch;
+use tokio::task::spawn_blocking;
+use tokio::time::timeout;
+
+use super::client::KeyClient;
+
+/// How many members are asked at once: all voters of a large cluster.
+const MAX_OPEN_REQUESTS: usize = 5;
+
+/// The pause after a failure to get or to store a key.
+const RETRY_DELAY: Duration = Duration::from_millis(250);
+
+/// Fetches each missing key, and stores the node's keys after each rotation. Runs until it is aborted.
+pub(super) async fn keep_keys(
+    plane: ControlPlane,
+    mut changes: watch::Receiver<Option<VaultKeyId>>,
+) {
+    let vault = plane.vault();
+    let mut saved = None;
+    loop {
+        changes.mark_unchanged();
+        if let Some(key) = vault.holder().wanted() {
+            fetch(&plane, key).await;
+            // A change of the ring ends the pause.
+            let _ = timeout(RETRY_DELAY, changes.changed()).await;
+            continue;
+        }
+        let key = vault.ring().rotations().key();
+        if saved != key {
+            saved = key;
+            save(&plane).await;
+        }
+        if changes.changed().await.is_err() {
+            return;
+        }
+    }
+}
+
+/// Asks the members for the earlier keys that the configured one opens. A node needs them if its configuration has only
+/// the key of a rotation that it has missed.
+pub async fn learn_former_keys(plane: &ControlPlane) {
+    let client = KeyClient(plane);
+    let holder = plane.vault().holder();
+    let known = plane.vault().ring().keys().count();
+    let answers = stream::iter(other_members(plane)).map(|node| client.describe(node));
+    let mut answers = answers.buffer_unordered(MAX_OPEN_REQUESTS);
+    while let Some(answer) = answers.next().await {
+        if let Ok(keys) = answer {
+            holder.open_former_keys(&keys.former, &plane.catalog());
+        }
+        if plane.vault().ring().keys().count() > known {
+            return;
+        }
+    }
+}
+
+async fn fetch(plane: &ControlPlane, key: VaultKeyId) {
+    let client = KeyClient(plane);
+    let ask = |node| async move { (node, client.request(node, key).await) };
+    let answers = stream::iter(other_members(plane)).map(ask);
+    let mut answers = answers.buffer_unordered(MAX_OPEN_REQUESTS);
+    while let Some((node, answer)) = answers.next().await {
+        match answer {
+            Ok(()) => return tracing::info!(node, %key, "received a missed vault key"),
+            Err(cause) => tracing::debug!(node, %key, cause, "a member has not sent a vault key"),
+        }
+    }
+}
+
+/// The key itself is durable since it was staged, so a failure here loses nothing.
+pub(super) async fn save(plane: &ControlPlane) {
+    let vault = plane.vault().clone();
+    if let Ok(Err(error)) = spawn_blocking(move || vault.holder().save()).await {
+        tracing::warn!(%error, "the key file still has the former vault key: see `tandem vault export`");
+    }
+}
+
+/// The voters first, because a majority of them has each key.
+fn other_members(plane: &ControlPlane) -> Vec<NodeId> {
+    let mut members: Vec<_> = plane.status().members.into_iter().collect();
+    members.sort_by_key(|(_, member)| !member.is_voter);
+    let ids = members.into_iter().map(|(node, _)| node);
+    ids.filter(|node| *node != plane.node_id()).collect()
+}

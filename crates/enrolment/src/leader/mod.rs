@@ -1,0 +1,10 @@
+//! The side of the cluster: it admits nodes, gives them their votes, and removes them.
+
+mod absences;
+mod admission;
+mod service;
+mod sweeper;
+
+pub use admission::{Admission, Announced};
+pub use service::EnrolmentService;
+pub use sweeper::Sweeper;

@@ -1,0 +1,106 @@
+use crate::{ApiKeyId, Role, Sealed, Stamps, Timestamp, UsageLimits};
+
+/// An API key of the log. Its secret never changes, except for its sealing.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ApiKey {
+    /// The name that tokens have as their issuer.
+    pub id: ApiKeyId,
+    /// The revocation is the last change of a key.
+    pub stamps: Stamps,
+    /// The settings.
+    pub spec: ApiKeySpec,
+    /// `None` once the key is revoked.
+    pub secret: Option<Sealed>,
+}
+
+/// The settings of an API key.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ApiKeySpec {
+    /// A label for people; may be empty.
+    pub description: Box<str>,
+    /// Bounds the grants of its tokens.
+    pub role: Role,
+    /// Limits of its calls, requests and connections.
+    pub limits: KeyLimits,
+    /// From this time on, each node refuses the key by its own clock. `None` for never.
+    pub expires_at: Option<Timestamp>,
+    /// Marks the key to sign callbacks, media streams and webhooks.
+    pub signs: bool,
+}
+
+/// Limits of one API key. The default has none.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct KeyLimits {
+    /// Destinations and volume of the key's calls, in the whole cluster.
+    pub usage: UsageLimits,
+    /// The ids of the trunks that its calls may use; empty for all, and for trunks inside requests.
+    pub trunks: Vec<String>,
+    /// Refuses its changes of the catalog, by which calls could escape `usage`, its changes of the cluster, and backups.
+    pub denies_changes: bool,
+    /// Requests to each node; 0 for no limit.
+    pub requests_per_second: u32,
+    /// HTTP, WebSocket and gRPC connections to each node; 0 for no limit.
+    pub connections: u32,
+}
+
+/// Whether an API key can be used.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum KeyState {
+    /// Its tokens are accepted.
+    Active,
+    /// A later expiry makes it active again.
+    Expired,
+    /// This state is final.
+    Revoked,
+}
+
+impl ApiKey {
+    /// The state at a time.
+    #[must_use]
+    pub fn state(&self, now: Timestamp) -> KeyState {
+        if self.is_revoked() {
+            KeyState::Revoked
+        } else if self.spec.expires_at.is_some_and(|end| end <= now) {
+            KeyState::Expired
+        } else {
+            KeyState::Active
+        }
+    }
+
+    /// Whether the key has lost its secret.
+    #[must_use]
+    pub fn is_revoked(&self) -> bool {
+        self.secret.is_none()
+    }
+}
+
+impl ApiKeySpec {
+    /// A key without limits that never expires.
+    #[must_use]
+    pub fn new(role: Role, description: &str) -> Self {
+        Self {
+            description: description.into(),
+            role,
+            limits: KeyLimits::default(),
+            expires_at: None,
+            signs: false,
+        }
+    }
+}
+
+impl KeyLimits {
+    /// The highest value of a numeric limit.
+    pub const MAX: u32 = 100_000_000;
+}
+
+impl KeyState {
+    /// The name in messages.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Active => "active",
+            Self::Expired => "expired",
+            Self::Revoked => "revoked",
+        }
+    }
+}

@@ -1,0 +1,87 @@
+//! The options of `tandem serve`.
+
+use std::net::IpAddr;
+use std::path::PathBuf;
+
+use clap::{ArgGroup, Args};
+use tandem_cli::Fault;
+use tandem_enrolment::ClusterUrl;
+use tandem_model::Region;
+
+use crate::config::values::Secret;
+use crate::managed::{Advertised, Entry, Invitation, Overrides, Prepared, TokenSource, prepare};
+
+/// Options of `tandem serve`.
+#[derive(Clone, Debug, Args)]
+#[command(group = ArgGroup::new("start").args(["config", "init", "join"]).multiple(true).required(true))]
+pub struct ServeArgs {
+    /// Configuration file; `tandem config check` lists its mistakes. The other options override its keys
+    #[arg(long, value_name = "FILE")]
+    config: Option<PathBuf>,
+    /// Found a cluster with this node, unless the data directory belongs to one; overrides --join
+    #[arg(long)]
+    init: bool,
+    /// Name of the cluster that --init founds [default: tandem]
+    #[arg(long, value_name = "NAME", requires = "init", value_parser = parse_name)]
+    cluster_name: Option<String>,
+    /// Join the cluster of this member: its API, as `http://10.0.0.1:7880`, or its port between nodes, as `10.0.0.1:7883`
+    #[arg(long, value_name = "URL", env = "TANDEM_JOIN_URL")]
+    join: Option<ClusterUrl>,
+    /// Token from `tandem cluster token create`; a member restarts without a valid one
+    #[arg(long, env = "TANDEM_JOIN_TOKEN", hide_env_values = true, value_parser = parse_token)]
+    token: Option<Secret>,
+    /// File with the token, which is read whenever the token is needed; overrides --token
+    #[arg(long, value_name = "FILE")]
+    token_file: Option<PathBuf>,
+    /// Region of this node [default: local]
+    #[arg(long, value_name = "NAME", value_parser = Region::try_new)]
+    region: Option<Region>,
+    /// Data directory; created if missing [default: ./tandem-data]
+    #[arg(long, value_name = "DIR")]
+    data_dir: Option<PathBuf>,
+    /// Address of all listeners that the file does not set [default with --init and --join: 0.0.0.0]
+    #[arg(long, value_name = "IP")]
+    bind: Option<IpAddr>,
+    /// Where other nodes reach this one [default: --bind, or this host's address towards the cluster]
+    #[arg(long, value_name = "HOST[:PORT]")]
+    advertise: Option<Advertised>,
+}
+
+impl ServeArgs {
+    /// Reads the configuration. A new node with `--join` also enrols, and this blocks until its cluster has answered.
+    ///
+    /// # Errors
+    /// [`Fault`] for a mistake in the configuration, an unusable data directory, or a refusal of the cluster.
+    pub fn prepare(self) -> Result<Prepared, Fault> {
+        let file = self.token_file.map(TokenSource::File);
+        let token = file.or(self.token.map(TokenSource::Text));
+        let entry = match self.join {
+            _ if self.init => Entry::Found,
+            Some(url) => Entry::Join(Invitation { url, token }),
+            None => Entry::Configured,
+        };
+        let overrides = Overrides {
+            cluster_name: self.cluster_name,
+            region: self.region,
+            data_dir: self.data_dir,
+            bind: self.bind,
+            advertise: self.advertise,
+        };
+        prepare(self.config.as_deref(), &overrides, entry)
+    }
+}
+
+/// The name travels in headers, and in the certificates.
+fn parse_name(name: &str) -> Result<String, &'static str> {
+    let is_allowed = |letter: char| letter.is_ascii_alphanumeric() || "-_.".contains(letter);
+    if (1..=63).contains(&name.len()) && name.chars().all(is_allowed) {
+        return Ok(name.to_owned());
+    }
+    Err("write 1 to 63 letters, digits, '-', '_' or '.'")
+}
+
+/// Accepts any text: clap would print a value that is refused here.
+#[expect(clippy::unnecessary_wraps, reason = "clap needs a result")]
+fn parse_token(text: &str) -> Result<Secret, std::convert::Infallible> {
+    Ok(Secret::new(text))
+}

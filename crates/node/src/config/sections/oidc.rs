@@ -1,0 +1,183 @@
+//! The section `[oidc]`.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Deserializer, Serialize};
+use tandem_http_client::{HttpClient, Networks};
+use tandem_model::Role;
+use tandem_oidc::{Issuer, Settings};
+use tandem_webhooks::CaError;
+
+use super::storage::Storage;
+use crate::config::syntax::parse_text;
+use crate::config::values::Secret;
+
+/// The parameters of an authorization request that a node sets itself.
+const OWN_PARAMETERS: [&str; 9] = [
+    "client_id",
+    "code_challenge",
+    "code_challenge_method",
+    "nonce",
+    "redirect_uri",
+    "response_mode",
+    "response_type",
+    "scope",
+    "state",
+];
+
+/// The OpenID Connect provider at which people sign in.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+#[schemars(extend("required" = ["issuer", "client_id"]))]
+pub struct Oidc {
+    /// The provider's URL, exactly as in its tokens, such as `https://id.example.com/realms/staff`.
+    #[serde(deserialize_with = "issuer")]
+    issuer: String,
+    /// The id of the client that is registered at the provider.
+    #[schemars(length(min = 1))]
+    client_id: String,
+    /// The secret of that client; a public client has none.
+    client_secret: Option<Secret>,
+    /// Sends the secret in the body of requests (`client_secret_post`), and not in their header.
+    secret_in_body: bool,
+    /// Scopes besides `openid`. If empty, those of `email`, `profile`, `groups` and `offline_access` that the provider
+    /// lists.
+    #[schemars(inner(length(min = 1)), extend("errorMessage" = "write a list of strings"))]
+    scopes: Vec<String>,
+    /// The claim of the ID token that names a person in the history. Without that claim, or with an `email` that is not
+    /// verified, the subject does.
+    #[schemars(length(min = 1))]
+    name_claim: String,
+    /// The claim of the ID token with a person's groups: its name, or a path such as `realm_access.roles`.
+    #[schemars(length(min = 1))]
+    groups_claim: String,
+    /// PEM file with the authorities of the provider's certificate; without it, the public ones.
+    #[schemars(length(min = 1))]
+    ca: Option<PathBuf>,
+    /// The groups of each role. A person has the highest role of their groups, and without one cannot sign in.
+    roles: GroupsByRole,
+    /// Further parameters of the provider's sign-in page, such as `prompt`. An empty value removes one.
+    parameters: BTreeMap<String, String>,
+}
+
+impl Default for Oidc {
+    fn default() -> Self {
+        Self {
+            issuer: String::new(),
+            client_id: String::new(),
+            client_secret: None,
+            secret_in_body: false,
+            scopes: Vec::new(),
+            name_claim: "email".to_owned(),
+            groups_claim: "groups".to_owned(),
+            ca: None,
+            roles: GroupsByRole::default(),
+            parameters: BTreeMap::new(),
+        }
+    }
+}
+
+/// The groups of each role.
+#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+struct GroupsByRole {
+    /// Groups that may look, and change nothing.
+    #[schemars(inner(length(min = 1)), extend("errorMessage" = "write a list of strings"))]
+    viewer: Vec<String>,
+    /// Groups that may also manage rooms, calls, agents and recordings.
+    #[schemars(inner(length(min = 1)), extend("errorMessage" = "write a list of strings"))]
+    application: Vec<String>,
+    /// Groups that may also change trunks and rules.
+    #[schemars(inner(length(min = 1)), extend("errorMessage" = "write a list of strings"))]
+    editor: Vec<String>,
+    /// Groups that may also manage keys, members and backups.
+    #[schemars(inner(length(min = 1)), extend("errorMessage" = "write a list of strings"))]
+    admin: Vec<String>,
+}
+
+impl Oidc {
+    /// Returns the settings of the provider.
+    ///
+    /// # Errors
+    /// The fault of `issuer`, if the section does not come from a file.
+    pub fn settings(&self, storage: &Storage) -> Result<Settings, String> {
+        let secret = self.client_secret.as_ref();
+        Ok(Settings {
+            issuer: self.issuer.parse()?,
+            client_id: self.client_id.clone(),
+            client_secret: secret.map(|secret| secret.reveal().to_owned()),
+            is_secret_in_body: self.secret_in_body,
+            scopes: self.scopes.clone(),
+            parameters: self.parameters.clone(),
+            name_claim: self.name_claim.clone(),
+            groups_claim: self.groups_claim.clone(),
+            role_by_group: self.role_by_group(),
+            key_file: storage.dir.join("oidc-keys.json"),
+        })
+    }
+
+    /// Returns the client that reaches the provider.
+    ///
+    /// # Errors
+    /// [`CaError`] if the file `oidc.ca` is unusable.
+    pub fn http_client(&self) -> Result<HttpClient, CaError> {
+        // The networks only bind the URLs of API clients, and these are the operator's.
+        tandem_webhooks::http_client(Networks::public_and(Vec::new()), self.ca.as_deref())
+    }
+
+    /// Returns the highest role of each group.
+    pub(crate) fn role_by_group(&self) -> BTreeMap<String, Role> {
+        // From the lowest role, so that a higher one replaces it.
+        let lists = [
+            (Role::Viewer, &self.roles.viewer),
+            (Role::Application, &self.roles.application),
+            (Role::Editor, &self.roles.editor),
+            (Role::Admin, &self.roles.admin),
+        ];
+        let mut role_by_group = BTreeMap::new();
+        for (role, groups) in lists {
+            role_by_group.extend(groups.iter().map(|group| (group.clone(), role)));
+        }
+        role_by_group
+    }
+
+    /// Returns the names in `parameters` that a node sets itself.
+    pub(crate) fn reserved_parameters(&self) -> impl Iterator<Item = &String> {
+        let names = self.parameters.keys();
+        names.filter(|name| OWN_PARAMETERS.contains(&name.as_str()))
+    }
+}
+
+fn issuer<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
+    let issuer: Issuer = parse_text(deserializer, str::parse)?;
+    Ok(issuer.as_str().to_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::config::parse;
+
+    const SECTION: &str = "[oidc]\nissuer = \"https://id.example.com\"\nclient_id = \"tandem\"\n\
+                           roles.admin = [\"staff\"]\n";
+
+    #[test]
+    fn mistakes_have_a_remedy() {
+        parse(SECTION).expect("valid");
+        for (text, expected) in [
+            (SECTION.replace("https:", "http:"), "use https"),
+            (SECTION.replace("https://", ""), "is not an issuer"),
+            (SECTION.replace("client_id", "#"), "client_id is missing"),
+            (SECTION.replace("roles", "#"), "oidc.roles has no group"),
+            (format!("{SECTION}parameters.state = \"x\""), "remove it"),
+            (
+                "[api.keys]\n\"oidc:erin\" = \"sesame\"".to_owned(),
+                "rename the key",
+            ),
+        ] {
+            let mistakes = parse(&text).expect_err(&text);
+            assert!(mistakes[0].text.contains(expected), "{mistakes:?}");
+        }
+    }
+}

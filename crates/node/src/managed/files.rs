@@ -1,0 +1,104 @@
+//! The files in the data directory by which a node knows its cluster.
+
+use std::fs;
+use std::io;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context as _, Result};
+use serde::{Deserialize, Serialize};
+use tandem_enrolment::Secret;
+
+/// The node's place in its cluster. The file is written last, so it also says that the node has joined.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(super) struct Place {
+    pub(super) cluster: String,
+    pub(super) node: u64,
+    /// Only for early and clear errors. The leader goes by its own record.
+    pub(super) may_vote: bool,
+}
+
+/// The files of a node that founds or joins a cluster.
+#[derive(Clone, Debug)]
+pub struct NodeFiles {
+    dir: PathBuf,
+}
+
+impl NodeFiles {
+    /// The files in a data directory, which need not exist.
+    #[must_use]
+    pub fn new(dir: &Path) -> Self {
+        Self {
+            dir: dir.to_owned(),
+        }
+    }
+
+    /// The file with the first API key of a cluster that was founded without `[api.keys]`.
+    #[must_use]
+    pub fn admin_key_path(&self) -> PathBuf {
+        self.dir.join("admin.env")
+    }
+
+    pub(super) fn has_place(&self) -> bool {
+        self.place_path().exists()
+    }
+
+    pub(super) fn place(&self) -> Result<Option<Place>> {
+        let path = self.place_path();
+        let Some(bytes) = read(&path)? else {
+            return Ok(None);
+        };
+        toml::from_slice(&bytes).with_context(|| path.display().to_string())
+    }
+
+    pub(super) fn store_place(&self, place: &Place) -> Result<()> {
+        self.write(&self.place_path(), toml::to_string(place)?.as_bytes())
+    }
+
+    pub(super) fn has_secret(&self) -> bool {
+        self.secret_path().exists()
+    }
+
+    /// The secret by which the cluster recognises this node. It is durable before the first request, so that a repeat
+    /// after a crash is known as one.
+    pub(super) fn secret(&self) -> Result<Secret> {
+        let path = self.secret_path();
+        let stored = read(&path)?;
+        if stored.is_none() && !self.has_place() {
+            let secret = Secret::random();
+            self.write(&path, secret.reveal())?;
+            return Ok(secret);
+        }
+        let secret = stored.and_then(|bytes| Secret::from_bytes(&bytes));
+        secret.with_context(|| {
+            let path = path.display();
+            format!("{path} is missing or damaged: empty the data directory, and join again")
+        })
+    }
+
+    pub(super) fn store_admin_key(&self, text: &str) -> Result<()> {
+        self.write(&self.admin_key_path(), text.as_bytes())
+    }
+
+    fn place_path(&self) -> PathBuf {
+        self.dir.join("member.toml")
+    }
+
+    fn secret_path(&self) -> PathBuf {
+        self.dir.join("node-secret")
+    }
+
+    /// The process's umask keeps other users from reading the file.
+    fn write(&self, path: &Path, content: &[u8]) -> Result<()> {
+        tandem_atomic_file::replace(path, content)
+            .and_then(|()| tandem_atomic_file::sync_dir(&self.dir))
+            .with_context(|| path.display().to_string())
+    }
+}
+
+fn read(path: &Path) -> Result<Option<Vec<u8>>> {
+    match fs::read(path) {
+        Ok(bytes) => Ok(Some(bytes)),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+        Err(error) => Err(error).with_context(|| path.display().to_string()),
+    }
+}

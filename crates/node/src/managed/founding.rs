@@ -1,0 +1,63 @@
+//! The steps that make a running node the first one of a cluster.
+
+use anyhow::{Context as _, Result};
+use tandem_control_plane::{ControlPlane, MembershipError};
+use tandem_coordination::Coordination;
+use tandem_enrolment::Admission;
+use tandem_model::{ApiKeySpec, Role};
+use tandem_provisioning::Actor;
+
+use super::files::{NodeFiles, Place};
+use super::prepare::Managed;
+use crate::config::Config;
+
+/// Founds the cluster. After a crash, the next start with `--init` repeats all steps, and each finds what is done.
+///
+/// # Errors
+/// The log or the data directory cannot be written.
+pub async fn found(
+    config: &Config,
+    managed: &Managed,
+    coordination: &Coordination,
+    admission: &Admission,
+) -> Result<()> {
+    let plane = coordination.plane();
+    match plane.initialize().await {
+        Ok(()) | Err(MembershipError::Initialized) => {}
+        Err(error) => return Err(error.into()),
+    }
+    let certificates = coordination
+        .certificates()
+        .context("no TLS between the nodes")?;
+    certificates.founded().await;
+    // After a crash, the certificate is there before the node leads again.
+    while plane.lead().await.is_err() {
+        tokio::time::sleep(super::invitation::FIRST_PAUSE).await;
+    }
+    admission.found(managed.secret.hash()).await?;
+
+    let files = NodeFiles::new(&config.storage.dir);
+    if config.api.keys.is_empty() && !files.admin_key_path().exists() {
+        files.store_admin_key(&first_key(config, plane).await?)?;
+    }
+    // From now on the node never founds a cluster, also if it loses its log.
+    files.store_place(&Place {
+        cluster: plane.cluster().context("no cluster")?.name.clone(),
+        node: plane.node_id(),
+        may_vote: true,
+    })
+}
+
+/// Creates an admin key, and returns the lines for a shell. They go to a file, because the output of a service is kept
+/// in logs.
+async fn first_key(config: &Config, plane: &ControlPlane) -> Result<String> {
+    let spec = ApiKeySpec::new(Role::Admin, "created by tandem serve --init");
+    let key = plane.create_api_key(Actor::new("tandem"), spec).await?;
+    let scheme = if config.http.tls { "https" } else { "http" };
+    let address = &plane.cluster().context("no cluster")?.own.http;
+    Ok(format!(
+        "export LIVEKIT_URL={scheme}://{address}\nexport LIVEKIT_API_KEY={}\nexport LIVEKIT_API_SECRET={}\n",
+        key.name(),
+        key.secret()
+    ))
+}

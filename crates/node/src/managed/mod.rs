@@ -1,0 +1,18 @@
+//! Nodes that found a cluster with `--init` or join one with `--join`. The cluster manages their ids and certificates.
+//!
+//! [`prepare`] runs before the node starts, and completes its configuration. In the running node, [`found`]
+//! finishes a new cluster, and [`Presence`] keeps the node a member.
+
+mod files;
+mod founding;
+mod invitation;
+mod overrides;
+mod prepare;
+mod presence;
+
+pub use files::NodeFiles;
+pub use founding::found;
+pub use invitation::{Invitation, TokenSource};
+pub use overrides::{Advertised, Overrides};
+pub use prepare::{Entry, Managed, Prepared, load_for_joining, load_for_restore, prepare};
+pub use presence::Presence;

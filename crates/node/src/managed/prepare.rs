@@ -1,0 +1,213 @@
+//! Turns the file, the options and the data directory into the configuration that a node starts with.
+
+use std::path::Path;
+
+use anyhow::{Context as _, Result, ensure};
+use tandem_cli::Fault;
+use tandem_enrolment::Secret;
+use tandem_trust::Directory;
+
+use super::files::{NodeFiles, Place};
+use super::invitation::Invitation;
+use super::overrides::{Overrides, advertise_own_address};
+use crate::config::sections::Role;
+use crate::config::{self, Config, ConfigError, GivenKeys};
+use crate::private_data;
+
+const DEFAULT_CLUSTER_NAME: &str = "tandem";
+
+/// How a node with an empty data directory comes to its cluster.
+#[derive(Clone, Debug)]
+pub enum Entry {
+    /// As its file says: it runs alone, or an operator adds it.
+    Configured,
+    /// `--init`.
+    Found,
+    /// `--join`.
+    Join(Invitation),
+}
+
+/// A node that can start.
+pub struct Prepared {
+    /// It has the node's id, roles and cluster.
+    pub config: Config,
+    /// `None` if an operator manages the node's membership.
+    pub managed: Option<Managed>,
+}
+
+/// A node that keeps its own membership.
+#[derive(Clone, Debug)]
+pub struct Managed {
+    pub(super) secret: Secret,
+    pub(super) invitation: Option<Invitation>,
+    /// Whether the node has still to found its cluster.
+    pub is_founding: bool,
+}
+
+/// Reads a file as a new node with `--init` or `--join` does: it needs no `cluster.name` and no certificates.
+///
+/// # Errors
+/// [`ConfigError`].
+pub fn load_for_joining(file: &Path) -> Result<Config, ConfigError> {
+    config::load_with(Some(file), |config, given| {
+        config.cluster.get_or_insert_default().is_managed = true;
+        Overrides::default().apply_to_addresses(config, given, true);
+    })
+}
+
+/// Reads a file for `restore --init`. The next `serve --init` goes on with the restored log.
+///
+/// # Errors
+/// [`Fault`] for mistakes in the file, or an unusable data directory.
+pub fn load_for_restore(file: &Path) -> Result<Config, Fault> {
+    Ok(prepare(Some(file), &Overrides::default(), Entry::Found)?.config)
+}
+
+/// Completes the configuration. A new node that joins waits here until it is enrolled.
+///
+/// # Errors
+/// [`Fault`] for mistakes in the file, an unusable data directory, or a refusal of the cluster.
+pub fn prepare(
+    file: Option<&Path>,
+    overrides: &Overrides,
+    entry: Entry,
+) -> Result<Prepared, Fault> {
+    let mut keys = GivenKeys::default();
+    let mut is_managed = false;
+    let mut config = config::load_with(file, |config, given| {
+        overrides.apply_to_node(config);
+        is_managed = manages_itself(config, &entry);
+        let has_certificate = Directory::new(config.trust_dir()).is_managed();
+        if is_managed {
+            config.cluster.get_or_insert_default();
+        }
+        if let Some(cluster) = &mut config.cluster {
+            cluster.is_managed = is_managed || (has_certificate && !cluster.name.is_empty());
+        }
+        overrides.apply_to_addresses(config, given, is_managed);
+        keys.clone_from(given);
+    })?;
+    let managed = if is_managed {
+        take_place(&mut config, &keys, entry).map(Some)
+    } else {
+        check_has_cluster(&config, &entry).map(|()| None)
+    };
+    let managed = managed.map_err(|error| {
+        Fault::new(
+            format!("{error:#}"),
+            "remove the cause, and start the node again",
+        )
+    })?;
+    Ok(Prepared { config, managed })
+}
+
+/// A log that has begun in another way, such as by `tandem cluster init` or from a backup, goes on in that way.
+fn manages_itself(config: &Config, entry: &Entry) -> bool {
+    let files = NodeFiles::new(&config.storage.dir);
+    let has_log = config.log_dir().join("identity").exists();
+    files.has_place()
+        || match entry {
+            Entry::Configured => false,
+            Entry::Found => !has_log || files.has_secret(),
+            Entry::Join(_) => !has_log,
+        }
+}
+
+fn check_has_cluster(config: &Config, entry: &Entry) -> Result<()> {
+    ensure!(
+        config.cluster.is_some() || matches!(entry, Entry::Configured),
+        "the data directory {} has a log that --init and --join have not made: choose an empty one with --data-dir, \
+         or start the node with its former configuration",
+        config.storage.dir.display()
+    );
+    Ok(())
+}
+
+fn take_place(config: &mut Config, given: &GivenKeys, entry: Entry) -> Result<Managed> {
+    private_data::restrict_new_files();
+    private_data::protect(config)
+        .with_context(|| format!("storage.dir {}", config.storage.dir.display()))?;
+    let files = NodeFiles::new(&config.storage.dir);
+    let invitation = match entry {
+        Entry::Join(invitation) => Some(invitation),
+        Entry::Configured | Entry::Found => None,
+    };
+    let secret = files.secret()?;
+    let stored = files.place()?;
+    let is_founding = stored.is_none() && invitation.is_none();
+    let place = match (stored, &invitation) {
+        (Some(place), _) => place,
+        (None, Some(invitation)) => join(config, given, invitation)?,
+        (None, None) => begin_founding(config)?,
+    };
+    adopt(config, given, place)?;
+    let peer = invitation
+        .as_ref()
+        .map(|invitation| invitation.url.address());
+    advertise_own_address(config, peer);
+    Ok(Managed {
+        secret,
+        invitation,
+        is_founding,
+    })
+}
+
+fn join(config: &Config, given: &GivenKeys, invitation: &Invitation) -> Result<Place> {
+    ensure!(
+        !given.contains("node.id"),
+        "node.id is {}, but the cluster assigns the id of a node that joins: remove node.id",
+        config.node.id
+    );
+    let needs_vote = given.contains("node.roles") && config.node.has_role(Role::Voter);
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build()?;
+    let accepted = runtime.block_on(invitation.accept(config, needs_vote));
+    accepted.with_context(|| format!("this node cannot join {}", invitation.url))
+}
+
+fn begin_founding(config: &Config) -> Result<Place> {
+    ensure!(
+        config.node.has_role(Role::Voter),
+        "node.roles lacks \"voter\", which the first node of a cluster needs: add it"
+    );
+    let trust = Directory::new(config.trust_dir());
+    trust
+        .create_managed()
+        .context("the directory of certificates")?;
+    let name = config.cluster.as_ref().map(|cluster| cluster.name.as_str());
+    let name = name.filter(|name| !name.is_empty());
+    Ok(Place {
+        cluster: name.unwrap_or(DEFAULT_CLUSTER_NAME).to_owned(),
+        node: config.node.id,
+        may_vote: true,
+    })
+}
+
+/// Writes the node's place into its configuration, unless that contradicts it.
+fn adopt(config: &mut Config, given: &GivenKeys, place: Place) -> Result<()> {
+    let node = &mut config.node;
+    ensure!(
+        !given.contains("node.id") || node.id == place.node,
+        "node.id is {}, but the data directory belongs to node {}: remove node.id",
+        node.id,
+        place.node
+    );
+    node.id = place.node;
+    if !place.may_vote {
+        ensure!(
+            !given.contains("node.roles") || !node.has_role(Role::Voter),
+            "node.roles has \"voter\", but this node has joined with a gateway's token, which makes no voter: remove that role"
+        );
+        node.roles.retain(|role| *role != Role::Voter);
+    }
+    let cluster = config.cluster.get_or_insert_default();
+    ensure!(
+        cluster.name.is_empty() || cluster.name == place.cluster,
+        "cluster.name is {:?}, but this node belongs to the cluster {:?}: remove cluster.name",
+        cluster.name,
+        place.cluster
+    );
+    cluster.name = place.cluster;
+    Ok(())
+}

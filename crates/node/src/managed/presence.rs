@@ -1,0 +1,208 @@
+//! Keeps a running node a member: it announces its addresses, and returns after it was removed for its absence.
+
+use std::time::Duration;
+
+use anyhow::{Context as _, Result};
+use tandem_control_plane::{ControlPlane, Leader, Member};
+use tandem_coordination::Coordination;
+use tandem_coordination::nodes::Admission as Calls;
+use tandem_enrolment::{Admission, Announced, Applicant, JoinError, LeaderClient};
+use tandem_http_client::HttpClient;
+use tandem_trust::{Fingerprint, Trust};
+use tokio::time::{Instant, sleep};
+
+use super::invitation::{FIRST_PAUSE, Invitation, MAX_PAUSE};
+use super::prepare::Managed;
+use crate::config::Config;
+
+/// A learner hears its leader once a second. Nobody tells a node that it was removed, so after this silence it asks.
+const MAX_SILENCE: Duration = Duration::from_secs(4);
+/// The least time between two warnings, while attempts keep failing.
+const WARNING_INTERVAL: Duration = Duration::from_secs(30);
+
+/// The task that keeps a node a member.
+pub struct Presence {
+    coordination: Coordination,
+    admission: Admission,
+    managed: Managed,
+    own: Member,
+    trust: Trust,
+    http: HttpClient,
+    /// Selects the member to ask, so that one which is away does not stop the node.
+    attempts: usize,
+    warned_at: Option<Instant>,
+    /// Whether this task has closed the node to new calls.
+    has_drained: bool,
+}
+
+impl Presence {
+    /// # Errors
+    /// The node has no cluster, or `webhooks.ca` is unusable.
+    pub fn new(
+        config: &Config,
+        managed: Managed,
+        coordination: &Coordination,
+        admission: Admission,
+    ) -> Result<Self> {
+        let plane = coordination.plane();
+        Ok(Self {
+            coordination: coordination.clone(),
+            admission,
+            managed,
+            own: plane.cluster().context("no cluster")?.own.clone(),
+            trust: plane.trust().context("no certificate")?.clone(),
+            http: config.webhooks.http_client().context("webhooks.ca")?,
+            attempts: 0,
+            warned_at: None,
+            has_drained: false,
+        })
+    }
+
+    /// Runs until the cluster refuses the node and its last call has ended. Returns the refusal.
+    pub async fn run(mut self) -> JoinError {
+        loop {
+            if let Err(refusal) = self.become_member().await {
+                return refusal;
+            }
+            sleep(MAX_SILENCE).await;
+            while self.is_member() {
+                sleep(MAX_PAUSE).await;
+            }
+        }
+    }
+
+    fn plane(&self) -> &ControlPlane {
+        self.coordination.plane()
+    }
+
+    fn is_member(&self) -> bool {
+        let status = self.plane().status();
+        let known = status.members.get(&status.node_id);
+        let hears_leader = status
+            .heard_leader
+            .is_some_and(|silence| silence < MAX_SILENCE);
+        known.is_some_and(|known| known.member == self.own)
+            && (hears_leader || matches!(self.plane().leader(), Leader::Here))
+    }
+
+    async fn become_member(&mut self) -> Result<(), JoinError> {
+        let mut pause = FIRST_PAUSE;
+        while let Err(error) = self.announce().await {
+            if let JoinError::Refused(_) = error {
+                self.refuse_new_calls(&error);
+            }
+            // A node with calls goes on asking, because an operator may still replace its token file.
+            if matches!(error, JoinError::Refused(_)) && self.plane().calls().live() == 0 {
+                return Err(error);
+            }
+            self.report(&error);
+            self.attempts += 1;
+            sleep(pause).await;
+            pause = MAX_PAUSE.min(2 * pause);
+        }
+        if std::mem::take(&mut self.has_drained) {
+            self.coordination.nodes().set_admission(Calls::Open);
+        }
+        self.warned_at = None;
+        Ok(())
+    }
+
+    /// The node would route new calls by a catalog that never changes again.
+    fn refuse_new_calls(&mut self, error: &JoinError) {
+        let nodes = self.coordination.nodes();
+        if !nodes.is_draining() {
+            tracing::error!(%error, "this node is no member: it takes no new calls, and stops after its last one");
+            nodes.set_admission(Calls::Drained);
+            self.has_drained = true;
+        }
+    }
+
+    fn report(&mut self, error: &JoinError) {
+        // The first attempt often fails because the members start together.
+        let is_due = self
+            .warned_at
+            .is_none_or(|at| at.elapsed() >= WARNING_INTERVAL);
+        if is_due && self.attempts > 0 {
+            tracing::warn!(%error, "this node cannot announce itself to its cluster, and keeps trying");
+            self.warned_at = Some(Instant::now());
+        } else {
+            tracing::debug!(%error, "the announcement has failed");
+        }
+    }
+
+    async fn announce(&self) -> Result<(), JoinError> {
+        let node = self.plane().node_id();
+        let secret = &self.managed.secret;
+        // A leader that has moved may not reach itself at the address that the others know.
+        if let Leader::Here = self.plane().leader() {
+            self.plane().lead().await?;
+            let enrolment = self.admission.identify(node, secret.hash())?;
+            self.admission
+                .announce(&enrolment, self.own.clone())
+                .await?;
+            return Ok(());
+        }
+        let mut leader = self.connect(&self.trust.anchors().authorities()).await?;
+        if leader.announce(node, secret, &self.own).await? == Announced::Member {
+            return Ok(());
+        }
+        self.enrol_again().await.map_err(explain_absence)?;
+        match leader.announce(node, secret, &self.own).await? {
+            Announced::Member => Ok(()),
+            Announced::NeedsToken => Err(JoinError::Unavailable("removed again".to_owned())),
+        }
+    }
+
+    /// The node keeps its id, its log and its calls. It fetches a newer vault key as any member does.
+    async fn enrol_again(&self) -> Result<(), JoinError> {
+        let invitation = self.managed.invitation.as_ref();
+        let no_token = || JoinError::Refused("it runs without --join and --token".to_owned());
+        let token = invitation
+            .ok_or_else(no_token)
+            .and_then(Invitation::token)?;
+        let failed =
+            |error: std::io::Error| JoinError::Unavailable(format!("the data directory: {error}"));
+        let applicant = Applicant {
+            secret: &self.managed.secret,
+            key: tokio::task::block_in_place(|| self.trust.next_key())
+                .map_err(failed)?
+                .public(),
+            is_returning: true,
+            needs_vote: self.own.roles.voter,
+        };
+        // The server must satisfy the token's own pin, because the token may be that of another cluster.
+        let mut leader = self.connect(&[token.authority]).await?;
+        let enrolled = leader.enrol(&token, &applicant).await?;
+        tokio::task::block_in_place(|| self.trust.install(&enrolled.issued)).map_err(failed)?;
+        tracing::info!("this node was removed while it was away, and has enrolled again");
+        Ok(())
+    }
+
+    /// Asks the voters that this node knows and the URL of `--join` in turn.
+    async fn connect(&self, authorities: &[Fingerprint]) -> Result<LeaderClient, JoinError> {
+        let status = self.plane().status();
+        let others = status
+            .members
+            .iter()
+            .filter(|(id, _)| **id != status.node_id);
+        let voters: Vec<_> = others.filter(|(_, known)| known.is_voter).collect();
+        let voter = voters.get(self.attempts % (voters.len() + 1));
+        match (voter, &self.managed.invitation) {
+            (Some((_, voter)), _) => {
+                LeaderClient::connect(&voter.member.address, authorities).await
+            }
+            (None, Some(invitation)) => invitation.url.connect(&self.http, authorities).await,
+            (None, None) => Err(JoinError::Unavailable("no leader is known".to_owned())),
+        }
+    }
+}
+
+fn explain_absence(error: JoinError) -> JoinError {
+    match error {
+        JoinError::Refused(cause) | JoinError::Untrusted(cause) => JoinError::Refused(format!(
+            "this node was removed because it stayed away, and returns only with a valid token in --token or \
+             --token-file; its data directory can stay: {cause}"
+        )),
+        JoinError::Unavailable(_) => error,
+    }
+}

@@ -1,0 +1,71 @@
+//! Gateways that stay away, and their return.
+
+use std::fs;
+use std::net::SocketAddr;
+
+use tandem_rtp_proto::Codec;
+use tandem_test_kit::{Phone, wait_until};
+
+use super::hosts::Hosts;
+
+#[test]
+fn absent_gateways_are_removed_and_return_with_a_valid_token() {
+    let mut hosts = Hosts::founded();
+    hosts.tandem("trunk in create --name main --numbers 100");
+    hosts.tandem("rule create --name all --direct echo");
+    let kept = hosts.tandem("cluster token create");
+    let revoked = hosts.tandem("cluster token create --uses 2");
+    hosts.join(2, &kept);
+    hosts.join(3, &revoked);
+    hosts.join(4, &revoked);
+    hosts.tandem(&format!("cluster token revoke {revoked}"));
+    let mut phone = Phone::new(
+        SocketAddr::new(hosts.ip(2), 5060),
+        "anna",
+        "100",
+        Codec::Pcmu,
+        440.0,
+    );
+    phone.call();
+
+    hosts.signal(2, "STOP");
+    hosts.kill(3);
+    hosts.wait_for_members(&[1, 4]);
+    hosts.signal(2, "CONT");
+    hosts.start_joining(3, &revoked, &[]);
+    hosts.expect_refusal(3, "returns only with a valid token");
+    hosts.wait_for_members(&[1, 2, 4]);
+    phone.bye();
+
+    hosts.join(3, &hosts.tandem("cluster token create"));
+    hosts.wait_for_members(&[1, 2, 3, 4]);
+}
+
+#[test]
+fn operators_removal_is_final() {
+    let mut hosts = Hosts::founded();
+    let token = hosts.tandem("cluster token create --uses 10");
+    hosts.join(2, &token);
+    wait_until("its joining is over", || {
+        hosts.tandem("history -o json").matches("joined").count() == 2
+    });
+    hosts.tandem("cluster remove 2");
+    hosts.expect_refusal(2, "empty its data directory");
+
+    fs::remove_dir_all(hosts.data(2)).expect("removed");
+    hosts.join(2, &token);
+    hosts.wait_for_members(&[1, 3]);
+}
+
+#[test]
+fn new_gateway_replaces_the_one_at_its_address() {
+    let mut hosts = Hosts::new();
+    hosts.serve(1, &["--init"]);
+    hosts.wait_until_ready(1);
+    let token = hosts.tandem("cluster token create --uses 2");
+    hosts.join(2, &token);
+    hosts.kill(2);
+    fs::remove_dir_all(hosts.data(2)).expect("removed");
+    hosts.join(2, &token);
+    hosts.wait_for_members(&[1, 3]);
+}

@@ -1,0 +1,215 @@
+//! Finds the sealed secrets in events and in the catalog.
+
+use std::sync::Arc;
+
+use tandem_model::{
+    DispatchRuleId, DispatchRuleSpec, PinInput, PinTag, PolicyTest, Sealed, TrunkId, WebhookId,
+};
+
+use crate::vault::{SecretId, SecretKind, VaultEvent};
+use crate::{Catalog, Event, KeyEvent};
+
+impl Event {
+    /// The secret of this kind that the event stores.
+    #[must_use]
+    pub fn secret(&self, kind: SecretKind) -> Option<&Sealed> {
+        match kind {
+            SecretKind::InboundPassword => self.inbound_trunk()?.spec.auth.password.as_ref(),
+            SecretKind::OutboundPassword => self.outbound_trunk()?.spec.auth.password.as_ref(),
+            SecretKind::AccountPassword => self.account()?.spec.password.as_ref(),
+            SecretKind::Pin => Some(&self.dispatch_rule()?.spec.pin.as_ref()?.sealed),
+            SecretKind::RoomEgress => egress(&self.dispatch_rule()?.spec),
+            SecretKind::WebhookUrl => self.webhook()?.spec.sealed_url.as_ref(),
+            SecretKind::ApiSecret => {
+                let Self::ApiKey(event) = self else {
+                    return None;
+                };
+                event.key().secret.as_ref()
+            }
+            SecretKind::SigningKey => {
+                let Self::WebhookKeySet(key) = self else {
+                    return None;
+                };
+                Some(&key.private)
+            }
+        }
+    }
+
+    /// As [`Self::secret`]. Copies the secret's owner if that is shared.
+    #[expect(
+        clippy::wildcard_enum_match_arm,
+        reason = "`secret` has ruled out the other events"
+    )]
+    pub(crate) fn secret_mut(&mut self, kind: SecretKind) -> Option<&mut Sealed> {
+        self.secret(kind)?;
+        match self {
+            Self::InboundTrunkCreated(trunk) | Self::InboundTrunkUpdated(trunk) => {
+                Arc::make_mut(trunk).spec.auth.password.as_mut()
+            }
+            Self::OutboundTrunkCreated(trunk) | Self::OutboundTrunkUpdated(trunk) => {
+                Arc::make_mut(trunk).spec.auth.password.as_mut()
+            }
+            Self::AccountCreated(account) | Self::AccountUpdated(account) => {
+                Arc::make_mut(account).spec.password.as_mut()
+            }
+            Self::DispatchRuleCreated(rule) | Self::DispatchRuleUpdated(rule) => {
+                let spec = &mut Arc::make_mut(rule).spec;
+                if kind == SecretKind::Pin {
+                    return Some(&mut spec.pin.as_mut()?.sealed);
+                }
+                egress_mut(spec)
+            }
+            Self::WebhookCreated(webhook) | Self::WebhookUpdated(webhook) => {
+                Arc::make_mut(webhook).spec.sealed_url.as_mut()
+            }
+            Self::WebhookKeySet(key) => Some(&mut Arc::make_mut(key).private),
+            Self::ApiKey(KeyEvent::Created(key) | KeyEvent::Updated { key, .. }) => {
+                Arc::make_mut(key).secret.as_mut()
+            }
+            _ => None,
+        }
+    }
+}
+
+impl Catalog {
+    /// Every secret, with its kind and the id of its owner.
+    pub fn secrets(&self) -> impl Iterator<Item = (SecretKind, &str, &Sealed)> {
+        let inbound = self.inbound_trunks().filter_map(|trunk| {
+            let password = trunk.spec.auth.password.as_ref()?;
+            Some((SecretKind::InboundPassword, trunk.id.as_str(), password))
+        });
+        let outbound = self.outbound_trunks().filter_map(|trunk| {
+            let password = trunk.spec.auth.password.as_ref()?;
+            Some((SecretKind::OutboundPassword, trunk.id.as_str(), password))
+        });
+        let accounts = self.accounts().iter().filter_map(|account| {
+            let password = account.spec.password.as_ref()?;
+            Some((SecretKind::AccountPassword, account.id.as_str(), password))
+        });
+        let pins = self.dispatch_rules().filter_map(|rule| {
+            let pin = rule.spec.pin.as_ref()?;
+            Some((SecretKind::Pin, rule.id.as_str(), &pin.sealed))
+        });
+        let egress = self.dispatch_rules().filter_map(|rule| {
+            Some((
+                SecretKind::RoomEgress,
+                rule.id.as_str(),
+                egress(&rule.spec)?,
+            ))
+        });
+        let urls = self.webhooks().filter_map(|webhook| {
+            let url = webhook.spec.sealed_url.as_ref()?;
+            Some((SecretKind::WebhookUrl, webhook.id.as_str(), url))
+        });
+        let signing_key = self.webhook_key();
+        let signing_key = signing_key.map(|key| (SecretKind::SigningKey, "", &key.private));
+        let api_keys = self
+            .api_keys()
+            .iter()
+            .filter_map(|key| Some((SecretKind::ApiSecret, key.id.as_str(), key.secret.as_ref()?)));
+        let passwords = inbound.chain(outbound).chain(accounts);
+        passwords
+            .chain(pins)
+            .chain(egress)
+            .chain(urls)
+            .chain(signing_key)
+            .chain(api_keys)
+    }
+
+    /// The ids of [`Self::secrets`].
+    pub fn secret_ids(&self) -> impl Iterator<Item = SecretId> {
+        self.secrets().map(|(kind, owner, _)| SecretId {
+            kind,
+            owner: owner.into(),
+        })
+    }
+
+    /// The event that would store the owner of a secret as it is.
+    pub(crate) fn owner_of(&self, secret: &SecretId) -> Option<Event> {
+        let owner = &*secret.owner;
+        Some(match secret.kind {
+            SecretKind::InboundPassword => {
+                let trunk = self.inbound_trunk(&TrunkId::try_new(owner).ok()?)?;
+                Event::InboundTrunkUpdated(Arc::clone(trunk))
+            }
+            SecretKind::OutboundPassword => {
+                let trunk = self.outbound_trunk(&TrunkId::try_new(owner).ok()?)?;
+                Event::OutboundTrunkUpdated(Arc::clone(trunk))
+            }
+            SecretKind::AccountPassword => {
+                Event::AccountUpdated(Arc::clone(self.accounts().by_id(owner)?))
+            }
+            SecretKind::Pin | SecretKind::RoomEgress => {
+                let rule = self.dispatch_rule(&DispatchRuleId::try_new(owner).ok()?)?;
+                Event::DispatchRuleUpdated(Arc::clone(rule))
+            }
+            SecretKind::WebhookUrl => {
+                let webhook = self.webhook(&WebhookId::try_new(owner).ok()?)?;
+                Event::WebhookUpdated(Arc::clone(webhook))
+            }
+            SecretKind::ApiSecret => {
+                Event::ApiKey(KeyEvent::Created(Arc::clone(self.api_keys().get(owner)?)))
+            }
+            SecretKind::SigningKey => Event::WebhookKeySet(Arc::clone(self.webhook_key()?)),
+        })
+    }
+
+    /// Replaces the tags and sealed bytes that an event of the vault has, and nothing else of their owners.
+    pub(crate) fn replace_secrets(&mut self, event: &VaultEvent) {
+        match event {
+            VaultEvent::KeyRotated {
+                rule_tags,
+                test_tags,
+                ..
+            } => {
+                for (rule, tag) in rule_tags {
+                    self.replace_rule_tag(rule, *tag);
+                }
+                let mut tests = self.policy_tests().to_vec();
+                for (tag, new) in test_tags_mut(&mut tests).zip(test_tags) {
+                    *tag = *new;
+                }
+                self.apply_events(&[Event::PolicyTestsSet(tests.into())]);
+            }
+            VaultEvent::SecretsResealed { secrets, .. } => {
+                for (id, sealed) in secrets {
+                    self.replace_secret(id, sealed);
+                }
+            }
+        }
+    }
+
+    fn replace_rule_tag(&mut self, id: &DispatchRuleId, tag: PinTag) {
+        if let Some(mut rule) = self.dispatch_rule(id).cloned()
+            && let Some(pin) = &mut Arc::make_mut(&mut rule).spec.pin
+        {
+            pin.tag = tag;
+            self.apply_events(&[Event::DispatchRuleUpdated(rule)]);
+        }
+    }
+
+    fn replace_secret(&mut self, id: &SecretId, sealed: &Sealed) {
+        if let Some(mut owner) = self.owner_of(id)
+            && let Some(secret) = owner.secret_mut(id.kind)
+        {
+            *secret = sealed.clone();
+            self.apply_events(&[owner]);
+        }
+    }
+}
+
+/// The tags of the PINs that tests enter.
+pub(crate) fn test_tags_mut(tests: &mut [PolicyTest]) -> impl Iterator<Item = &mut PinTag> {
+    tests.iter_mut().filter_map(|test| match &mut test.pin {
+        PinInput::Entered(tag) => Some(tag),
+        PinInput::NotAsked | PinInput::Skipped => None,
+    })
+}
+
+fn egress(rule: &DispatchRuleSpec) -> Option<&Sealed> {
+    rule.room.config.as_ref()?.egress.as_ref()
+}
+
+pub(crate) fn egress_mut(rule: &mut DispatchRuleSpec) -> Option<&mut Sealed> {
+    rule.room.config.as_mut()?.egress.as_mut()
+}

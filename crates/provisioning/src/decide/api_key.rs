@@ -1,0 +1,156 @@
+use std::sync::Arc;
+
+use tandem_model::{ApiKey, ApiKeyId, ApiKeySpec, KeyState, Role, Sealed, Timestamp};
+
+use super::{Facts, first_free};
+use crate::object::stamps;
+use crate::validate::{check_api_key, check_key_expiry};
+use crate::{ApiKeys, Event, KeyCommand, KeyEvent, KeyUpdate, OperatorKey, Refusal};
+
+const NEVER: Timestamp = Timestamp {
+    unix_nanos: u64::MAX,
+};
+
+pub(super) fn decide(
+    keys: &ApiKeys,
+    command: &KeyCommand,
+    facts: &Facts,
+) -> Result<Vec<Event>, Refusal> {
+    check_requester(keys, facts)?;
+    let now = facts.recorded_at;
+    let (event, operator_key) = match command {
+        KeyCommand::Create(spec, secret) => {
+            return Ok(vec![Event::ApiKey(create(keys, spec, secret, facts)?)]);
+        }
+        KeyCommand::Update(id, change, operator_key) => {
+            (update(stored(keys, id)?, change, now)?, operator_key)
+        }
+        KeyCommand::Revoke(id, operator_key) => (revoke(stored(keys, id)?, now), operator_key),
+    };
+    let Some(event) = event else {
+        return Ok(Vec::new());
+    };
+    if *operator_key == OperatorKey::Unknown {
+        check_admin_remains(keys, &event, now)?;
+    }
+    Ok(vec![Event::ApiKey(event)])
+}
+
+/// The requester's key may have lost its rights since its token was verified. Otherwise a thief could create a key with a
+/// request that overlaps the revocation, and keep access.
+fn check_requester(keys: &ApiKeys, facts: &Facts) -> Result<(), Refusal> {
+    let Some(key) = keys.get(&facts.actor.key) else {
+        return Ok(());
+    };
+    if is_admin(key) && key.state(facts.recorded_at) == KeyState::Active {
+        return Ok(());
+    }
+    let text = format!(
+        "the API key {} may no longer manage keys: use another one with the role admin",
+        key.id
+    );
+    Err(refused("no-longer-admin", text))
+}
+
+fn create(
+    keys: &ApiKeys,
+    spec: &ApiKeySpec,
+    secret: &Sealed,
+    facts: &Facts,
+) -> Result<KeyEvent, Refusal> {
+    check_api_key(spec)?;
+    check_key_expiry(spec.expires_at, facts.recorded_at)?;
+    if keys.iter().filter(|key| !key.is_revoked()).count() >= ApiKeys::MAX {
+        let text = format!(
+            "there are {} API keys, which is the maximum: revoke one that is expired or unused",
+            ApiKeys::MAX
+        );
+        return Err(refused("too-many-keys", text));
+    }
+    let is_free = |id: &ApiKeyId| keys.get(id.as_str()).is_none();
+    Ok(KeyEvent::Created(Arc::new(ApiKey {
+        id: first_free(facts.random, ApiKeyId::from_random, is_free),
+        stamps: stamps(None, facts.recorded_at),
+        spec: spec.clone(),
+        secret: Some(secret.clone()),
+    })))
+}
+
+fn update(
+    stored: &ApiKey,
+    change: &KeyUpdate,
+    now: Timestamp,
+) -> Result<Option<KeyEvent>, Refusal> {
+    if stored.is_revoked() {
+        let text = format!(
+            "the API key {} is revoked for ever: create a new one",
+            stored.id
+        );
+        return Err(refused("key-revoked", text));
+    }
+    let spec = change.applied_to(&stored.spec);
+    if spec == stored.spec {
+        return Ok(None);
+    }
+    check_api_key(&spec)?;
+    if spec.expires_at != stored.spec.expires_at {
+        check_key_expiry(spec.expires_at, now)?;
+    }
+    let key = ApiKey {
+        stamps: stamps(Some(stored.stamps), now),
+        spec,
+        ..stored.clone()
+    };
+    Ok(Some(KeyEvent::Updated {
+        key: Arc::new(key),
+        before: Box::new(stored.spec.clone()),
+    }))
+}
+
+fn revoke(stored: &ApiKey, now: Timestamp) -> Option<KeyEvent> {
+    if stored.is_revoked() {
+        return None;
+    }
+    Some(KeyEvent::Revoked(Arc::new(ApiKey {
+        stamps: stamps(Some(stored.stamps), now),
+        secret: None,
+        ..stored.clone()
+    })))
+}
+
+/// Refuses a change after which the last admin key would end earlier than before. An admin key that expires tomorrow is
+/// no replacement for one that never does.
+fn check_admin_remains(keys: &ApiKeys, event: &KeyEvent, now: Timestamp) -> Result<(), Refusal> {
+    let mut after = keys.clone();
+    after.fold(event);
+    // An admin key that has expired keeps nobody in.
+    let before = end_of_last_admin(keys).filter(|end| *end > now);
+    if end_of_last_admin(&after) >= before {
+        return Ok(());
+    }
+    let text = format!(
+        "{} is the last admin key, and this change would lock everybody out: first create another one that lasts as \
+         long, with `tandem key create --role admin`",
+        event.key().id
+    );
+    Err(refused("last-admin", text))
+}
+
+/// `None` if no key may manage keys.
+fn end_of_last_admin(keys: &ApiKeys) -> Option<Timestamp> {
+    let admins = keys.iter().filter(|key| is_admin(key));
+    admins.map(|key| key.spec.expires_at.unwrap_or(NEVER)).max()
+}
+
+fn is_admin(key: &ApiKey) -> bool {
+    key.spec.role == Role::Admin && !key.spec.limits.denies_changes && !key.is_revoked()
+}
+
+fn stored<'a>(keys: &'a ApiKeys, id: &ApiKeyId) -> Result<&'a Arc<ApiKey>, Refusal> {
+    let text = "the log has no API key with this id: see `tandem key list`";
+    keys.get(id.as_str()).ok_or(Refusal::NotFound { text })
+}
+
+fn refused(reason: &'static str, text: String) -> Refusal {
+    Refusal::ApiKeys { reason, text }
+}

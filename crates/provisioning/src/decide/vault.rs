@@ -1,0 +1,69 @@
+//! Decides the steps of a rotation. The events have the present tags and secrets, until [`crate::Resealing`] replaces them.
+
+use tandem_model::PinInput;
+
+use crate::vault::{RESEALED_TOGETHER, Rotation, SecretId, VaultCommand, VaultEvent};
+use crate::{Catalog, Event, Refusal};
+
+pub(super) fn events(catalog: &Catalog, command: &VaultCommand) -> Result<Vec<Event>, Refusal> {
+    let rotations = catalog.rotations();
+    match command {
+        VaultCommand::Rotate(rotation) => rotate(catalog, rotation),
+        VaultCommand::Reseal {
+            key,
+            secrets,
+            is_last,
+        } if rotations.key() == Some(*key) && rotations.is_resealing() => {
+            Ok(vec![resealed(catalog, secrets, *is_last)])
+        }
+        VaultCommand::Reseal { .. } => Ok(Vec::new()),
+    }
+}
+
+fn rotate(catalog: &Catalog, rotation: &Rotation) -> Result<Vec<Event>, Refusal> {
+    // The new key must open the one that it replaces, or history would lose a key.
+    if let Some(key) = catalog
+        .rotations()
+        .key()
+        .filter(|key| *key != rotation.former)
+    {
+        return Err(Refusal::Conflict {
+            other: key.to_string(),
+            text: format!(
+                "another rotation has just made {key} the vault key: see `tandem vault status`"
+            ),
+        });
+    }
+    let rules = catalog.dispatch_rules();
+    let rule_tags = rules.filter_map(|rule| Some((rule.id.clone(), rule.spec.pin.as_ref()?.tag)));
+    let test_tags = catalog
+        .policy_tests()
+        .iter()
+        .filter_map(|test| match test.pin {
+            PinInput::Entered(tag) => Some(tag),
+            PinInput::NotAsked | PinInput::Skipped => None,
+        });
+    let rotated = VaultEvent::KeyRotated {
+        rotation: rotation.clone(),
+        rule_tags: rule_tags.collect(),
+        test_tags: test_tags.collect(),
+    };
+    let mut ids = catalog.secret_ids();
+    let first: Vec<_> = ids.by_ref().take(RESEALED_TOGETHER).collect();
+    let is_last = ids.next().is_none();
+    Ok(vec![
+        Event::Vault(Box::new(rotated)),
+        resealed(catalog, &first, is_last),
+    ])
+}
+
+fn resealed(catalog: &Catalog, ids: &[SecretId], is_last: bool) -> Event {
+    let secrets = ids.iter().filter_map(|id| {
+        let sealed = catalog.owner_of(id)?.secret(id.kind)?.clone();
+        Some((id.clone(), sealed))
+    });
+    Event::Vault(Box::new(VaultEvent::SecretsResealed {
+        secrets: secrets.collect(),
+        is_last,
+    }))
+}

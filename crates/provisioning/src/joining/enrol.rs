@@ -1,0 +1,152 @@
+//! Decides whether a token admits a node, and under which id.
+
+use std::sync::Arc;
+
+use tandem_model::{JoinTokenId, Timestamp};
+
+use super::enrolment::{Enrolment, Standing};
+use super::state::{JoinEvent, Joining};
+use super::token::{JoinRole, JoinToken, SecretHash, TokenState};
+
+/// The most nodes that are members by token, or about to be. It bounds the harm of a leaked token with many uses.
+const MAX_ENROLLED: usize = 1_000;
+
+/// The request of a node to be admitted.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Application {
+    /// The token that the node shows.
+    pub token: JoinTokenId,
+    /// The hash of the secret in that token.
+    pub token_secret: SecretHash,
+    /// The hash of the node's own secret, which is the same in each of its attempts.
+    pub node_secret: SecretHash,
+    /// Whether the node has had an id. Its data directory is then bound to that id.
+    pub is_returning: bool,
+    /// Whether its configuration has the role `voter`.
+    pub needs_vote: bool,
+    /// The number of stored fields that its release can read.
+    pub schema_level: u32,
+    /// The highest id in the cluster's membership, which the catalog does not have.
+    pub last_member: u64,
+}
+
+/// Why a node is not admitted. The texts are for the operator of that node.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum JoinRefusal {
+    /// The id is unknown or the secret is wrong. A stranger does not learn which.
+    #[error(
+        "the cluster does not know this join token: it was altered, or expired long ago; create one with `tandem cluster token create`"
+    )]
+    UnknownToken,
+    /// An operator has revoked the token.
+    #[error("the join token {0} is revoked: create another with `tandem cluster token create`")]
+    Revoked(JoinTokenId),
+    /// The token's time is over.
+    #[error("the join token {0} has expired: create another with `tandem cluster token create`")]
+    Expired(JoinTokenId),
+    /// Other nodes have taken all uses.
+    #[error(
+        "the join token {0} is used up: create another with `tandem cluster token create --uses N`"
+    )]
+    UsedUp(JoinTokenId),
+    /// A voter shows a gateway's token.
+    #[error(
+        "the join token {0} is a gateway's and makes no voter: remove \"voter\" from node.roles, or use `tandem cluster token create --role voter`"
+    )]
+    NoVote(JoinTokenId),
+    /// The node has been removed for good.
+    #[error(
+        "this node was removed from the cluster: stop it, empty its data directory, and join with a valid token"
+    )]
+    Removed,
+    /// The cluster is full.
+    #[error("{MAX_ENROLLED} nodes have joined by token, which is the most: remove some first")]
+    Full,
+}
+
+impl Joining {
+    /// The token that a node shows, whatever its state.
+    ///
+    /// # Errors
+    /// [`JoinRefusal::UnknownToken`].
+    pub fn authenticate(&self, application: &Application) -> Result<&JoinToken, JoinRefusal> {
+        let token = self.token(&application.token).map(Arc::as_ref);
+        token
+            .filter(|token| token.spec.secret == application.token_secret)
+            .ok_or(JoinRefusal::UnknownToken)
+    }
+
+    /// The events that admit a node; none if it repeats a request that was granted.
+    ///
+    /// # Errors
+    /// [`JoinRefusal`].
+    pub fn enrol(
+        &self,
+        application: &Application,
+        now: Timestamp,
+    ) -> Result<Vec<JoinEvent>, JoinRefusal> {
+        let token = self.authenticate(application)?;
+        let known = self.enrolment_with(application.node_secret);
+        if known.is_none() && application.is_returning {
+            return Err(JoinRefusal::Removed);
+        }
+        let has_used = known.is_some_and(|known| known.token.as_ref() == Some(&token.id));
+        let present = known.filter(|known| known.standing != Standing::Absent);
+        check_state(token, has_used, now)?;
+        let is_voter = present.is_some_and(|present| present.role == JoinRole::Voter);
+        if (application.needs_vote || is_voter) && token.spec.role == JoinRole::Gateway {
+            return Err(JoinRefusal::NoVote(token.id.clone()));
+        }
+        if has_used && present.is_some() {
+            return Ok(Vec::new());
+        }
+        if present.is_none() && self.is_full() {
+            return Err(JoinRefusal::Full);
+        }
+
+        let enrolment = Enrolment {
+            node: match known {
+                Some(known) => known.node,
+                None => self.next_node_id(application.last_member)?,
+            },
+            secret: application.node_secret,
+            token: Some(token.id.clone()),
+            // A member that only needs a new certificate stays what it is.
+            role: present.map_or(token.spec.role, |present| present.role),
+            standing: present.map_or(Standing::Admitted, |present| present.standing),
+            schema_level: application.schema_level,
+        };
+        let mut events = vec![JoinEvent::EnrolmentSet(Arc::new(enrolment))];
+        if !has_used {
+            events.push(JoinEvent::TokenUpdated(Arc::new(JoinToken {
+                used: token.used + 1,
+                ..token.clone()
+            })));
+        }
+        Ok(events)
+    }
+
+    fn is_full(&self) -> bool {
+        let present = self
+            .enrolments()
+            .filter(|one| one.standing != Standing::Absent);
+        present.count() >= MAX_ENROLLED
+    }
+
+    fn next_node_id(&self, last_member: u64) -> Result<u64, JoinRefusal> {
+        let last = self.last_node_id().max(last_member);
+        last.checked_add(1).ok_or(JoinRefusal::Full)
+    }
+}
+
+/// A node takes one use of a token, however often it shows it. So a lost answer does not use the token up.
+fn check_state(token: &JoinToken, has_used: bool, now: Timestamp) -> Result<(), JoinRefusal> {
+    let id = token.id.clone();
+    match token.state(now) {
+        TokenState::Valid => Ok(()),
+        TokenState::UsedUp if has_used => Ok(()),
+        TokenState::UsedUp => Err(JoinRefusal::UsedUp(id)),
+        TokenState::Expired => Err(JoinRefusal::Expired(id)),
+        TokenState::Revoked => Err(JoinRefusal::Revoked(id)),
+    }
+}

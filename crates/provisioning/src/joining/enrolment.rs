@@ -1,0 +1,56 @@
+//! The record of a node that has joined with a token, or has founded the cluster.
+
+use tandem_model::JoinTokenId;
+
+use super::token::{JoinRole, SecretHash};
+
+/// A node to which the cluster has given an id.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Enrolment {
+    /// The id of the node. No other node ever gets it.
+    pub node: u64,
+    /// The hash of a secret in the node's data directory, by which the cluster recognises the node.
+    pub secret: SecretHash,
+    /// The token that it has shown last; `None` for the node that has founded the cluster.
+    pub token: Option<JoinTokenId>,
+    /// The roles that the node may have.
+    pub role: JoinRole,
+    /// How far the node has come.
+    pub standing: Standing,
+    /// The number of stored fields that the node's release can read. It counts until the node reports its own.
+    pub schema_level: u32,
+}
+
+impl Enrolment {
+    /// Whether the node has become a member, and was not removed for its absence.
+    #[must_use]
+    pub fn has_joined(&self) -> bool {
+        matches!(self.standing, Standing::AwaitsVote | Standing::Joined)
+    }
+}
+
+/// How far a node has come.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Standing {
+    /// It has its certificate, and becomes a member when it runs.
+    Admitted,
+    /// It is a member, and gets its vote when it has caught up.
+    AwaitsVote,
+    /// It has joined. If it is missing from the membership, an operator has removed it.
+    Joined,
+    /// It was removed because it stayed away. It may return with a valid token.
+    Absent,
+}
+
+impl Standing {
+    /// The name in the history.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Admitted => "admitted",
+            Self::AwaitsVote => "awaits-vote",
+            Self::Joined => "joined",
+            Self::Absent => "absent",
+        }
+    }
+}

@@ -1,0 +1,16 @@
+//! Join tokens, and the nodes that have joined with them.
+//!
+//! These are part of the catalog, but no objects: drafts, exports and rollbacks leave them alone. The log has only hashes
+//! of their secrets. The members themselves are in Raft's membership.
+
+mod command;
+mod enrol;
+mod enrolment;
+mod state;
+mod token;
+
+pub use command::JoinCommand;
+pub use enrol::{Application, JoinRefusal};
+pub use enrolment::{Enrolment, Standing};
+pub use state::{JoinEvent, Joining};
+pub use token::{JoinRole, JoinToken, SecretHash, TokenSpec, TokenState};

@@ -1,0 +1,69 @@
+//! Signs the tokens of jobs with the API key of their worker.
+//!
+//! The node of a job may lack that key, if it is only in the configuration of the worker's node. It then leaves the
+//! signature to that node.
+
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use bytes::Bytes;
+use prost::Message as _;
+use serde::Serialize;
+use serde_json::Value;
+use tandem_api_base::auth::{Keys, unverified};
+use tandem_wire::livekit_rtc::ServerMessage;
+use tandem_wire::livekit_rtc::server_message::Message;
+
+use super::to_wire;
+
+/// Without the key, the token has neither header nor signature, so no node accepts it.
+pub(super) fn sign(keys: &Keys, claims: &impl Serialize) -> String {
+    keys.sign(claims).unwrap_or_else(|| {
+        let json = serde_json::to_vec(claims).expect("claims have a JSON form");
+        format!(".{}.", URL_SAFE_NO_PAD.encode(json))
+    })
+}
+
+/// The assignment with a signed token. `None` for any other message, and for a token that is signed already.
+pub(super) fn complete(keys: &Keys, message: &[u8], key: &str) -> Option<Bytes> {
+    let Message::Assignment(mut assignment) = ServerMessage::decode(message).ok()?.message? else {
+        return None;
+    };
+    if !assignment.token.starts_with('.') {
+        return None;
+    }
+    let claims: Value = unverified(&assignment.token).ok()?;
+    if claims.get("iss")? != key {
+        return None;
+    }
+    assignment.token = keys.sign(&claims)?;
+    Some(to_wire::encoded(Message::Assignment(assignment)))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+    use tandem_wire::livekit_rtc::JobAssignment;
+
+    use super::*;
+
+    #[test]
+    fn node_of_the_worker_signs() {
+        let claims = json!({"iss": "a", "exp": 4_000_000_000_u64});
+        let keys = Keys::new(["a", "b"].map(|key| (key.to_owned(), format!("secret-{key}"))));
+        let assignment = |token| {
+            to_wire::encoded(Message::Assignment(JobAssignment {
+                token,
+                ..JobAssignment::default()
+            }))
+        };
+        let unsigned = sign(&Keys::new([]), &claims);
+
+        assert!(keys.caller("", &unsigned).is_err());
+        let sent = assignment(unsigned);
+        assert_eq!(
+            complete(&keys, &sent, "a"),
+            Some(assignment(sign(&keys, &claims)))
+        );
+        assert_eq!(complete(&keys, &sent, "b"), None);
+    }
+}

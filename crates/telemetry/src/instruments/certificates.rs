@@ -1,0 +1,30 @@
+//! The certificate with which a node identifies itself to other nodes.
+
+use std::time::Duration;
+
+use metrics::{Unit, describe_gauge, gauge};
+
+const EXPIRY: &str = "tandem_certificate_expiry_timestamp_seconds";
+const AUTHORITY: &str = "tandem_certificate_authority";
+
+pub(super) fn describe() {
+    describe_gauge!(
+        EXPIRY,
+        Unit::Seconds,
+        "When this node's certificate for other nodes expires, since 1970"
+    );
+    describe_gauge!(
+        AUTHORITY,
+        Unit::Count,
+        "1 for the authority of that certificate, or for `files`; 0 for its former ones"
+    );
+}
+
+/// Sets this node's certificate. `expiry` counts from 1970, and `former` is the authority of the previous call.
+pub fn certificate(expiry: Duration, authority: &str, former: Option<&str>) {
+    gauge!(EXPIRY).set(expiry.as_secs_f64());
+    gauge!(AUTHORITY, "authority" => authority.to_owned()).set(1.0);
+    if let Some(former) = former.filter(|former| *former != authority) {
+        gauge!(AUTHORITY, "authority" => former.to_owned()).set(0.0);
+    }
+}

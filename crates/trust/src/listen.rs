@@ -1,0 +1,95 @@
+//! Connections from other nodes.
+
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::{Stream, StreamExt as _};
+use rustls::server::Acceptor;
+use rustls::{ServerConfig, Side};
+use tandem_tcp_io::{Connection, FairListener, FairStream};
+use tokio::sync::Notify;
+use tokio::time::timeout;
+use tokio_rustls::LazyConfigAcceptor;
+use tokio_rustls::server::TlsStream;
+
+use crate::guarded::{Guarded, refusal_of};
+use crate::peer::Peer;
+use crate::state::Standing;
+use crate::tls::{FILES_NAME, HANDSHAKE_TIMEOUT};
+use crate::trust::Trust;
+
+/// The handshakes that run at once. The listener evicts the connections of strangers long before this many are open.
+const MAX_HANDSHAKES: usize = 1 << 16;
+
+/// How long a client that is not accepted may stay, to join the cluster or to renew its certificate.
+const STRANGER_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// The client of a connection. tonic adds it to each request.
+#[derive(Clone)]
+pub struct Client {
+    pub(crate) peer: Arc<Peer>,
+    pub(crate) connection: Connection,
+    /// Signals that a request was refused. The client's next connection may have a better certificate.
+    pub(crate) dismissal: Arc<Notify>,
+}
+
+/// A connection after its handshake.
+type Accepted = Guarded<TlsStream<FairStream>, Client>;
+
+impl Trust {
+    /// The connections of a listener, for a tonic server. Strangers are among them: serve them only behind a
+    /// [`GateLayer`](crate::GateLayer).
+    pub fn incoming(
+        &self,
+        listener: FairListener,
+    ) -> impl Stream<Item = io::Result<Accepted>> + use<> {
+        let trust = self.clone();
+        let handshakes = listener.into_stream().map(move |tcp| {
+            let trust = trust.clone();
+            async move { timeout(HANDSHAKE_TIMEOUT, trust.accept(tcp?)).await? }
+        });
+        let accepted = handshakes.buffer_unordered(MAX_HANDSHAKES);
+        accepted.filter(|accepted| {
+            if let Err(error) = accepted {
+                tracing::debug!(%error, "a handshake with a client has failed");
+            }
+            std::future::ready(accepted.is_ok())
+        })
+    }
+
+    async fn accept(&self, tcp: FairStream) -> io::Result<Accepted> {
+        let connection = tcp.connection().clone();
+        let hello = LazyConfigAcceptor::new(Acceptor::default(), tcp).await?;
+        let config = self.server(hello.client_hello().server_name());
+        let config = config.ok_or_else(|| io::Error::other("this node has no certificate"))?;
+        let stream = hello.into_stream(config).await?;
+        let (_, session) = stream.get_ref();
+        let chain = session.peer_certificates().unwrap_or_default();
+        let client = Client {
+            peer: Arc::new(self.check_dates(self.verify(chain, Side::Client))),
+            connection,
+            dismissal: Arc::default(),
+        };
+        let is_stranger = matches!(self.state().standing(&client.peer), Standing::Refused(_));
+        let dismissal = Arc::clone(&client.dismissal);
+        let refusal = refusal_of(Arc::clone(&client.peer), self.subscribe());
+        let end = async move {
+            if is_stranger {
+                // Both outcomes end the stranger's time.
+                let _ = timeout(STRANGER_TIMEOUT, dismissal.notified()).await;
+            }
+            refusal.await;
+        };
+        Ok(Guarded::new(stream, client, end))
+    }
+
+    fn server(&self, name: Option<&str>) -> Option<Arc<ServerConfig>> {
+        let is_managed = self.state().anchors.epoch() > 0;
+        match self.files() {
+            Some(files) if !is_managed => Some(Arc::clone(&files.closed_server)),
+            Some(files) if name == Some(FILES_NAME) => Some(Arc::clone(&files.identity.server)),
+            Some(_) | None => Some(Arc::clone(&self.identity()?.server)),
+        }
+    }
+}

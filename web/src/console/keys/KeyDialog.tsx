@@ -1,0 +1,41 @@
+import {useState} from "preact/hooks";
+import {Checkbox, Field} from "../../shared/components";
+import {CommentField, Confirm} from "../ui/dialogs";
+import {COUNTS, LISTS, ROLES, type Settings} from "./settings";
+
+interface Props {
+  title: string;
+  verb: string;
+  initial: Settings;
+  onSave(settings: Settings, comment: string): Promise<void>;
+  onClose(): void;
+}
+
+/** The form for a new key, and for the change of one. */
+export function KeyDialog({title, verb, initial, onSave, onClose}: Props) {
+  const [settings, setSettings] = useState(initial);
+  const bind = <Name extends keyof Settings>(name: Name) => ({
+    onValue: (value: Settings[Name]) => setSettings((current) => ({...current, [name]: value})),
+  });
+  const limit = ([name, label]: [string, string], hint?: string) => {
+    const field = name as keyof typeof COUNTS | keyof typeof LISTS;
+    return <Field label={label} hint={hint} placeholder="No limit" value={settings[field]} {...bind(field)} />;
+  };
+  return (
+    <Confirm title={title} verb={verb} onConfirm={({comment}) => onSave(settings, comment)} onClose={onClose}>
+      <Field label="Description" maxLength={256} value={settings.description} {...bind("description")} />
+      <Field label="Role" options={ROLES} value={settings.role} {...bind("role")} />
+      <Field label="Expires" hint="Leave it empty for never." dateTime value={settings.expires} {...bind("expires")} />
+      <Checkbox label="Sign callbacks, media streams and webhooks" checked={settings.signs} {...bind("signs")} />
+      <details>
+        <summary>Limits</summary>
+        <div class="vstack gap-3 pt-3">
+          <Checkbox label="Deny changes and backups" checked={settings.deny_changes} {...bind("deny_changes")} />
+          {Object.entries(LISTS).map((entry) => limit(entry, "Separated by commas."))}
+          {Object.entries(COUNTS).map((entry) => limit(entry))}
+        </div>
+      </details>
+      <CommentField />
+    </Confirm>
+  );
+}

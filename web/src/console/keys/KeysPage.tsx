@@ -1,0 +1,161 @@
+import {Ban, Pencil, Plus} from "lucide-preact";
+import {useState} from "preact/hooks";
+import {Alert, Badge, Button, Card, Field, Segments, type Tone} from "../../shared/components";
+import {admin} from "../api/client";
+import type {CreatedKey, Key} from "../api/messages";
+import {pollNow, useQuery} from "../api/query";
+import {bindParameter, route} from "../shell/location";
+import {CommentField, Confirm, Dialog, DialogButton} from "../ui/dialogs";
+import {Loaded, Missing, toast} from "../ui/feedback";
+import {Age, capitalized, dateAndTime} from "../ui/format";
+import {Page, type Column} from "../ui/layout";
+import {SearchedTable} from "../ui/SearchedTable";
+import {KeyDialog} from "./KeyDialog";
+import {creationOf, settingsOf, updateOf, type Settings} from "./settings";
+
+const SCOPES = {"": "Current", all: "With revoked"};
+const TONES: Record<Key["state"], Tone> = {active: "success", expired: "warning", revoked: "secondary"};
+
+const commented = (comment: string) => ({headers: {"Tandem-Comment": encodeURIComponent(comment)}});
+
+function EditDialog({apiKey, onClose}: {apiKey: Key; onClose(): void}) {
+  // The list is polled, and the changes are those from the state that the form began with.
+  const [initial] = useState(settingsOf(apiKey));
+  const save = async (settings: Settings, comment: string) => {
+    if (JSON.stringify(settings) === JSON.stringify(initial)) return;
+    await admin("UpdateKey", updateOf(apiKey.id, initial, settings), commented(comment));
+    toast(`Saved ${apiKey.id}.`);
+    pollNow();
+  };
+  return <KeyDialog title={`Edit ${apiKey.id}`} verb="Save" initial={initial} onSave={save} onClose={onClose} />;
+}
+
+function RevokeDialog({apiKey: {id}, onClose}: {apiKey: Key; onClose(): void}) {
+  const revoke = async ({comment}: Record<string, string>) => {
+    await admin("RevokeKey", {id}, commented(comment));
+    toast(`Revoked ${id}.`);
+    pollNow();
+  };
+  return (
+    <Confirm title={`Revoke ${id}?`} verb="Revoke" destructive onConfirm={revoke} onClose={onClose}>
+      Its tokens fail at once, and its workers and clients are disconnected. Phone calls go on. This cannot be undone.
+      <CommentField />
+    </Confirm>
+  );
+}
+
+function Actions({apiKey}: {apiKey: Key}) {
+  if (apiKey.source === "configuration" || apiKey.state === "revoked") return null;
+  return (
+    <div class="actions justify-content-end">
+      <DialogButton
+        icon={Pencil}
+        label={`Edit ${apiKey.id}`}
+        dialog={(close) => <EditDialog apiKey={apiKey} onClose={close} />}
+      />
+      <DialogButton
+        icon={Ban}
+        label={`Revoke ${apiKey.id}`}
+        dialog={(close) => <RevokeDialog apiKey={apiKey} onClose={close} />}
+      />
+    </div>
+  );
+}
+
+const COLUMNS: Column<Key>[] = [
+  {
+    title: "Key",
+    cell: ({id, description, source, configured_at_nodes}) => (
+      <>
+        <span class="fw-medium">{id}</span>
+        <small>
+          {source === "log"
+            ? description
+            : `${description} in the configuration of node ${configured_at_nodes.join(", ")}`}
+        </small>
+      </>
+    ),
+  },
+  {
+    title: "Role",
+    cell: ({role, signing_at_nodes}) => (
+      <>
+        {capitalized(role)}
+        {signing_at_nodes.length > 0 && <small>Signs callbacks</small>}
+      </>
+    ),
+  },
+  {title: "State", cell: ({state}) => <Badge tone={TONES[state]}>{capitalized(state)}</Badge>},
+  {title: "Expires", optional: true, cell: ({expires_at}) => expires_at && dateAndTime(expires_at)},
+  {title: "Last used", optional: true, cell: ({last_used_at}) => last_used_at && <Age at={last_used_at} />},
+  {title: "Actions", numeric: true, cell: (key) => <Actions apiKey={key} />},
+];
+
+/** Only its button closes it, so that a stray Escape does not lose the secret. */
+function SecretDialog({created: {key, secret}, onClose}: {created: CreatedKey; onClose(): void}) {
+  return (
+    <Dialog title={`Created ${key.id}`}>
+      <Alert tone="warning">Store the secret now. It is never shown again.</Alert>
+      <pre class="body">{`LIVEKIT_API_KEY=${key.id}\nLIVEKIT_API_SECRET=${secret}`}</pre>
+      <div class="actions justify-content-end">
+        <Button look="primary" onClick={onClose}>
+          I have stored it
+        </Button>
+      </div>
+    </Dialog>
+  );
+}
+
+function CreateButton() {
+  const [created, setCreated] = useState<CreatedKey>();
+  const create = async (settings: Settings, comment: string) => {
+    setCreated(await admin("CreateKey", creationOf(settings), commented(comment)));
+    pollNow();
+  };
+  const dialog = (close: () => void) => (
+    <KeyDialog title="New API key" verb="Create" initial={settingsOf()} onSave={create} onClose={close} />
+  );
+  return (
+    <>
+      <DialogButton look="primary" icon={Plus} dialog={dialog}>
+        New key
+      </DialogButton>
+      {created && <SecretDialog created={created} onClose={() => setCreated(undefined)} />}
+    </>
+  );
+}
+
+export function KeysPage() {
+  const {scope} = route.value.parameters;
+  const query = useQuery("always", () => admin("ListKeys", {include_revoked: scope === "all"}), [scope]);
+  return (
+    <Page
+      title="API keys"
+      summary="Programs sign their tokens with a key. Its role bounds what they can grant."
+      actions={
+        <>
+          <Segments label="Keys" options={SCOPES} {...bindParameter("scope")} />
+          <CreateButton />
+        </>
+      }
+    >
+      <div class="filters" role="search">
+        <Field label="Search" placeholder="Key, description or role" {...bindParameter("search")} />
+      </div>
+      <Missing subject="keys and uses" gaps={query.data} />
+      <Card flush>
+        <Loaded query={query}>
+          {({items}) => (
+            <SearchedTable
+              label="API keys"
+              columns={COLUMNS}
+              rows={items}
+              keyOf={({id}) => id}
+              empty="There are no keys."
+            />
+          )}
+        </Loaded>
+      </Card>
+    </Page>
+  );
+}
