@@ -1,16 +1,21 @@
 //! A UDP socket for SIP messages that a test writes by hand.
 
+use std::collections::BTreeSet;
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, UdpSocket};
+use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use tandem_sip_proto::{Limits, Message};
 
-use crate::TIMEOUT;
+use crate::{TIMEOUT, until};
 
 /// Longer than any message that a test receives over UDP.
 const MAX_DATAGRAM_LEN: usize = 8192;
+
+/// The ports of all sockets that this process has made, also of the closed ones.
+static USED_PORTS: Mutex<BTreeSet<u16>> = Mutex::new(BTreeSet::new());
 
 /// Sends any octets, and waits for SIP messages.
 ///
@@ -26,10 +31,18 @@ impl SipSocket {
         Self::bind(Ipv4Addr::LOCALHOST)
     }
 
-    /// Binds a free port of this address.
+    /// Binds a free port of this address, which no earlier socket has had.
+    ///
+    /// Tests make Call-IDs and branches from the port. If it were used again, a node would take a new request for a
+    /// retransmission, and the new socket would get the responses of the old one.
     pub fn bind(host: impl Into<IpAddr>) -> Self {
-        let socket = UdpSocket::bind((host.into(), 0)).expect("a socket");
-        Self { socket }
+        let host = host.into();
+        until("an unused port", || {
+            let socket = UdpSocket::bind((host, 0)).expect("a socket");
+            let port = socket.local_addr().expect("an address").port();
+            let is_new = USED_PORTS.lock().expect("no panic").insert(port);
+            is_new.then_some(Self { socket })
+        })
     }
 
     /// Returns its own address.
@@ -122,4 +135,16 @@ impl SipSocket {
 #[track_caller]
 fn parse(octets: Bytes) -> Message {
     Message::parse(octets, &Limits::default()).expect("the sender speaks SIP")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn port_of_a_closed_socket_is_not_used_again() {
+        // The kernel chooses at random among 28,000 ports, so it repeats about 18 of these.
+        let ports = (0..1000).map(|_| SipSocket::localhost().address().port());
+        assert_eq!(ports.collect::<BTreeSet<_>>().len(), 1000);
+    }
 }
