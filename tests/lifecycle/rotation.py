@@ -16,7 +16,7 @@ from world import DEADLINE_SECONDS, SHIPPED, until
 SECTIONS = 'sip.answer = "at-once"'
 MAX_GAP_SECONDS = 0.5
 GRPC_OK = "0"
-GRPC_UNAUTHENTICATED = "16"
+GRPC_PERMISSION_DENIED = "7"
 
 
 @contextlib.contextmanager
@@ -120,13 +120,13 @@ def rotate_authority(world, load):
         world.voters[2].run("cluster", "authority", "rotate")
     load.go_on()
     for server, client in pairs:
-        assert peer_status(server, old[client]) == GRPC_UNAUTHENTICATED, f"{server} accepts the old certificate of {client}"
+        assert peer_status(server, old[client]) == GRPC_PERMISSION_DENIED, f"{server} accepts the old certificate of {client}"
 
 
 def peer_status(node, certificate):
     """Asks for a node's rooms at the port between nodes, and returns the status of gRPC."""
     command = ["curl", "-sS", "--noproxy", "*", "--http2", "--insecure", "--cert", certificate, "--data-binary", "@-"]
-    command += ["-H", "content-type: application/grpc", "-H", "te: trailers", "-D", "-", "-o", "/dev/null"]
+    command += ["-H", "content-type: application/grpc", "-H", "te: trailers", "-H", "tandem-cluster: tandem", "-D", "-", "-o", "/dev/null"]
     empty_message = bytes(5)
     with node.inside():
         done = subprocess.run([*command, f"https://{node.ip}:7883/tandem.internal.v1.Rooms/ListRooms"], input=empty_message,

@@ -39,7 +39,7 @@ pub enum SubmitError<R: fmt::Debug + fmt::Display> {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum NotApplied {
     /// Another node is the leader.
-    #[error("this node is not the leader (the leader is {leader:?})")]
+    #[error("this node is not the leader")]
     NotLeader {
         /// The leader, as far as this node knows.
         leader: Option<NodeId>,

@@ -257,7 +257,6 @@ impl From<MembershipError> for ApiError {
             | MembershipError::NoVoter(_)
             | MembershipError::GatewayOnly(_)
             | MembershipError::NoCertificate(_)
-            | MembershipError::MayNotVote(_)
             | MembershipError::NotAdmitted { .. }
             | MembershipError::NothingToRepair
             | MembershipError::CannotKeep { .. }

@@ -36,7 +36,7 @@ const MAX_PROMOTION_LAG: u64 = 1_000;
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum MembershipError {
     /// Another node is the leader; send the change there.
-    #[error("this node is not the leader (the leader is {leader:?})")]
+    #[error("this node is not the leader")]
     NotLeader {
         /// The leader, as far as this node knows.
         leader: Option<NodeId>,
@@ -80,9 +80,9 @@ pub enum MembershipError {
         /// Number of missing entries.
         behind: u64,
     },
-    /// The node has joined with a gateway's token.
+    /// The node has joined with a gateway's token, or was a gateway when it got its certificate.
     #[error(
-        "node {0} has joined with a gateway's token, which makes no voter: join a new node with `tandem cluster token create --role voter`"
+        "node {0} has a gateway's token or certificate, which makes no voter: join a new node with `tandem cluster token create --role voter`"
     )]
     GatewayOnly(NodeId),
     /// The node has no vote and therefore cannot lead.
@@ -91,11 +91,6 @@ pub enum MembershipError {
     /// The cluster has an authority of its own, which has not certified the node.
     #[error("node {0} has no certificate of this cluster: start it with `tandem serve --join`")]
     NoCertificate(NodeId),
-    /// The node has a gateway's certificate.
-    #[error(
-        "node {0} has the certificate of a gateway, and cannot be a voter: let a node join with a token for voters"
-    )]
-    MayNotVote(NodeId),
     /// The node already belongs to a cluster.
     #[error("this node already belongs to a cluster")]
     Initialized,

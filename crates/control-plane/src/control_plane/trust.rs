@@ -91,7 +91,7 @@ impl ControlPlane {
         }
         let pin = catalog.trust().pin(node);
         if !pin.ok_or(MembershipError::NoCertificate(node))?.may_vote && as_voter {
-            return Err(MembershipError::MayNotVote(node));
+            return Err(MembershipError::GatewayOnly(node));
         }
         Ok(())
     }

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use tandem_control_plane::Leader;
-use tandem_trust::{Issued, NodeCertificate, PublicKey, Trust, WrongClock, connect_to_voter, now};
+use tandem_trust::{Issued, PublicKey, Trust, WrongClock, connect_to_voter, now};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::certificates_service_client::CertificatesServiceClient;
 use tokio::time::{sleep, timeout};
@@ -131,10 +131,15 @@ impl Renewal {
         let signer = certificate.as_ref().map(|one| one.authority);
         let plane = self.signer.plane();
         let is_member = plane.membership_with(plane.node_id()).is_some();
-        // A node's first certificate is from before it became a member.
-        let is_first = |one: &NodeCertificate| one.claims.membership == 0 && is_member;
         active.is_some_and(|active| signer != Some(active))
-            || certificate.is_some_and(|one| one.is_due(now()) || is_first(&one))
+            || certificate.is_some_and(|one| one.is_due(now()))
+            || (is_member && self.has_first_certificate())
+    }
+
+    /// Whether the node's certificate is from before it became a member.
+    fn has_first_certificate(&self) -> bool {
+        let certificate = self.trust().certificate();
+        certificate.is_some_and(|one| one.claims.membership == 0)
     }
 
     /// A voter extends its certificate without any other node, so that a cluster that was switched off can elect a
@@ -281,10 +286,17 @@ impl Renewal {
         Ok(())
     }
 
+    fn is_problem(&self, failure: &Failure) -> bool {
+        match failure {
+            Failure::NoAnswer(_) => self.is_due(),
+            // The voters refuse a node that is joining until the leader has reached it.
+            Failure::Refused(_) => self.is_due() || !self.has_first_certificate(),
+            Failure::Clock(_) | Failure::Disk(_) => true,
+        }
+    }
+
     fn report(&mut self, outcome: Result<(), Failure>) {
-        // Voters that are away are no problem for a certificate that is not due.
-        let is_problem = |failure: &Failure| failure.rank() > 0 || self.is_due();
-        let failure = outcome.err().filter(is_problem);
+        let failure = outcome.err().filter(|failure| self.is_problem(failure));
         let text = failure.as_ref().map(ToString::to_string);
         *lock(&self.problem.0) = text;
         let Some(failure) = failure else {

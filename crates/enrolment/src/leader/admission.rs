@@ -13,6 +13,7 @@ use tandem_provisioning::{Actor, Command};
 use tandem_trust::{Fingerprint, Issued, PublicKey};
 use tokio::sync::RwLock;
 
+use super::requests::Requests;
 use crate::error::JoinError;
 use crate::token::is_superseded;
 
@@ -27,6 +28,7 @@ pub struct Admission {
     certificates: Option<Certificates>,
     /// A removal is two changes. It excludes enrolments, so that it cannot remove a node that has returned in between.
     removal: Arc<RwLock<()>>,
+    requests: Arc<Requests>,
 }
 
 /// The answer to a node that announces itself.
@@ -46,7 +48,12 @@ impl Admission {
             plane: coordination.plane().clone(),
             certificates: coordination.certificates().cloned(),
             removal: Arc::default(),
+            requests: Arc::default(),
         }
+    }
+
+    pub(super) fn requests(&self) -> &Requests {
+        &self.requests
     }
 
     /// The authority that signs; `None` if the cluster has none of its own.
@@ -102,6 +109,7 @@ impl Admission {
         let catalog = self.plane.catalog();
         let enrolment = catalog.joining().enrolment_with(secret);
         let Enrolment { node, role, .. } = **enrolment.ok_or(JoinRefusal::Removed)?;
+        let _request = self.requests.open(node);
         let certificates = self
             .certificates
             .as_ref()
@@ -136,6 +144,7 @@ impl Admission {
         member: Member,
     ) -> Result<Announced, JoinError> {
         let node = enrolment.node;
+        let _request = self.requests.open(node);
         if enrolment.standing == Standing::Absent {
             return Ok(Announced::NeedsToken);
         }

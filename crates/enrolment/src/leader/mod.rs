@@ -2,6 +2,7 @@
 
 mod absences;
 mod admission;
+mod requests;
 mod service;
 mod sweeper;
 

@@ -77,8 +77,7 @@ impl Sweeper {
         let catalog = self.plane().catalog();
         let status = self.plane().status();
         let joining = catalog.joining();
-        let nodes = joining.enrolments().map(|enrolment| enrolment.node);
-        let away: Vec<_> = nodes.filter(|node| !self.is_heard(*node)).collect();
+        let away = self.away(joining);
         self.absences
             .observe(status.term, elapsed, away.into_iter());
 
@@ -94,6 +93,17 @@ impl Sweeper {
             }
         }
         self.take_node_ids(joining, &status).await;
+    }
+
+    /// The nodes without a sign of life. Removed ones are left out, so that their time begins anew when they return.
+    fn away(&self, joining: &Joining) -> Vec<NodeId> {
+        let senders = self.admission.requests().take_senders();
+        joining
+            .enrolments()
+            .filter(|enrolment| enrolment.standing != Standing::Absent)
+            .map(|enrolment| enrolment.node)
+            .filter(|node| !senders.contains(node) && !self.is_heard(*node))
+            .collect()
     }
 
     fn is_heard(&self, node: NodeId) -> bool {

@@ -83,8 +83,12 @@ fn interrupted_join_keeps_its_token_and_leaves_no_member() {
     hosts.kill(2);
     assert_eq!(hosts.members().len(), 1);
 
-    // Without this file, the node is as after a lost answer.
-    fs::remove_file(hosts.data(2).join("member.toml")).expect("removed");
+    // With nothing but its secret, the node is as after a lost answer.
+    let secret_file = hosts.data(2).join("node-secret");
+    let secret = fs::read(&secret_file).expect("the secret");
+    fs::remove_dir_all(hosts.data(2)).expect("removed");
+    fs::create_dir(hosts.data(2)).expect("created");
+    fs::write(secret_file, secret).expect("written");
     hosts.join(2, &token);
     hosts.wait_for_members(&[1, 2]);
 }
