@@ -150,6 +150,7 @@ async fn start(
     let (forwarder, leader_connection) = Forwarder::new(
         coordination.plane().clone(),
         Arc::clone(coordination.nodes()),
+        config.limits_by_key(),
         options.forward_timeout,
     );
     tasks.spawn(leader_connection);

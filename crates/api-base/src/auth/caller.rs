@@ -1,10 +1,11 @@
 //! The sender of a request, and what it may do.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use jsonwebtoken::get_current_timestamp;
 use serde::Deserialize;
-use tandem_model::Role;
+use tandem_model::{KeyLimits, Role};
 use tandem_wire::internal as wire;
 
 use super::grant::{Grant, MISSING_GRANT, SipGrant, VideoGrant, check_role};
@@ -41,6 +42,8 @@ pub struct Caller {
     sip: SipGrant,
     /// The token's expiry in Unix seconds, where this node has verified it.
     pub(super) expires: Option<u64>,
+    /// The limits of the key in the configuration of the node that has forwarded the request.
+    pub(crate) forwarded_limits: Option<Arc<KeyLimits>>,
 }
 
 impl Caller {
@@ -53,6 +56,7 @@ impl Caller {
             video: claims.video,
             sip: claims.sip,
             expires: Some(claims.exp as u64),
+            forwarded_limits: None,
         }
     }
 
@@ -236,6 +240,7 @@ impl Caller {
         Self {
             key: Some(claims.key).filter(|key| !key.is_empty()),
             expires: None,
+            forwarded_limits: None,
             identity: String::new(),
             role,
             video: VideoGrant {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::error::Error as _;
+use std::sync::Arc;
 
 use tandem_model::{EventId, Revision};
 use tandem_provisioning::Origin;
@@ -10,6 +11,7 @@ use tandem_wire::internal as wire;
 use tandem_wire::internal::call_response::Outcome;
 use tonic::Status;
 
+use super::key_limits;
 use crate::auth::Caller;
 use crate::call::{Call, Encoding, MethodName, Reply};
 use crate::context::{COMMENT, Context};
@@ -81,8 +83,10 @@ pub(super) fn read_request(
     }
     let event_id = header(EVENT_ID).map(EventId::try_new).transpose();
     let expected_revision = header(EXPECTED).map(|text| text.parse()).transpose();
+    let mut caller = Caller::from_wire(request.claims.unwrap_or_default());
+    caller.forwarded_limits = key_limits::read(&request.headers)?.map(Arc::new);
     let context = Context {
-        caller: Caller::from_wire(request.claims.unwrap_or_default()),
+        caller,
         expected_revision: expected_revision
             .map_err(|_| unreadable("revision"))?
             .map(Revision),

@@ -14,12 +14,14 @@
 //! twice. A forwarded request is never forwarded again.
 
 pub mod answer;
+mod key_limits;
 mod leader_client;
 mod message;
 pub mod other_nodes;
 pub mod service;
 mod stream;
 
+use std::collections::BTreeMap;
 use std::future::Future;
 use std::sync::Arc;
 use std::time::Duration;
@@ -27,10 +29,11 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use tandem_control_plane::{ControlPlane, Decided, ForwardError, Leader, Undecided};
 use tandem_coordination::nodes::Nodes;
+use tandem_model::KeyLimits;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::forward_client::ForwardClient;
 
-use crate::call::{Call, MethodName, Reply};
+use crate::call::{Call, Encoding, MethodName, Reply};
 use crate::error::{Applied, UPGRADE_NEEDED};
 use crate::missing_nodes::MissingNodes;
 use crate::{ApiError, Code};
@@ -53,6 +56,8 @@ pub struct Forwarder {
     plane: ControlPlane,
     nodes: Arc<Nodes>,
     leader_client: LeaderClient,
+    /// The limits of the API keys in this node's configuration.
+    configured_limits: Arc<BTreeMap<String, KeyLimits>>,
     /// How long a write looks for a node that decides it.
     timeout: Duration,
 }
@@ -62,6 +67,7 @@ impl Forwarder {
     pub fn new(
         plane: ControlPlane,
         nodes: Arc<Nodes>,
+        configured_limits: BTreeMap<String, KeyLimits>,
         timeout: Duration,
     ) -> (Self, BoxFuture<'static, ()>) {
         let (leader_client, connection) = LeaderConnection::new(plane.clone());
@@ -70,6 +76,7 @@ impl Forwarder {
                 plane,
                 nodes,
                 leader_client,
+                configured_limits: Arc::new(configured_limits),
                 timeout,
             },
             Box::pin(connection.run()),
@@ -135,7 +142,7 @@ impl Forwarder {
         method: MethodName<'_>,
         call: &Call,
     ) -> Result<Reply, ApiError> {
-        let (encoding, request) = request(method, call, self.cluster_name())?;
+        let (encoding, request) = self.forwarded(method, call)?;
         let response = if request.body.len() <= MAX_BATCHED_LEN {
             self.leader_client.send(address, request).await?
         } else {
@@ -151,9 +158,22 @@ impl Forwarder {
         method: MethodName<'_>,
         call: &Call,
     ) -> Result<Reply, ApiError> {
-        let (encoding, request) = request(method, call, self.cluster_name())?;
+        let (encoding, request) = self.forwarded(method, call)?;
         let response = self.call_unary(address, request).await?;
         read_answer(encoding, response)
+    }
+
+    /// The forwarded form of a request with the limits of its key, and the encoding of its answer.
+    fn forwarded(
+        &self,
+        method: MethodName<'_>,
+        call: &Call,
+    ) -> Result<(Encoding, wire::CallRequest), ApiError> {
+        let (encoding, mut request) = request(method, call, self.cluster_name())?;
+        if let Some(limits) = self.configured_limits.get(call.context.caller.key()) {
+            key_limits::write(limits, &mut request.headers);
+        }
+        Ok((encoding, request))
     }
 
     async fn call_unary(

@@ -1,6 +1,7 @@
 //! Nodes that join with a token: docs/joining.md.
 
 mod hosts;
+mod key_limits;
 mod refusals;
 mod removal;
 
