@@ -1,5 +1,6 @@
 //! The API keys of the last applied revision, with their secrets.
 
+use std::cmp::Reverse;
 use std::fmt;
 use std::sync::Arc;
 
@@ -66,17 +67,25 @@ impl SigningKeyStore for StoredKeys {
 
     fn marked(&self) -> Option<SigningKey> {
         let all = self.all();
-        let marked = all.iter().filter(|key| key.spec.signs && is_active(key));
-        self.open(marked.max_by_key(|key| key.stamps.created_at)?)
+        let mut marked: Vec<_> = all
+            .iter()
+            .filter(|key| key.spec.signs && is_active(key))
+            .collect();
+        marked.sort_by_key(|key| Reverse(key.stamps.created_at));
+        marked.into_iter().find_map(|key| self.open(key))
     }
 
     fn oldest(&self) -> Option<SigningKey> {
         let all = self.all();
         let now = tandem_telemetry::now();
-        let active = all.iter().filter(|key| key.state(now) == KeyState::Active);
+        let mut active: Vec<_> = all
+            .iter()
+            .filter(|key| key.state(now) == KeyState::Active)
+            .collect();
         // The holder of a key can forge the requests that it signs, and a viewer should change nothing.
-        let rank = |key: &&Arc<ApiKey>| (key.spec.role == Role::Viewer, key.stamps.created_at);
-        self.open(active.min_by_key(rank)?)
+        active.sort_by_key(|key| (key.spec.role == Role::Viewer, key.stamps.created_at));
+        // The secrets of the oldest keys may have been lost with a vault key.
+        active.into_iter().find_map(|key| self.open(key))
     }
 }
 

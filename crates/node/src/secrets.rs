@@ -26,7 +26,7 @@ const KEY_RING: &str = "vault.keys";
 const LOST_KEY_INTERVAL: Duration = Duration::from_millis(250);
 
 const IF_LOST: &str = "If the key is lost for good, start once with secrets.accept_new_key = true, and set all \
-                       passwords and PINs again";
+                       passwords and PINs again. The API keys of the log are lost too, so add one to [api.keys]";
 
 /// Loads the key for secrets from the environment variable that the configuration names, or else from its file.
 /// A missing file is created, unless the node has data that needs the former key. Adds the keys of rotations.

@@ -254,3 +254,27 @@ fn lost_key_is_replaced() {
     assert_eq!(status["keys"][2]["id"], lost);
     assert_eq!(status["keys"][2]["state"], "lost");
 }
+
+#[test]
+fn api_key_of_a_lost_vault_key_does_not_sign() {
+    let site = Site::with_key(&"ab".repeat(32));
+    let node = site.start();
+    admin(&node, "CreateKey", &json!({"role": "admin"}));
+    stop(node);
+    site.set_key(&"cd".repeat(32), "accept_new_key = true\n");
+    let node = site.start();
+    let created = admin(&node, "CreateKey", &json!({"role": "admin"}));
+    stop(node);
+    let config = fs::read_to_string(&site.config).expect("readable");
+    fs::write(&site.config, config.replace("devkey = \"secret\"\n", "")).expect("written");
+
+    let node = site.start();
+    let id = text(&created["key"]["id"]);
+    let secret = text(&created["secret"]);
+    let command = format!("key list -o json --api-key {id} --api-secret {secret}");
+    let list = site.run(Some(&node), &command.split(' ').collect::<Vec<_>>());
+    let list: Value = serde_json::from_str(&list).expect("JSON");
+    let mut keys = list["items"].as_array().expect("a list").iter();
+    let key = keys.find(|key| key["id"] == id).expect("listed");
+    assert_eq!(key["signing_at_nodes"], json!(["1"]));
+}
