@@ -60,6 +60,10 @@ impl StoredKeys {
 }
 
 impl SigningKeyStore for StoredKeys {
+    fn has(&self, name: &str) -> bool {
+        self.get(name).is_some()
+    }
+
     fn named(&self, name: &str) -> Option<SigningKey> {
         let key = self.get(name).filter(|key| is_active(key))?;
         self.open(&key)

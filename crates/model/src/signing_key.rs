@@ -11,6 +11,9 @@ pub struct SigningKey {
 
 /// The active API keys of the log, which change while a node runs.
 pub trait SigningKeyStore: fmt::Debug + Send + Sync {
+    /// Whether the log has this key, also if it is expired or revoked.
+    fn has(&self, name: &str) -> bool;
+
     /// The key with this name.
     fn named(&self, name: &str) -> Option<SigningKey>;
 
@@ -97,13 +100,16 @@ impl SigningKeys {
         preferred
             .and_then(|name| self.named(name))
             .or_else(|| self.stored.as_ref()?.marked())
-            .or_else(|| self.configured.values().next().cloned())
+            .or_else(|| self.configured.keys().find_map(|name| self.named(name)))
             .or_else(|| self.stored.as_ref()?.oldest())
     }
 
     fn named(&self, name: &str) -> Option<SigningKey> {
-        let configured = self.configured.get(name).cloned();
-        configured.or_else(|| self.stored.as_ref()?.named(name))
+        // The log is asked first, so that a copy of its key in the configuration does not outlive a revocation.
+        match &self.stored {
+            Some(stored) if stored.has(name) => stored.named(name),
+            Some(_) | None => self.configured.get(name).cloned(),
+        }
     }
 }
 
@@ -122,11 +128,15 @@ mod tests {
         SigningKeys::new(secrets, default)
     }
 
-    /// Has the key `old`, and the marked key if there is one.
+    /// Has the keys `old` and `revoked`, and the marked key if there is one.
     #[derive(Debug)]
     struct Store(Option<&'static str>);
 
     impl SigningKeyStore for Store {
+        fn has(&self, name: &str) -> bool {
+            matches!(name, "old" | "revoked")
+        }
+
         fn named(&self, name: &str) -> Option<SigningKey> {
             self.oldest().filter(|key| key.name() == name)
         }
@@ -145,6 +155,13 @@ mod tests {
         assert_eq!(keys(Some("b")).choose(Some("c")).secret(), "secret-c");
         assert_eq!(keys(Some("b")).choose(Some("gone")).name(), "b");
         assert_eq!(keys(None).choose(None).name(), "a");
+    }
+
+    #[test]
+    fn configured_copy_of_a_revoked_key_does_not_sign() {
+        let copy = [("revoked".to_owned(), "leaked".to_owned())];
+        let keys = SigningKeys::new(copy, Some("revoked")).with_store(Store(None));
+        assert_eq!(keys.choose(Some("revoked")).name(), "old");
     }
 
     #[test]
