@@ -141,7 +141,7 @@ fn remedy_for_code(code: &str, command: &str) -> Option<String> {
         }
         // Tokens carry `nbf` and `exp`, so a wrong clock also makes them invalid.
         "unauthenticated" => {
-            "use an API key and secret from the node's configuration, and check this machine's clock; people run `tandem login`"
+            "use an active API key with its secret, and check this machine's clock; people run `tandem login`"
         }
         "unavailable" | "resource_exhausted" => {
             "try again shortly; `tandem cluster status` shows the state of the nodes"

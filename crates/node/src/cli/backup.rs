@@ -114,7 +114,7 @@ fn remarks(config: &Config, summary: &Summary, left_out: u64) -> Vec<String> {
     if config.secrets.key_env.is_none() && !key.exists() {
         let id = needed.map(|id| format!(" (id {id})")).unwrap_or_default();
         remarks.push(format!(
-            "before the first start: copy the vault key of the lost nodes{id} to {}; without it, their passwords and PINs are lost",
+            "before the first start: copy the vault key of the lost nodes{id} to {}; without it, their passwords, PINs and API keys are lost",
             key.display()
         ));
     } else if let Some(needed) = needed
