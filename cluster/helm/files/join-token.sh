@@ -11,7 +11,7 @@ token=$("$tandem" cluster token create --url "$url" --role "$role" --uses 1 --tt
 
 if [ -n "$address" ]; then
     status=$("$tandem" cluster status --url "$url" -o yaml)
-    former=$(echo "$status" | awk -v own="$address" '/^  - address:/ { at = $3 } /^    node_id:/ && at == own { print $2 }')
+    former=$(echo "$status" | tr -d '"' | awk -v own="$address" '/^  - address:/ { at = $3 } /^    node_id:/ && at == own { print $2 }')
     for id in $former; do
         "$tandem" cluster remove "$id" --url "$url" >&2
     done

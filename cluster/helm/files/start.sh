@@ -69,7 +69,7 @@ await_cluster() {
 # member answers, because it can route calls from its own log.
 prepare_return() {
     member=$(find_member) || return 0
-    if ! tandem cluster status --url "$member" -o yaml | grep -qxF "  - address: $NODE_HOST:7883"; then
+    if ! tandem cluster status --url "$member" -o yaml | tr -d '"' | grep -qxF "  - address: $NODE_HOST:7883"; then
         sh "$FILES/join-token.sh" "$member" gateway >"$OWN_TOKEN" || true
     fi
 }
