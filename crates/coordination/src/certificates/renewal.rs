@@ -131,7 +131,11 @@ impl Renewal {
         let signer = certificate.as_ref().map(|one| one.authority);
         let plane = self.signer.plane();
         let is_member = plane.membership_with(plane.node_id()).is_some();
-        active.is_some_and(|active| signer != Some(active))
+        // A voter that has returned without a leader has a certificate of the new authority for its old key.
+        let key = certificate.as_ref().map(|one| one.key);
+        let pin = self.signer.pin(plane.node_id());
+        let has_old_key = pin.is_some_and(|pin| pin.authority != active || Some(pin.key) != key);
+        active.is_some_and(|active| signer != Some(active) || has_old_key)
             || certificate.is_some_and(|one| one.is_due(now()))
             || (is_member && self.has_first_certificate())
     }

@@ -86,6 +86,13 @@ impl Signer {
         let pin = self.pin(node).ok_or(IssueError::OtherKey(node))?;
         let key = match choose_key(&pin, active, caller, next) {
             Choice::Pinned(key) => key,
+            Choice::ToPin(_) if self.needs_vote_of(node, &pin) => {
+                tracing::warn!(
+                    node,
+                    "a voter has missed a rotation, and keeps its old key until there is a leader"
+                );
+                caller
+            }
             Choice::ToPin(key) => {
                 self.replace_key(node, pin, key, active).await?;
                 key
@@ -156,6 +163,15 @@ impl Signer {
         let command = Command::Trust(Box::new(command));
         self.plane.execute(Actor::new(ACTOR), command).await?;
         Ok(())
+    }
+
+    /// Only a leader can record a new key, and the election of one may need the voter that has missed the rotation.
+    fn needs_vote_of(&self, node: NodeId, pin: &Pin) -> bool {
+        // A node cannot store a certificate for the key of a file.
+        pin.authority.is_some()
+            && self.authorities().rotation().is_none()
+            && self.plane.voters().contains_key(&node)
+            && !self.plane.hears_leader()
     }
 
     async fn replace_key(

@@ -189,6 +189,18 @@ fn nodes_return_after_a_rotation_and_after_expiry() {
 }
 
 #[test]
+fn voter_that_has_missed_a_rotation_helps_to_elect_a_leader() {
+    let mut cluster = Cluster::start();
+    rotate(&cluster, 0);
+    cluster.kill(2);
+    make_rule(&cluster, 0, "1");
+    rotate(&cluster, 1);
+    cluster.kill(0);
+    cluster.restart(2);
+    make_rule(&cluster, 2, "2");
+}
+
+#[test]
 fn removed_node_is_refused() {
     let cluster = Cluster::start();
     wait_until_third_file_is_known(&cluster);
