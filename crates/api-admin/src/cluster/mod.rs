@@ -14,6 +14,8 @@ use tandem_api_base::forward::Forwarder;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
 use tandem_control_plane::{ControlPlane, Leader, Member, MemberStatus, Role, Roles, Status};
 use tandem_coordination::nodes::{HEARTBEAT_EXPIRY, Nodes};
+use tandem_provisioning::Command;
+use tandem_provisioning::joining::JoinCommand;
 use tandem_wire::admin as wire;
 use tokio::time::timeout;
 
@@ -152,7 +154,18 @@ impl ClusterService {
         request: wire::ClusterRemoveRequest,
     ) -> Outcome {
         self.check_may_change(context)?;
-        self.plane.remove(valid_node_id(request.node_id)?).await?;
+        let node = valid_node_id(request.node_id)?;
+        let catalog = self.plane.catalog();
+        let enrolment = catalog.joining().enrolment(node);
+        // A gateway that was removed for its absence is no member, but could return with its token.
+        let may_return = enrolment.is_some_and(|one| !one.has_joined());
+        if may_return {
+            let command = Command::Joining(JoinCommand::Exclude(node));
+            self.commands.execute(context, command).await?;
+        }
+        if !may_return || self.plane.membership_with(node).is_some() {
+            self.plane.remove(node).await?;
+        }
         Ok(self.status().into())
     }
 

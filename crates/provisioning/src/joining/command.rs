@@ -40,6 +40,8 @@ pub enum JoinCommand {
     },
     /// Deletes the enrolment of a node that an operator has removed.
     Forget(u64),
+    /// Deletes an enrolment whatever its standing, so that a node which is away or still joining cannot become a member.
+    Exclude(u64),
     /// Keeps ids up to this one from being assigned.
     TakeNodeIds(u64),
 }
@@ -64,10 +66,15 @@ impl JoinCommand {
             Self::Forget(node) if state.enrolment(*node).is_some_and(|one| one.has_joined()) => {
                 vec![JoinEvent::EnrolmentDeleted(*node)]
             }
+            Self::Exclude(node) if state.enrolment(*node).is_some() => {
+                vec![JoinEvent::EnrolmentDeleted(*node)]
+            }
             Self::TakeNodeIds(last) if *last > state.last_node_id() => {
                 vec![JoinEvent::NodeIdsTaken(*last)]
             }
-            Self::Found(_) | Self::Forget(_) | Self::TakeNodeIds(_) => Vec::new(),
+            Self::Found(_) | Self::Forget(_) | Self::Exclude(_) | Self::TakeNodeIds(_) => {
+                Vec::new()
+            }
         })
     }
 

@@ -58,6 +58,18 @@ fn operators_removal_is_final() {
 }
 
 #[test]
+fn operator_removes_an_absent_gateway_for_good() {
+    let mut hosts = Hosts::founded();
+    let token = hosts.tandem("cluster token create");
+    hosts.join(2, &token);
+    hosts.kill(2);
+    hosts.wait_for_members(&[1]);
+    hosts.tandem("cluster remove 2");
+    hosts.start_joining(2, &token, &[]);
+    hosts.expect_refusal(2, "empty its data directory");
+}
+
+#[test]
 fn new_gateway_replaces_the_one_at_its_address() {
     let mut hosts = Hosts::new();
     hosts.serve(1, &["--init"]);
