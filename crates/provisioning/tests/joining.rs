@@ -99,6 +99,25 @@ fn expiry_also_stops_a_node_that_has_used_the_token() {
 }
 
 #[test]
+fn absent_node_returns_with_its_expired_token() {
+    let mut harness = Harness::default();
+    let token = token(&mut harness, 1);
+    harness.accepts(&enrol(&token, 1));
+    harness.accepts(&advance(2, Standing::Absent));
+    let returning = Application {
+        is_returning: true,
+        ..application(&token, 1)
+    };
+    let later = Timestamp {
+        unix_nanos: u64::MAX,
+    };
+    assert!(harness.catalog.joining().enrol(&returning, later).is_ok());
+
+    harness.accepts(&Command::Joining(JoinCommand::RevokeToken(token)));
+    assert!(harness.catalog.joining().enrol(&returning, later).is_err());
+}
+
+#[test]
 fn ids_are_not_reused_after_a_snapshot() {
     let mut harness = Harness::default();
     let token = token(&mut harness, 2);

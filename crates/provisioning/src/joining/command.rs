@@ -99,8 +99,13 @@ fn create_token(
 ) -> Result<Vec<JoinEvent>, Refusal> {
     spec.check()?;
     let is_full = state.tokens().len() >= MAX_TOKENS;
+    // A node needs its token to return after an absence.
+    let is_needed = |token: &JoinToken| {
+        let mut enrolments = state.enrolments();
+        enrolments.any(|one| one.token.as_ref() == Some(&token.id))
+    };
     let is_dropped = |token: &&Arc<JoinToken>| {
-        token.expires_at() < now.saturating_sub(KEEP_EXPIRED)
+        (token.expires_at() < now.saturating_sub(KEEP_EXPIRED) && !is_needed(token))
             || (is_full && token.state(now) != TokenState::Valid)
     };
     let dropped = state.tokens().filter(is_dropped);

@@ -92,7 +92,11 @@ impl Joining {
         }
         let has_used = known.is_some_and(|known| known.token.as_ref() == Some(&token.id));
         let present = known.filter(|known| known.standing != Standing::Absent);
-        check_state(token, has_used, now)?;
+        // The expiry limits the time in which new nodes join. A gateway may be cut off long after that.
+        let may_return = has_used && application.is_returning && !token.is_revoked;
+        if !may_return {
+            check_state(token, has_used, now)?;
+        }
         let is_voter = present.is_some_and(|present| present.role == JoinRole::Voter);
         if (application.needs_vote || is_voter) && token.spec.role == JoinRole::Gateway {
             return Err(JoinRefusal::NoVote(token.id.clone()));
