@@ -39,6 +39,11 @@ impl Readiness {
                 "not ready: no member has sent the vault key {key} yet"
             ));
         }
+        // The first node has its log before it has made the authority, without which no node can join.
+        let trust = self.coordination.plane().trust();
+        if trust.is_some_and(|trust| trust.key().is_none()) {
+            return Some("not ready: this node has no certificate yet".to_owned());
+        }
         let missing_step = if self.coordination.plane().has_log() {
             self.catching_up.missing_step(&status)
         } else {
