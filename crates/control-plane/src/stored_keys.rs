@@ -60,8 +60,8 @@ impl StoredKeys {
 }
 
 impl SigningKeyStore for StoredKeys {
-    fn has(&self, name: &str) -> bool {
-        self.get(name).is_some()
+    fn has_ended(&self, name: &str) -> bool {
+        self.get(name).is_some_and(|key| !is_active(&key))
     }
 
     fn named(&self, name: &str) -> Option<SigningKey> {

@@ -11,8 +11,8 @@ pub struct SigningKey {
 
 /// The active API keys of the log, which change while a node runs.
 pub trait SigningKeyStore: fmt::Debug + Send + Sync {
-    /// Whether the log has this key, also if it is expired or revoked.
-    fn has(&self, name: &str) -> bool;
+    /// Whether the log has this key as expired or revoked.
+    fn has_ended(&self, name: &str) -> bool;
 
     /// The key with this name.
     fn named(&self, name: &str) -> Option<SigningKey>;
@@ -104,12 +104,20 @@ impl SigningKeys {
             .or_else(|| self.stored.as_ref()?.oldest())
     }
 
+    /// Whether this is a key of the log that is expired or revoked.
+    #[must_use]
+    pub fn has_ended(&self, name: &str) -> bool {
+        let stored = self.stored.as_ref();
+        stored.is_some_and(|stored| stored.has_ended(name))
+    }
+
     fn named(&self, name: &str) -> Option<SigningKey> {
-        // The log is asked first, so that a copy of its key in the configuration does not outlive a revocation.
-        match &self.stored {
-            Some(stored) if stored.has(name) => stored.named(name),
-            Some(_) | None => self.configured.get(name).cloned(),
+        // A copy of the key in the configuration must not outlive a revocation.
+        if self.has_ended(name) {
+            return None;
         }
+        let stored = self.stored.as_ref().and_then(|stored| stored.named(name));
+        stored.or_else(|| self.configured.get(name).cloned())
     }
 }
 
@@ -133,8 +141,8 @@ mod tests {
     struct Store(Option<&'static str>);
 
     impl SigningKeyStore for Store {
-        fn has(&self, name: &str) -> bool {
-            matches!(name, "old" | "revoked")
+        fn has_ended(&self, name: &str) -> bool {
+            name == "revoked"
         }
 
         fn named(&self, name: &str) -> Option<SigningKey> {

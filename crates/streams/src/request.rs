@@ -48,11 +48,17 @@ pub enum StreamEvent {
     Finished,
     /// The bot, its connection or its room has failed.
     Failed(ReasonCode),
-    /// The stream's participant was removed from the room, or the room has ended.
+    /// The stream's participant was removed from the room, or the room or the stream's API key has ended.
     Removed,
 }
 
 impl StreamRequest {
+    /// The API keys that have placed the call and added the stream. The stream of a rule has none.
+    pub(crate) fn api_keys(&self) -> Vec<Box<str>> {
+        let keys = self.key.iter().chain(&self.spec.added_by);
+        keys.cloned().collect()
+    }
+
     pub(crate) fn info(&self, sid: &str, account: &str) -> StreamInfo {
         let call = self.call.as_ref().map(|call| CallInfo {
             id: call.id.as_str().into(),

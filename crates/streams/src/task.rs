@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use http::{HeaderMap, HeaderValue};
-use tandem_model::{ReasonCode, StreamSides};
+use tandem_model::{ReasonCode, SigningKeys, StreamSides};
 use tandem_rtp_io::{FrameSink, LegId, TapSide};
 use tandem_stream_proto::Track;
 use tandem_telemetry::instruments::{self, ActiveStream};
@@ -25,6 +25,8 @@ use crate::{StreamEvent, StreamRequest};
 
 /// The time that the last word needs through the jitter buffers, so that it precedes the BYE.
 const LAST_WORD_DELAY: Duration = Duration::from_millis(200);
+/// How often a stream checks its API keys. An expiry causes no event that it could wait for.
+const KEY_CHECK_INTERVAL: Duration = Duration::from_millis(250);
 
 /// Runs one stream.
 pub(crate) struct StreamTask {
@@ -76,9 +78,11 @@ impl StreamTask {
             return self.report_end(Some(StreamEvent::Failed(ReasonCode::TooManyStreams)));
         };
         let _active = ActiveStream::begin();
+        let api_keys = self.request.api_keys();
         let last = tokio::select! {
             biased;
             () = stop.requested() => None,
+            () = end_of_any(&api_keys, &context.keys) => Some(StreamEvent::Removed),
             Err(last) = self.serve() => Some(last),
         };
         self.pipe.session().stop();
@@ -206,6 +210,17 @@ impl StreamTask {
         let call = self.request.call.as_ref()?;
         Some(display(call.id.as_str()))
     }
+}
+
+/// Waits until one of the named API keys is revoked or has expired.
+async fn end_of_any(names: &[Box<str>], keys: &SigningKeys) {
+    if names.is_empty() {
+        return pending().await;
+    }
+    while !names.iter().any(|name| keys.has_ended(name)) {
+        sleep(KEY_CHECK_INTERVAL).await;
+    }
+    debug!(keys = ?names, "a stream ends with its API key");
 }
 
 impl Attachment {

@@ -53,6 +53,9 @@ fn stream_in(tag: Tag, stream: &StreamSpec) -> String {
     if let Some(url) = &stream.status_url {
         tag = tag.with("statusCallback", url.as_str());
     }
+    if let Some(key) = &stream.added_by {
+        tag = tag.with("addedBy", key);
+    }
     let parameters = stream.parameters.iter().map(|(name, value)| {
         Tag::new("Parameter")
             .with("name", name)

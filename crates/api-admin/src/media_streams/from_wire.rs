@@ -7,7 +7,7 @@ use tandem_wire::admin::AddStreamRequest;
 const MAX_PARAMETERS: usize = 32;
 const MAX_PARAMETERS_LEN: usize = 4 << 10;
 
-pub(super) fn stream(request: &AddStreamRequest) -> Result<StreamSpec, ApiError> {
+pub(super) fn stream(request: &AddStreamRequest, key: &str) -> Result<StreamSpec, ApiError> {
     let url = SocketUrl::try_new(&request.url).map_err(|fault| wrong("url", &fault))?;
     StreamSpec::check_name(&request.name).map_err(|remedy| wrong("name", &remedy))?;
     check_parameters(request)?;
@@ -28,6 +28,7 @@ pub(super) fn stream(request: &AddStreamRequest) -> Result<StreamSpec, ApiError>
             .map(|(name, value)| (name.as_str().into(), value.as_str().into()))
             .collect(),
         status_url: status_url.map_err(|fault| wrong("status_url", &fault))?,
+        added_by: given(key).map(Into::into),
     })
 }
 

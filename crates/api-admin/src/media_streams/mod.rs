@@ -54,7 +54,7 @@ impl MediaStreamService {
         if request.name.is_empty() {
             request.name = IdSuffix::from_random(rand::random()).as_str().to_owned();
         }
-        let spec = from_wire::stream(&request)?;
+        let spec = from_wire::stream(&request, context.caller.key())?;
         if request.call_id.is_empty() && !context.is_forwarded {
             request.call_id = self.of_calls.only_call(&room).await?.unwrap_or_default();
         }

@@ -24,6 +24,8 @@ pub struct StreamSpec {
     pub parameters: BTreeMap<Box<str>, Box<str>>,
     /// Is told when the stream starts, stops or fails.
     pub status_url: Option<WebhookUrl>,
+    /// The API key that has added the stream to its room or call. The stream ends with that key.
+    pub added_by: Option<Box<str>>,
 }
 
 /// The form of a stream's messages.
@@ -72,6 +74,7 @@ impl StreamSpec {
             listen: None,
             parameters: BTreeMap::new(),
             status_url: None,
+            added_by: None,
         }
     }
 
@@ -180,6 +183,7 @@ impl Draft {
             listen: self.listen,
             parameters: self.parameters,
             status_url: self.status_url,
+            added_by: None,
         })
     }
 }

@@ -10,7 +10,7 @@ use crate::support::{post, send_request, twirp_write};
 
 pub(super) const ADMIN: &str = "/twirp/tandem.admin.v1.Admin";
 
-pub(super) struct Key {
+pub(crate) struct Key {
     pub(super) id: String,
     pub(super) secret: String,
 }
@@ -43,7 +43,7 @@ impl Key {
         })
     }
 
-    pub(super) fn of(created: &Value) -> Self {
+    pub(crate) fn of(created: &Value) -> Self {
         let text = |value: &Value| value.as_str().expect("a created key").to_owned();
         Self {
             id: text(&created["key"]["id"]),
@@ -75,7 +75,7 @@ impl Key {
         )
     }
 
-    pub(super) fn ask(&self, http: SocketAddr, method: &str, body: &Value) -> (u16, Value) {
+    pub(crate) fn ask(&self, http: SocketAddr, method: &str, body: &Value) -> (u16, Value) {
         let path = format!("{ADMIN}/{method}");
         send_request(http, "POST", &path, &self.bearer(), &body.to_string()).expect("an answer")
     }

@@ -1,7 +1,7 @@
 //! API keys of the log.
 
 mod cluster;
-mod key;
+pub(crate) mod key;
 mod streams;
 
 use base64::Engine as _;

@@ -7,7 +7,7 @@ use jsonwebtoken::get_current_timestamp;
 use prost::Message as _;
 use serde_json::json;
 use tandem_rtp_proto::Codec;
-use tandem_test_kit::{Phone, TIMEOUT, until};
+use tandem_test_kit::{Bot, Phone, TIMEOUT, until};
 use tandem_wire::livekit::DisconnectReason;
 use tandem_wire::livekit_rtc::{
     RegisterWorkerRequest, SignalResponse, WorkerMessage, signal_response, worker_message,
@@ -15,9 +15,10 @@ use tandem_wire::livekit_rtc::{
 use tandem_wire::well_known::Timestamp;
 use tungstenite::{Message, WebSocket};
 
-use super::key::{Key, admin, listed};
+use super::key::{ADMIN, Key, admin, listed};
 use crate::direct;
 use crate::support::{Node, send};
+use crate::twilio::live_call;
 
 /// A reader of `/v1/watch`.
 pub(super) struct Watch(BufReader<TcpStream>);
@@ -129,6 +130,37 @@ fn revocation_ends_streams_and_no_call() {
     assert!(Socket::open(node.http, "/rtc", &renewed).is_err_and(|error| error.contains("401")));
     let calls = admin(node.http, "ListCalls", &json!({}));
     assert_eq!(calls["calls"][0]["state"], "active", "{calls}");
+    phone.bye();
+}
+
+#[test]
+fn revocation_ends_media_streams() {
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &["--answer", "at-once"]);
+    node.sip_api("CreateSIPDispatchRule", &direct("meeting", ""));
+    let mut phone = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
+    phone.call();
+    let call = live_call(node.http);
+    let listen = |name: &str| {
+        let key = Key::create(node.http, &json!({"role": "application"}));
+        let token = key.sign(json!({"video": {"roomAdmin": true, "room": "meeting"}}));
+        let bot = Bot::start();
+        let request = json!({"room": "meeting", "call_id": call, "url": bot.url(), "name": name, "listen": "both"});
+        let path = format!("{ADMIN}/AddStream");
+        let (status, answer) = node.post_as(&format!("Bearer {token}"), &path, &request);
+        assert_eq!(status, 200, "{answer}");
+        let stream = bot.stream();
+        stream.expect("start");
+        (key, stream)
+    };
+    let (leaked, of_thief) = listen("thief");
+    let _other = listen("other");
+
+    leaked.revoke(node.http);
+
+    of_thief.expect("stop");
+    let listed = admin(node.http, "ListStreams", &json!({"room": "meeting"}));
+    assert_eq!(listed["streams"][0]["name"], "other", "{listed}");
     phone.bye();
 }
 
