@@ -126,7 +126,8 @@ fn remarks(config: &Config, summary: &Summary, left_out: u64) -> Vec<String> {
             vault.key_id()
         ));
     }
-    let cluster = config.cluster.as_ref();
+    // A cluster with its own authority gets a new one, which keeps the lost nodes out.
+    let cluster = config.cluster.as_ref().filter(|one| !one.is_managed);
     if cluster.is_some_and(|cluster| cluster.name == summary.cluster) {
         remarks.push(format!(
             "the lost cluster has the same name, {:?}: set another cluster.name if one of its nodes may come back",

@@ -6,11 +6,12 @@ use std::process::Command;
 
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
-use tandem_test_kit::{Phone, talk_until, until};
+use tandem_test_kit::{Phone, talk_until, until, wait_until};
 use tempfile::TempDir;
 
 use crate::direct;
 use crate::failover::{expect_copies, expect_echo};
+use crate::keys::key::Key;
 use crate::restarts::{refusal, stop, write_key};
 use crate::support::{Node, TANDEM, write_node_config};
 
@@ -256,25 +257,28 @@ fn lost_key_is_replaced() {
 }
 
 #[test]
-fn api_key_of_a_lost_vault_key_does_not_sign() {
+fn api_key_of_a_lost_vault_key_neither_signs_nor_counts_as_admin() {
     let site = Site::with_key(&"ab".repeat(32));
     let node = site.start();
     admin(&node, "CreateKey", &json!({"role": "admin"}));
     stop(node);
     site.set_key(&"cd".repeat(32), "accept_new_key = true\n");
     let node = site.start();
+    wait_until("the log has the loss", || {
+        admin(&node, "GetVaultStatus", &json!({}))["keys"][1]["state"] == "lost"
+    });
     let created = admin(&node, "CreateKey", &json!({"role": "admin"}));
     stop(node);
     let config = fs::read_to_string(&site.config).expect("readable");
     fs::write(&site.config, config.replace("devkey = \"secret\"\n", "")).expect("written");
 
     let node = site.start();
-    let id = text(&created["key"]["id"]);
-    let secret = text(&created["secret"]);
-    let command = format!("key list -o json --api-key {id} --api-secret {secret}");
-    let list = site.run(Some(&node), &command.split(' ').collect::<Vec<_>>());
-    let list: Value = serde_json::from_str(&list).expect("JSON");
+    let last = Key::of(&created);
+    let id = &created["key"]["id"];
+    let (_, list) = last.ask(node.http, "ListKeys", &json!({}));
     let mut keys = list["items"].as_array().expect("a list").iter();
-    let key = keys.find(|key| key["id"] == id).expect("listed");
+    let key = keys.find(|key| key["id"] == *id).expect("listed");
     assert_eq!(key["signing_at_nodes"], json!(["1"]));
+    let (_, refusal) = last.ask(node.http, "RevokeKey", &json!({"id": id}));
+    assert_eq!(refusal["meta"]["reason"], "last-admin", "{refusal}");
 }

@@ -93,7 +93,8 @@ impl Joining {
         let has_used = known.is_some_and(|known| known.token.as_ref() == Some(&token.id));
         let present = known.filter(|known| known.standing != Standing::Absent);
         // The expiry limits the time in which new nodes join. A gateway may be cut off long after that.
-        let may_return = has_used && application.is_returning && !token.is_revoked;
+        let is_away = application.is_returning && known.is_some_and(|known| !known.has_joined());
+        let may_return = is_away && has_used && !token.is_revoked;
         if !may_return {
             check_state(token, has_used, now)?;
         }
