@@ -81,6 +81,12 @@ impl TrunkSearch {
         self.chooser.has_working_trunk(request, &check)
     }
 
+    /// Whether the trunk of a call is known to fail, and the call has another one that is not at a limit.
+    pub(crate) fn can_leave_failing_trunk(&self, request: &OutboundRequest) -> bool {
+        let check = |one: &OutboundRequest| toll::check_attempt(&self.plane, &self.usage, one);
+        self.chooser.can_leave_failing_trunk(request, &check)
+    }
+
     /// Tells the circuit breaker of a call's trunk the result of the call.
     pub(crate) fn report(&self, request: &OutboundRequest, outcome: AttemptOutcome) {
         let catalog = self.plane.catalog();

@@ -84,6 +84,23 @@ impl TrunkChooser {
         candidates.is_ok_and(|all| all.iter().any(|one| one.prospect != Prospect::Failing))
     }
 
+    /// Whether the trunk of a call is known to fail, and the call has another one, which can be no worse.
+    #[must_use]
+    pub fn can_leave_failing_trunk(
+        &self,
+        request: &OutboundRequest,
+        check: LimitCheck<'_>,
+    ) -> bool {
+        let catalog = self.nodes.plane().catalog();
+        let id = request.dial.trunk_id.as_ref();
+        let trunk = id.and_then(|id| catalog.outbound_trunk(id));
+        let is_failing = trunk.is_some_and(|trunk| !self.health.allows_call(trunk, Instant::now()));
+        is_failing
+            && self
+                .candidates(request, ChoiceStage::Failover, check)
+                .is_ok()
+    }
+
     /// Chooses the first trunk that can take the call now. Waits for a turn only if all are at their rate.
     ///
     /// # Errors

@@ -104,10 +104,12 @@ impl TrunkAttempt {
     }
 
     /// Notes that the deadline has passed. Returns whether the INVITE should be given up for another trunk.
-    pub(super) fn handle_silence(&mut self, request: &OutboundRequest) -> bool {
+    pub(super) fn handle_silence(&mut self, request: &OutboundRequest, silence: Silence) -> bool {
         self.state = State::Overdue;
         self.search.report(request, AttemptOutcome::Silent);
+        // After an outage of all trunks, any of them may be the first to return. One that has sent 100 may be that one.
         self.search.has_working_trunk(request)
+            || (!silence.has_response && self.search.can_leave_failing_trunk(request))
     }
 
     /// Notes that the next trunk is being sought. The receiver resolves when the result is no longer needed.

@@ -197,7 +197,8 @@ impl Outbound {
         }
         if self.silent_at().is_some_and(|at| at <= now)
             && let (Some(attempt), Stage::Calling(uac)) = (&mut self.attempt, &mut self.stage)
-            && attempt.handle_silence(&self.request)
+            && let Some(silence) = uac.silence()
+            && attempt.handle_silence(&self.request, silence)
         {
             uac.abandon(endpoint, now);
         }

@@ -205,6 +205,21 @@ fn late_responses_of_a_silent_trunk_are_ended() {
 }
 
 #[test]
+fn silent_trunk_is_left_when_all_are_failing() {
+    let mut testbed = Testbed::start("", &[json!({}), json!({})]);
+    for count in 1..=3 {
+        testbed.place(&Value::Null);
+        testbed.refuse(0, 503);
+        testbed.refuse(1, 503);
+        ended(&testbed.node, count);
+    }
+    testbed.set = set_in_order(testbed.node.http, &testbed.trunks, &json!("0.600s"));
+    // The call ends before the INVITE to the silent trunk times out.
+    testbed.place(&json!({"ringing_timeout": "15s"}));
+    testbed.accept(1);
+}
+
+#[test]
 fn trunk_without_address_is_skipped() {
     // The node has no listener for IPv6.
     let testbed = Testbed::start("", &[json!({"address": "[::1]:5060"}), json!({})]);
