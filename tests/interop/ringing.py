@@ -689,6 +689,16 @@ def test_route_set_takes_emergency_and_forwarded_calls():
     call.ends_with(486)
 
 
+def test_emergency_number_in_the_request_uri_is_never_withheld():
+    server, trunk = provider(headers={"Privacy": "id"})
+    call = account(outbound_trunk_id=trunk).dialog_to("0112", None)
+    call.uri = call.uri.replace("0112", "112", 1)
+    call = call.authorized("INVITE", {})
+    invite = server.rings().answer(486).invite
+    assert invite.uri.startswith("sip:112@") and not invite["Privacy"], invite.fields
+    call.ends_with(486)
+
+
 def test_emergency_call_tries_the_next_trunk_with_its_number():
     (first, first_id), (second, second_id) = provider(), provider(numbers=["+49301001"])
     targets = [{"trunk_id": first_id, "priority": 1}, {"trunk_id": second_id, "priority": 2}]

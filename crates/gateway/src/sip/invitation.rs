@@ -23,6 +23,10 @@ pub(crate) fn invitation(
     let own = &request.dial.own;
     let (custom_to, mut custom) = custom_headers(request);
     custom.retain(|(name, _)| !parties.overrides(name));
+    if request.is_emergency {
+        // The custom fields of a trunk must not withhold the number from the emergency service.
+        custom.retain(|(name, _)| !name.eq_ignore_ascii_case("Privacy"));
+    }
     let to = match (&own.to, custom_to) {
         (Some(to), _) => to.as_bytes().to_vec(),
         (None, Some(to)) if own.to_user.is_none() => to,

@@ -70,7 +70,8 @@ impl EmergencyNumbers {
     /// an alias in mobile networks, and a common extension in offices.
     #[must_use]
     pub fn find(&self, dialled: &str, homes: &[CountryCode], is_extension: bool) -> Option<&str> {
-        let number = normalize(dialled);
+        // Some phones send the `#` that ends the dialling.
+        let number = normalize(dialled.trim_end_matches('#'));
         let digits = number.strip_prefix('+')?;
         let of_country = |country: &CountryCode| find_in_country(digits, *country, is_extension);
         if !self.0.is_empty() {
@@ -95,6 +96,10 @@ fn find_in_country(digits: &str, country: CountryCode, is_extension: bool) -> Op
     let calling_code = Plan::of_country(country)?.code;
     if is_extension && calling_code == "1" && digits == "112" {
         return None;
+    }
+    // Offices in North America dial 9 for an outside line, and people keep that habit in an emergency.
+    if !is_extension && calling_code == "1" && digits == "9911" {
+        return Some("911");
     }
     // Softphones put their country's calling code in front of every number.
     let national = digits.strip_prefix(calling_code).filter(|_| !is_extension);
@@ -139,6 +144,8 @@ mod tests {
             ("US", "911", Some("911")),
             ("US", "+1911", Some("911")),
             ("US", "9-1-1", Some("911")),
+            ("US", "911#", Some("911")),
+            ("US", "9911", Some("911")),
             ("US", "110", None),
             ("US", "9115550100", None),
             ("DE", "+49110", Some("110")),
@@ -159,6 +166,7 @@ mod tests {
         let find = |dialled, homes| list.find(dialled, &countries(homes), true);
         assert_eq!(find("112", "US"), None);
         assert_eq!(find("1911", "US"), None);
+        assert_eq!(find("9911", "US"), None);
         assert_eq!(find("911", "US"), Some("911"));
         assert_eq!(find("112", "DE"), Some("112"));
     }

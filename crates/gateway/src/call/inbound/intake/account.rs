@@ -60,7 +60,8 @@ impl Intake<'_> {
         let catalog = cx.services.plane.catalog();
         let named = catalog.accounts().dialled(&self.facts.caller);
         named.is_some_and(|account| {
-            emergency::number(&catalog, account, &self.facts.called).is_some()
+            let dialled = self.dialled_by(account, cx.services);
+            emergency::number(&catalog, account, &dialled).is_some()
         })
     }
 
@@ -90,7 +91,7 @@ impl Intake<'_> {
         self.facts.is_private |= is_anonymous;
         // A phone can write anything into From.
         self.facts.caller = account.spec.caller_id().into();
-        self.facts.called = self.written_called().into();
+        self.facts.called = self.dialled_by(&account, cx.services).into();
         self.facts.account = Some(account);
         let uri = Uri::parse(self.invite.request_uri()).ok();
         self.facts.instance = uri.and_then(|uri| uri.param(b"gr")?).map(headers::text);

@@ -2,6 +2,8 @@
 
 use std::borrow::Cow;
 
+use tandem_dispatch::emergency;
+use tandem_model::Account;
 use tandem_sip_proto::{HeaderError, NameAddr, Uri};
 
 use super::Intake;
@@ -34,8 +36,14 @@ impl Intake<'_> {
         user(self.invite.from())
     }
 
-    /// The user in To, which a phone has dialled.
-    pub(super) fn written_called(&self) -> Cow<'_, str> {
+    /// The user in To, unless the Request-URI has an emergency number: a proxy that removes the prefix for outside calls
+    /// leaves To unchanged.
+    pub(super) fn dialled_by(&self, account: &Account, services: &Services) -> Cow<'_, str> {
+        let uri = Uri::parse(self.invite.request_uri());
+        let requested = uri.map(|uri| uri.user_decoded()).unwrap_or_default();
+        if emergency::number(&services.plane.catalog(), account, &requested).is_some() {
+            return requested;
+        }
         user(self.invite.to())
     }
 }
