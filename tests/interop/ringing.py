@@ -587,6 +587,19 @@ def test_early_media():
     call.gets("BYE")
 
 
+def test_ringback_after_early_media_without_audio():
+    server, trunk = provider()
+    ann = account(outbound_trunk_id=trunk)
+    ear, voice = with_audio(ann), with_audio(server, PROVIDER_HOST)
+    call, ringing = ann.call("+49301234567"), server.rings().answer(183)
+    call.gets(183)
+    ringing.answer(180)
+    until(lambda: "music" in ear.heard())
+    until(lambda: voice.speak(ringing.invite.body) or ear.heard() == {"tone"})
+    ringing.answer(486)
+    call.ends_with(486)
+
+
 def test_answer_waits_for_the_prack_of_early_media():
     server, trunk = provider()
     ann = account(outbound_trunk_id=trunk)

@@ -85,7 +85,7 @@ fn read_frame(samples: &[i16], position: &mut usize, frame: &mut [i16; SOUND_FRA
 pub enum Toward {
     /// The peer, instead of the room's audio.
     Peer,
-    /// The room, while the peer sends no audio. A room on another node does not hear it.
+    /// The room, while the peer sends no audio.
     Room,
 }
 

@@ -10,6 +10,7 @@ use tandem_sip_proto::Reply;
 use super::failover::in_place;
 use super::media::dtmf::{self, DtmfSource};
 use super::media::trace;
+use super::outbound::early_media;
 use super::{CallContext, LiveCall, beep};
 use crate::sip::request::IncomingRequest;
 
@@ -51,6 +52,7 @@ pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
             if let Some(invite) = call.side.received_invite() {
                 cx.calls.unconfirmed().remove(invite);
             }
+            early_media::handle_arrival(call, cx.services);
             call.confirm_by_media(cx);
             if call.failover.is_in_place() {
                 in_place::keep_former_stream(call, cx.services);

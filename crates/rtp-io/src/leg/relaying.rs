@@ -146,7 +146,8 @@ impl Leg {
     /// On the caller's gateway: sends the next 20 ms of a signal for the room, such as ringback, unless the peer's audio flows.
     pub(crate) fn relay_signal(&mut self, now: Instant) {
         let format = self.format();
-        if !self.is_open
+        let has_audio = self.is_open && self.reception.is_some();
+        if !has_audio
             && let Some(relay) = &mut self.relay
             && let Some(payload) = self.transcoder.encode_room_signal()
         {

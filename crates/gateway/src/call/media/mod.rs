@@ -46,6 +46,8 @@ pub(crate) struct CallMedia {
     leg: Option<LegId>,
     /// Checks whether a peer that sends no media is still there.
     liveness: Liveness,
+    /// Whether media of a callee has arrived before its answer.
+    has_early_media: bool,
 }
 
 /// The host name that a peer's SDP has in place of an IP address.
@@ -74,6 +76,7 @@ impl CallMedia {
             host: None,
             leg: None,
             liveness: Liveness::default(),
+            has_early_media: false,
         }
     }
 
@@ -208,6 +211,21 @@ impl CallMedia {
             media.signal(leg, Toward::Room, None);
             media.start_early(leg);
         });
+    }
+
+    /// Plays ringback into the room if the callee has announced early media, but has sent none (RFC 3960 §3.2).
+    pub(super) fn resume_ringback(&self, tone: Dialtone, services: &Services) {
+        if self.stream.is_some() && !self.has_early_media {
+            self.with_leg(services, |media, leg| {
+                media.signal(leg, Toward::Room, Some(ringback(tone)));
+            });
+        }
+    }
+
+    /// Notes that media of a callee has arrived before its answer, which ends our ringback.
+    pub(super) fn note_early_arrival(&mut self, services: &Services) {
+        self.has_early_media = true;
+        self.with_leg(services, |media, leg| media.signal(leg, Toward::Room, None));
     }
 
     /// Ends our ringback, and connects a callee that has answered.

@@ -1,6 +1,6 @@
-//! The attributes of a callee that rings in its room, so that the calling phone hears its early media.
+//! Lets the caller hear the early media of a callee that rings in its room, or ringback in its place.
 
-use tandem_model::{BRIDGE_ATTRIBUTE, EARLY_MEDIA_ATTRIBUTE};
+use tandem_model::{BRIDGE_ATTRIBUTE, Dialtone, EARLY_MEDIA_ATTRIBUTE};
 
 use crate::call::{LiveCall, Side};
 use crate::services::Services;
@@ -10,6 +10,26 @@ pub(in crate::call) fn begin(call: &mut LiveCall, services: &Services) {
     if let Some(bridge) = future_bridge(call) {
         call.participant
             .set_attributes(&[(EARLY_MEDIA_ATTRIBUTE, &bridge)], services);
+    }
+}
+
+/// Handles a 180 without SDP. A phone that has had our 183 no longer plays its own ringback.
+pub(super) fn handle_ringing(call: &LiveCall, services: &Services) {
+    let Side::Outbound(outbound) = &call.side else {
+        return;
+    };
+    let request = &outbound.request;
+    let for_phone = request.rings_in_room().then_some(Dialtone::Etsi);
+    if let Some(tone) = request.participant.dialtone.or(for_phone) {
+        call.media.resume_ringback(tone, services);
+    }
+}
+
+/// Handles the first packets from a source of the peer.
+pub(in crate::call) fn handle_arrival(call: &mut LiveCall, services: &Services) {
+    let is_early = matches!(call.side, Side::Outbound(_)) && !call.is_answered();
+    if is_early && call.media.stream().is_some() {
+        call.media.note_early_arrival(services);
     }
 }
 

@@ -8,7 +8,7 @@ use tandem_model::{Attributes, MediaEncryption, ReasonCode, StatusEvent};
 use tandem_rtp_proto::sdp::NotAgreed;
 use tandem_sip_proto::{Answered, DialogClient, Message, TriedTarget, UacEvent};
 
-use super::Stage;
+use super::{Stage, early_media};
 use crate::call::room::RoomParticipant;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::{CallContext, LiveCall, Side};
@@ -98,6 +98,8 @@ fn apply_progress(call: &mut LiveCall, message: &Message, services: &Services) -
     {
         call.apply_stream(stream, services);
         inputs.push(Input::EarlyMedia);
+    } else if message.status() == 180 {
+        early_media::handle_ringing(call, services);
     }
     let known = call
         .profile()
