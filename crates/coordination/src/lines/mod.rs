@@ -245,6 +245,9 @@ impl Lines {
     }
 }
 
+/// Takes the place of a line's id in the choice of its gateway.
+const ROUTE_SETS_KEY: &str = "route-sets";
+
 fn is_line(trunk: &OutboundTrunk) -> bool {
     let options = trunk.spec.options.as_ref();
     options.is_some_and(|options| options.registration.is_some())
@@ -252,5 +255,14 @@ fn is_line(trunk: &OutboundTrunk) -> bool {
 
 fn chosen(catalog: &Catalog, line: &OutboundTrunk, gateways: &[GatewayView]) -> Option<NodeId> {
     let country = line.spec.destination_country;
-    registrar_of(catalog, country, line.id.as_str(), gateways)
+    // All attempts of a call leave from one gateway, so that gateway must register every line that the call may try.
+    let is_in_set = catalog
+        .route_sets()
+        .any(|set| set.spec.target_ids().any(|id| *id == line.id));
+    let key = if is_in_set {
+        ROUTE_SETS_KEY
+    } else {
+        line.id.as_str()
+    };
+    registrar_of(catalog, country, key, gateways)
 }

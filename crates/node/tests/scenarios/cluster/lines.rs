@@ -8,6 +8,7 @@ use tandem_test_kit::{Phone, until, wait_until};
 
 use super::line_provider::{LineProvider, dial};
 use super::{Cluster, create_rule_everywhere};
+use crate::route_attempts::set_in_order;
 use crate::support::twirp_write;
 use crate::trunk_monitoring::registering;
 
@@ -98,6 +99,19 @@ fn line_returns_after_pause_and_crashes() {
     line.cluster.restart(third);
     line.cluster.restart(first);
     wait_until("the line returns", || line.holder() == Some(first));
+}
+
+#[test]
+fn lines_of_a_route_set_share_their_gateway() {
+    let cluster = Cluster::start();
+    let providers = [(); 5].map(|()| LineProvider::start());
+    let trunk = |provider: &LineProvider| provider.trunk(&cluster, registering(&json!({})));
+    let trunks = providers.each_ref().map(trunk);
+    set_in_order(cluster.http(0), &trunks, &json!(null));
+    wait_until("one gateway has all lines", || {
+        let [first, others @ ..] = providers.each_ref().map(LineProvider::contact);
+        first.is_some() && others.iter().all(|other| *other == first)
+    });
 }
 
 #[test]

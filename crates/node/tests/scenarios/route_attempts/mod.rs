@@ -39,7 +39,7 @@ fn set(http: SocketAddr, set: &Value) -> String {
     created["id"].as_str().expect("an id").to_owned()
 }
 
-fn set_in_order(http: SocketAddr, trunks: &[String], attempt_timeout: &Value) -> String {
+pub(crate) fn set_in_order(http: SocketAddr, trunks: &[String], attempt_timeout: &Value) -> String {
     let target = |(id, priority)| json!({"trunk_id": id, "priority": priority});
     let targets: Vec<_> = trunks.iter().zip(0..).map(target).collect();
     let routes = json!([{"targets": targets}]);
