@@ -174,6 +174,9 @@ fn delete_trunk(catalog: &Catalog, id: &TrunkId) -> Result<Vec<Event>, Refusal> 
     }
     let events = trunk_deleted(catalog, id);
     check_deletions(&catalog.assuming(&events), &events)?;
+    if catalog.outbound_trunk(id).is_some() {
+        account::check_trunk_unused(catalog, id)?;
+    }
     Ok(events)
 }
 

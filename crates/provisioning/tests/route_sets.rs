@@ -187,21 +187,38 @@ fn used_trunk_cannot_be_deleted() {
     assert_eq!(harness.catalog.object_count(), 0);
 }
 
+fn create_account(trunk: &TrunkId) -> Command {
+    let options = AccountOptions {
+        outbound_trunk: Some(trunk.clone()),
+        ..AccountOptions::default()
+    };
+    Command::CreateAccount(Box::new(AccountSpec {
+        user: "ann".into(),
+        password: Some(sealed("secret")),
+        options: Some(Box::new(options)),
+        ..AccountSpec::default()
+    }))
+}
+
+#[test]
+fn trunk_of_an_account_cannot_be_deleted() {
+    let (mut harness, trunk) = with_trunk();
+    harness.accepts(&create_account(&trunk));
+    assert_refused(&mut harness, &Command::DeleteTrunk(trunk), "uses it");
+}
+
+#[test]
+fn outbound_trunk_has_no_block_of_numbers() {
+    let create = Command::CreateOutboundTrunk(Box::new(outbound(&["+49301234*"])));
+    assert_refused(&mut Harness::default(), &create, "single numbers");
+}
+
 #[test]
 fn used_set_cannot_be_deleted() {
     let (mut harness, trunk) = with_trunk();
     let [of_set, of_account, of_rule, unused] = [(); 4].map(|()| create(&mut harness, &trunk));
     create(&mut harness, &of_set);
-    let options = AccountOptions {
-        outbound_trunk: Some(of_account.clone()),
-        ..AccountOptions::default()
-    };
-    harness.accepts(&Command::CreateAccount(Box::new(AccountSpec {
-        user: "ann".into(),
-        password: Some(sealed("secret")),
-        options: Some(Box::new(options)),
-        ..AccountSpec::default()
-    })));
+    harness.accepts(&create_account(&of_account));
     let mut waiting = rule(None, &[], &[], &[]);
     let attributes = [
         ("tandem.wait.timeout", "30s"),

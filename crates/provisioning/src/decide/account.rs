@@ -1,11 +1,12 @@
 use std::sync::Arc;
 
-use tandem_model::{Account, AccountId, AccountSpec, Timestamp};
+use tandem_model::{Account, AccountId, AccountSpec, Timestamp, TrunkId};
 
 use super::first_free;
 use crate::object::stamps;
+use crate::route_graph::in_use;
 use crate::validate::check_account;
-use crate::{AccountUpdate, Catalog, Event, Refusal, texts};
+use crate::{AccountUpdate, Catalog, Event, Object, Refusal, texts};
 
 pub(super) fn create(
     catalog: &Catalog,
@@ -227,5 +228,14 @@ mod tests {
 
         let emptied = swapped.assuming(&delete(&swapped, &id("b")).unwrap());
         assert!(create(&emptied, &spec("ann", "1555"), 0, NOW).is_ok());
+    }
+}
+
+/// Refuses to delete the outbound trunk of an account, whose emergency calls would then fail unnoticed.
+pub(super) fn check_trunk_unused(catalog: &Catalog, id: &TrunkId) -> Result<(), Refusal> {
+    let mut accounts = catalog.accounts().iter();
+    match accounts.find(|account| account.spec.options().outbound_trunk.as_ref() == Some(id)) {
+        Some(account) => Err(in_use(&Object::Account(Arc::clone(account)), id)),
+        None => Ok(()),
     }
 }

@@ -96,7 +96,8 @@ fn check_credentials(auth: &Auth) -> Result<(), Refusal> {
 pub(crate) fn check_outbound(spec: &OutboundTrunkSpec) -> Result<(), Refusal> {
     outbound::check(spec)?;
     check_credentials(&spec.auth)?;
-    check_numbers("trunk.numbers", &spec.numbers)?;
+    let remedy = "list the single numbers that calls are made from";
+    numbers::check_without_blocks("trunk.numbers", &spec.numbers, remedy)?;
     check_tandem_fields(spec.options.as_deref())?;
     headers::check_literal("trunk.headers", &spec.headers.literal)?;
     headers::check_mappings(&spec.headers)?;
@@ -126,7 +127,9 @@ pub fn check_inline_trunk(spec: &OutboundTrunkSpec) -> Result<(), Refusal> {
 pub(crate) fn check_rule(spec: &DispatchRuleSpec) -> Result<(), Refusal> {
     check_kind(&spec.kind)?;
     check_numbers("dispatch_rule.inbound_numbers", &spec.scope.inbound_numbers)?;
-    numbers::check_without_blocks("dispatch_rule.numbers", &spec.scope.numbers)?;
+    let remedy =
+        "put it into the numbers of a trunk, and name that trunk in a rule without numbers";
+    numbers::check_without_blocks("dispatch_rule.numbers", &spec.scope.numbers, remedy)?;
     check_rule_regions(spec)?;
     policies::check_direction(spec)?;
     check_media("dispatch_rule.media", spec.media.as_ref())

@@ -33,18 +33,18 @@ pub(crate) fn check_with_blocks(
     Ok(())
 }
 
-/// Checks the called numbers of a rule. A block there would be compared as text, and match no call.
+/// Checks the numbers of a rule or an outbound trunk. A block there would match no call, or be sent as the caller.
 pub(crate) fn check_without_blocks(
     field: &'static str,
     entries: &[PhoneNumber],
+    remedy: &str,
 ) -> Result<(), Refusal> {
     let is_block = |entry: &&PhoneNumber| NumberBlock::parse(entry).is_some();
     let Some(block) = entries.iter().find(is_block) else {
         return check(field, entries);
     };
     let text = format!(
-        "{field} has {:?}, but only inbound trunks have prefixes and ranges: put it into the numbers of a trunk, and \
-         name that trunk in a rule without numbers",
+        "{field} has {:?}, but only inbound trunks have prefixes and ranges: {remedy}",
         block.as_str()
     );
     Err(Refusal::invalid(field, text))
