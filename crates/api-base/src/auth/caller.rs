@@ -9,6 +9,7 @@ use tandem_model::{KeyLimits, Role};
 use tandem_wire::internal as wire;
 
 use super::grant::{Grant, MISSING_GRANT, SipGrant, VideoGrant, check_role};
+use crate::keys::LimitsByKey;
 use crate::{ApiError, Code};
 
 /// The tolerated clock difference between nodes and clients, in seconds.
@@ -158,6 +159,15 @@ impl Caller {
     #[must_use]
     pub fn key(&self) -> &str {
         self.key.as_deref().unwrap_or_default()
+    }
+
+    /// The limits of its key. If this node does not know the key, those of the node that has forwarded the request apply.
+    #[must_use]
+    pub fn limits(&self, known: &LimitsByKey) -> KeyLimits {
+        known
+            .read(self.key(), Clone::clone)
+            .or_else(|| self.forwarded_limits.as_deref().cloned())
+            .unwrap_or_default()
     }
 
     /// The trunks that the token limits calls to; empty if it names none.

@@ -68,7 +68,7 @@ impl Commands {
     /// `permission_denied` for a key with `deny_changes`.
     pub fn check_key_may_change(&self, caller: &Caller) -> Result<(), ApiError> {
         let key = caller.key();
-        if !self.key_limits.of_caller(caller).denies_changes {
+        if !caller.limits(&self.key_limits).denies_changes {
             return Ok(());
         }
         let text = if self.key_limits.configured().contains_key(key) {

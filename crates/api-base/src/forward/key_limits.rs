@@ -8,11 +8,11 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use tandem_coordination::usage::CallOwner;
 use tandem_model::KeyLimits;
 
-use super::message::unreadable;
-use crate::ApiError;
-
 const CALL_LIMITS: &str = "tandem-call-limits";
 const DENY_CHANGES: &str = "tandem-deny-changes";
+
+/// The header with the limits cannot be decoded.
+pub(super) struct Malformed;
 
 /// Leaves out the limits of requests and connections, which the client's node has applied.
 pub(super) fn write(limits: &KeyLimits, headers: &mut BTreeMap<String, String>) {
@@ -34,13 +34,13 @@ pub(super) fn write(limits: &KeyLimits, headers: &mut BTreeMap<String, String>) 
 }
 
 /// `None` if the client's node has no limits for the key in its configuration.
-pub(super) fn read(headers: &BTreeMap<String, String>) -> Result<Option<KeyLimits>, ApiError> {
+pub(super) fn read(headers: &BTreeMap<String, String>) -> Result<Option<KeyLimits>, Malformed> {
     let Some(text) = headers.get(CALL_LIMITS) else {
         return Ok(None);
     };
     let octets = BASE64_STANDARD.decode(text).ok();
     let owner = octets.and_then(|octets| CallOwner::decode(octets.into()));
-    let owner = owner.ok_or_else(|| unreadable("limits"))?;
+    let owner = owner.ok_or(Malformed)?;
     Ok(Some(KeyLimits {
         usage: owner.limits,
         trunks: owner.trunks,

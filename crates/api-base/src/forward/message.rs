@@ -84,7 +84,8 @@ pub(super) fn read_request(
     let event_id = header(EVENT_ID).map(EventId::try_new).transpose();
     let expected_revision = header(EXPECTED).map(|text| text.parse()).transpose();
     let mut caller = Caller::from_wire(request.claims.unwrap_or_default());
-    caller.forwarded_limits = key_limits::read(&request.headers)?.map(Arc::new);
+    let limits = key_limits::read(&request.headers).map_err(|_| unreadable("limits"))?;
+    caller.forwarded_limits = limits.map(Arc::new);
     let context = Context {
         caller,
         expected_revision: expected_revision

@@ -6,8 +6,6 @@ use std::sync::Arc;
 use tandem_control_plane::StoredKeys;
 use tandem_model::KeyLimits;
 
-use crate::auth::Caller;
-
 /// The limits of the keys of all APIs.
 #[derive(Clone)]
 pub struct LimitsByKey {
@@ -37,14 +35,6 @@ impl LimitsByKey {
     #[must_use]
     pub fn of(&self, key: &str) -> KeyLimits {
         self.read(key, Clone::clone).unwrap_or_default()
-    }
-
-    /// The limits of a caller's key. If this node does not know the key, those of the caller's node apply.
-    #[must_use]
-    pub fn of_caller(&self, caller: &Caller) -> KeyLimits {
-        self.read(caller.key(), Clone::clone)
-            .or_else(|| caller.forwarded_limits.as_deref().cloned())
-            .unwrap_or_default()
     }
 
     /// The keys of the configuration.

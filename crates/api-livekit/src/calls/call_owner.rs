@@ -20,7 +20,7 @@ impl CallService {
         mut headers: impl Iterator<Item = &'a String>,
     ) -> Result<CallOwner, ApiError> {
         let denied = |reason, text| not_placed(&Unplaced { reason, text });
-        let key = self.key_limits.of_caller(caller);
+        let key = caller.limits(&self.key_limits);
         let narrowed = AllowedDestinations::try_new(caller.destinations()).map_err(|error| {
             denied(
                 ReasonCode::DestinationNotAllowed,
