@@ -409,7 +409,7 @@ fn shown_config_explains_every_key() {
     for line in [
         "# shared_port = <1 to 65534>",
         "# [cluster]",
-        "# name = <string, required>",
+        "# ca = <string, required>",
     ] {
         assert!(shown.lines().any(|shown| shown == line), "{line}");
     }

@@ -248,7 +248,7 @@ fn documented_commands_parse() {
                     is_quoted ^= letter == '"';
                     letter == ' ' && !is_quoted
                 })
-                .take_while(|word| !word.starts_with(['|', '>', '<']))
+                .take_while(|word| !word.starts_with(['|', '>', '<', '&']))
                 .filter(|word| !word.is_empty())
                 .map(|word| word.trim_matches(['"', '\'']));
             let parsed = Cli::try_parse_from(words);
