@@ -159,7 +159,7 @@ fn events_of(catalog: &Catalog, command: &Command, facts: &Facts) -> Result<Vec<
         Command::UpdateAccount(id, update) => account::update(catalog, id, update, recorded_at),
         Command::DeleteAccount(id) => account::delete(catalog, id),
         Command::Audit(entry) => Ok(vec![Event::Audited(entry.clone())]),
-        Command::ApiKey(command) => api_key::decide(catalog, command, facts),
+        Command::ApiKey(command) => api_key::decide(catalog.api_keys(), command, facts),
         Command::Apply(draft) => plan::events(catalog, draft, recorded_at),
         Command::Rollback(rollback) => Ok(rollback.plan(catalog, recorded_at)?.events),
         Command::All(_) => all_events_of(catalog, command, facts),

@@ -144,13 +144,6 @@ impl Rotations {
         (last.key != key).then_some(last.at)
     }
 
-    /// Whether the secrets that existed at a time were lost with a key.
-    #[must_use]
-    pub fn has_lost_key_since(&self, time: Timestamp) -> bool {
-        let mut later = self.all.iter().filter(|rotation| rotation.at > time);
-        later.any(|rotation| rotation.sealed_former.is_none())
-    }
-
     /// The key that was in use at a time; `None` before the first rotation has been applied.
     #[must_use]
     pub fn key_at(&self, time: Timestamp) -> Option<VaultKeyId> {

@@ -9,6 +9,7 @@ use tandem_provisioning::{
     Refusal, decide,
 };
 
+const NO_OPERATOR: OperatorKey = OperatorKey::Unknown { lost: Vec::new() };
 const LATER: Timestamp = Timestamp {
     unix_nanos: 1 << 40,
 };
@@ -57,13 +58,13 @@ fn admin() -> ApiKeySpec {
 }
 
 fn revoke(id: &ApiKeyId) -> KeyCommand {
-    KeyCommand::Revoke(id.clone(), OperatorKey::Unknown)
+    KeyCommand::Revoke(id.clone(), NO_OPERATOR)
 }
 
 fn update(id: &ApiKeyId, change: impl FnOnce(&mut KeyUpdate)) -> KeyCommand {
     let mut update = KeyUpdate::default();
     change(&mut update);
-    KeyCommand::Update(id.clone(), Box::new(update), OperatorKey::Unknown)
+    KeyCommand::Update(id.clone(), Box::new(update), NO_OPERATOR)
 }
 
 fn ways_to_lose(id: &ApiKeyId) -> [KeyCommand; 4] {

@@ -30,10 +30,11 @@ fn create(spec: TokenSpec) -> Command {
 }
 
 fn token(harness: &mut Harness, uses: u32) -> JoinTokenId {
-    match &harness.accepts(&create(spec(uses)))[0] {
-        Event::Joining(JoinEvent::TokenCreated(token)) => token.id.clone(),
-        other => panic!("{other:?}"),
-    }
+    let events = harness.accepts(&create(spec(uses)));
+    let Event::Joining(JoinEvent::TokenCreated(token)) = &events[0] else {
+        panic!("{events:?}");
+    };
+    token.id.clone()
 }
 
 /// The application of the host with this number, to a cluster whose only member is node 1.

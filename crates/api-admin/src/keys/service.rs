@@ -143,9 +143,14 @@ impl KeyService {
         // The requester may use a key that only its own node has in the configuration.
         let is_requesters = !caller.is_person() && is_operators(caller.key());
         if is_here || is_requesters {
-            OperatorKey::Exists
-        } else {
-            OperatorKey::Unknown
+            return OperatorKey::Exists;
+        }
+        let all = stored.all();
+        let lost = all
+            .iter()
+            .filter(|key| !key.is_revoked() && stored.open(key).is_none());
+        OperatorKey::Unknown {
+            lost: lost.map(|key| key.id.clone()).collect(),
         }
     }
 }

@@ -6,7 +6,7 @@ use std::process::Command;
 
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
-use tandem_test_kit::{Phone, talk_until, until, wait_until};
+use tandem_test_kit::{Phone, talk_until, until};
 use tempfile::TempDir;
 
 use crate::direct;
@@ -264,9 +264,6 @@ fn api_key_of_a_lost_vault_key_neither_signs_nor_counts_as_admin() {
     stop(node);
     site.set_key(&"cd".repeat(32), "accept_new_key = true\n");
     let node = site.start();
-    wait_until("the log has the loss", || {
-        admin(&node, "GetVaultStatus", &json!({}))["keys"][1]["state"] == "lost"
-    });
     let created = admin(&node, "CreateKey", &json!({"role": "admin"}));
     stop(node);
     let config = fs::read_to_string(&site.config).expect("readable");

@@ -14,12 +14,15 @@ pub enum KeyCommand {
 }
 
 /// Whether a node has a key in its configuration that may manage keys. The log does not know such keys.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub enum OperatorKey {
     /// The operator keeps access, whatever becomes of the keys of the log.
     Exists,
     /// The log must keep an admin.
-    Unknown,
+    Unknown {
+        /// The keys that do not count, because their secrets were lost with a vault key.
+        lost: Vec<ApiKeyId>,
+    },
 }
 
 /// A partial change of an API key; `None` keeps the field.

@@ -96,6 +96,15 @@ fn find<'a>(catalog: &'a Catalog, id: &AccountId) -> Result<&'a Arc<Account>, Re
         .ok_or(Refusal::NotFound { text })
 }
 
+/// Refuses to delete the outbound trunk of an account, whose emergency calls would then fail unnoticed.
+pub(super) fn check_trunk_unused(catalog: &Catalog, id: &TrunkId) -> Result<(), Refusal> {
+    let mut accounts = catalog.accounts().iter();
+    match accounts.find(|account| account.spec.options().outbound_trunk.as_ref() == Some(id)) {
+        Some(account) => Err(in_use(&Object::Account(Arc::clone(account)), id)),
+        None => Ok(()),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use tandem_model::{PhoneNumber, Revision, Sealed, Stamps, TrunkId};
@@ -228,14 +237,5 @@ mod tests {
 
         let emptied = swapped.assuming(&delete(&swapped, &id("b")).unwrap());
         assert!(create(&emptied, &spec("ann", "1555"), 0, NOW).is_ok());
-    }
-}
-
-/// Refuses to delete the outbound trunk of an account, whose emergency calls would then fail unnoticed.
-pub(super) fn check_trunk_unused(catalog: &Catalog, id: &TrunkId) -> Result<(), Refusal> {
-    let mut accounts = catalog.accounts().iter();
-    match accounts.find(|account| account.spec.options().outbound_trunk.as_ref() == Some(id)) {
-        Some(account) => Err(in_use(&Object::Account(Arc::clone(account)), id)),
-        None => Ok(()),
     }
 }

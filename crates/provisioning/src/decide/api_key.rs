@@ -5,19 +5,17 @@ use tandem_model::{ApiKey, ApiKeyId, ApiKeySpec, KeyState, Role, Sealed, Timesta
 use super::{Facts, first_free};
 use crate::object::stamps;
 use crate::validate::{check_api_key, check_key_expiry};
-use crate::vault::Rotations;
-use crate::{ApiKeys, Catalog, Event, KeyCommand, KeyEvent, KeyUpdate, OperatorKey, Refusal};
+use crate::{ApiKeys, Event, KeyCommand, KeyEvent, KeyUpdate, OperatorKey, Refusal};
 
 const NEVER: Timestamp = Timestamp {
     unix_nanos: u64::MAX,
 };
 
 pub(super) fn decide(
-    catalog: &Catalog,
+    keys: &ApiKeys,
     command: &KeyCommand,
     facts: &Facts,
 ) -> Result<Vec<Event>, Refusal> {
-    let keys = catalog.api_keys();
     check_requester(keys, facts)?;
     let now = facts.recorded_at;
     let (event, operator_key) = match command {
@@ -32,8 +30,8 @@ pub(super) fn decide(
     let Some(event) = event else {
         return Ok(Vec::new());
     };
-    if *operator_key == OperatorKey::Unknown {
-        check_admin_remains(catalog, &event, now)?;
+    if let OperatorKey::Unknown { lost } = operator_key {
+        check_admin_remains(keys, lost, &event, now)?;
     }
     Ok(vec![Event::ApiKey(event)])
 }
@@ -122,14 +120,17 @@ fn revoke(stored: &ApiKey, now: Timestamp) -> Option<KeyEvent> {
 
 /// Refuses a change after which the last admin key would end earlier than before. An admin key that expires tomorrow is
 /// no replacement for one that never does.
-fn check_admin_remains(catalog: &Catalog, event: &KeyEvent, now: Timestamp) -> Result<(), Refusal> {
-    let keys = catalog.api_keys();
-    let rotations = catalog.rotations();
+fn check_admin_remains(
+    keys: &ApiKeys,
+    lost: &[ApiKeyId],
+    event: &KeyEvent,
+    now: Timestamp,
+) -> Result<(), Refusal> {
     let mut after = keys.clone();
     after.fold(event);
     // An admin key that has expired keeps nobody in.
-    let before = end_of_last_admin(keys, rotations).filter(|end| *end > now);
-    if end_of_last_admin(&after, rotations) >= before {
+    let before = end_of_last_admin(keys, lost).filter(|end| *end > now);
+    if end_of_last_admin(&after, lost) >= before {
         return Ok(());
     }
     let text = format!(
@@ -141,9 +142,10 @@ fn check_admin_remains(catalog: &Catalog, event: &KeyEvent, now: Timestamp) -> R
 }
 
 /// `None` if no key may manage keys.
-fn end_of_last_admin(keys: &ApiKeys, rotations: &Rotations) -> Option<Timestamp> {
-    let is_lost = |key: &ApiKey| rotations.has_lost_key_since(key.stamps.created_at);
-    let admins = keys.iter().filter(|key| is_admin(key) && !is_lost(key));
+fn end_of_last_admin(keys: &ApiKeys, lost: &[ApiKeyId]) -> Option<Timestamp> {
+    let admins = keys
+        .iter()
+        .filter(|key| is_admin(key) && !lost.contains(&key.id));
     admins.map(|key| key.spec.expires_at.unwrap_or(NEVER)).max()
 }
 
