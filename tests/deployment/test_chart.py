@@ -225,7 +225,7 @@ class Pods(unittest.TestCase):
         first = release.pods["eu-0"]
         self.assertIn("lobby", first.exec("tandem rule list"))
         until(lambda: addresses(first) == before, "the vote of the first pod")
-        self.assertEqual([member["node_id"] for member in first.members()], [2, 3, 4])
+        self.assertEqual([int(member["node_id"]) for member in first.members()], [2, 3, 4])
 
     def test_volume_from_before_join_tokens(self):
         values = {"replicas": 1, "voters": 1, "existingSecret": "former", "firstNodeId": 7}
@@ -247,7 +247,7 @@ class Pods(unittest.TestCase):
         release.upgrade(gateways)
         release.pods["one-0"].exec("tandem rule create --direct desk --numbers +1700")
         until(lambda: "desk" in release.pods[gateway].exec("tandem rule list"), "the rule")
-        self.assertEqual([member["node_id"] for member in release.pods[gateway].members()], [7, 8])
+        self.assertEqual([int(member["node_id"]) for member in release.pods[gateway].members()], [7, 8])
 
     def test_ingress_hides_the_metrics(self):
         values = PUBLISHED | {"replicas": 1, "voters": 1}
