@@ -19,8 +19,10 @@ use tempfile::{TempDir, tempdir};
 /// The id of restored nodes.
 const RESTORED: u64 = 5;
 
-/// The length of a backup's head, for [`CLUSTER`].
-const HEAD_BYTES: usize = 8 + 4 + 8 + 2 + CLUSTER.len();
+/// The hexadecimal digits of a vault key's id.
+const KEY_ID_BYTES: usize = 16;
+/// The length of a backup's head, whose name has the lines [`CLUSTER`] and the id of the vault key.
+const HEAD_BYTES: usize = 8 + 4 + 8 + 2 + CLUSTER.len() + 1 + KEY_ID_BYTES;
 
 #[tokio::test]
 async fn restored_node_has_catalog_history_and_secrets() {
