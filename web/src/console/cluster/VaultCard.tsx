@@ -20,8 +20,8 @@ function KeyState({node, inUse}: {node: VaultNode; inUse: string}) {
 const columns = (inUse: string): Column<VaultNode>[] => [
   {title: "Node", cell: (node) => <strong>{node.node_id}</strong>},
   {title: "State", cell: (node) => <KeyState node={node} inUse={inUse} />},
-  {title: "Seals with", cell: (node) => keyId(node.key_id)},
-  {title: "Configured key", cell: (node) => keyId(node.configured_key_id)},
+  {title: "Seals with", cell: (node) => keyId(node.key_id), optional: true},
+  {title: "Configured key", cell: (node) => keyId(node.configured_key_id), optional: true},
 ];
 
 async function rotate() {
