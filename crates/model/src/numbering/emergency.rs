@@ -12,6 +12,8 @@ static NUMBERS: &[(&str, &[&str])] = include!("generated/emergency.rs");
 /// The numbers that every mobile phone treats as emergency numbers (3GPP TS 22.101 §10.1.1). They stand in for those of an
 /// unknown country.
 const UNIVERSAL: &[&str] = &["112", "911"];
+/// Codes that withhold or show the caller's number for one call: those of North America, and of 3GPP TS 22.030 annex B.
+const PRESENTATION_CODES: &[&str] = &["*67", "*82", "#31#", "*31#"];
 /// The digits of a short code. A longer entry could be an ordinary number, and would open a way around all limits.
 const SHORT_CODE_DIGITS: RangeInclusive<usize> = 2..=6;
 /// The most entries of a list.
@@ -70,8 +72,7 @@ impl EmergencyNumbers {
     /// an alias in mobile networks, and a common extension in offices.
     #[must_use]
     pub fn find(&self, dialled: &str, homes: &[CountryCode], is_extension: bool) -> Option<&str> {
-        // Some phones send the `#` that ends the dialling.
-        let number = normalize(dialled.trim_end_matches('#'));
+        let number = normalize(without_service_codes(dialled));
         let digits = number.strip_prefix('+')?;
         let of_country = |country: &CountryCode| find_in_country(digits, *country, is_extension);
         if !self.0.is_empty() {
@@ -85,6 +86,13 @@ impl EmergencyNumbers {
         }
         UNIVERSAL.iter().copied().find(|number| *number == digits)
     }
+}
+
+/// Removes what phones add to every number: a code for the caller's number in front, and the `#` that ends the dialling.
+fn without_service_codes(dialled: &str) -> &str {
+    let mut codes = PRESENTATION_CODES.iter();
+    let behind_code = codes.find_map(|code| dialled.strip_prefix(code));
+    behind_code.unwrap_or(dialled).trim_end_matches('#')
 }
 
 fn numbers_of(country: CountryCode) -> Option<&'static [&'static str]> {
@@ -146,7 +154,10 @@ mod tests {
             ("US", "9-1-1", Some("911")),
             ("US", "911#", Some("911")),
             ("US", "9911", Some("911")),
+            ("US", "*67911", Some("911")),
+            ("US", "*72911", None),
             ("US", "110", None),
+            ("DE", "#31#112", Some("112")),
             ("US", "9115550100", None),
             ("DE", "+49110", Some("110")),
             ("DE", "911", None),
