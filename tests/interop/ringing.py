@@ -724,6 +724,27 @@ def test_emergency_call_tries_the_next_trunk_with_its_number():
     write("DeleteSIPAccount", {"sip_account_id": ann.user}, ADMIN)
 
 
+def test_emergency_number_behind_a_code_for_privacy():
+    server, trunk = provider()
+    call = account(outbound_trunk_id=trunk).call("%2331%23112")
+    invite = server.rings().answer(486).invite
+    assert invite.uri.startswith("sip:112@") and not invite["Privacy"], invite.fields
+    call.ends_with(486)
+
+
+def test_trunk_of_an_account_is_only_deleted_by_force():
+    _, trunk = provider()
+    ann = account(outbound_trunk_id=trunk)
+    try:
+        outcome = api("DeleteSIPTrunk", {"sip_trunk_id": trunk})
+    except AssertionError as refusal:
+        outcome = refusal
+    assert f"{trunk} cannot be deleted" in str(outcome), outcome
+    write("Rollback", {"to": "0", "id": trunk, "force": True}, ADMIN)
+    explained = api("Explain", {"account": ann.user, "to": "112", "source": "127.0.0.1"}, ADMIN)
+    assert f"trunk {trunk} has been deleted" in explained["cause"], explained
+
+
 def test_number_of_a_rule_is_no_emergency_number_with_a_calling_code():
     write("CreateSIPDispatchRule", {"dispatch_rule": {"numbers": ["49110"], "rule": {"dispatchRuleDirect": {"roomName": "desk"}}}})
     ann = account(outbound_trunk_id=provider()[1])

@@ -1,6 +1,6 @@
 //! The sentences of an explanation that concern accounts.
 
-use tandem_model::{ACCOUNTS_TRUNK, Account, RingStrategy};
+use tandem_model::{ACCOUNTS_TRUNK, Account, RingStrategy, TrunkId};
 
 use super::search::Search;
 use super::{label, list, quoted};
@@ -23,11 +23,25 @@ pub(super) fn admission(search: &Search<'_>) -> Option<String> {
     ))
 }
 
+/// The caller's outbound trunk, if it no longer exists, as after a forced rollback.
+fn deleted_trunk<'a>(search: &Search<'a>) -> Option<&'a TrunkId> {
+    let trunk = caller(search)?.spec.options().outbound_trunk.as_ref();
+    trunk.filter(|id| !search.routing.catalog().is_outbound_target(id))
+}
+
 /// A further sentence, if the rule calls phones.
 pub(super) fn callees(search: &Search<'_>) -> Option<String> {
     let rule = search.routed.rule()?;
     let called = quoted(search.call.called);
-    Some(match BuiltInRule::of(rule.id.as_str()) {
+    let built_in = BuiltInRule::of(rule.id.as_str());
+    if let Some(BuiltInRule::DialOut | BuiltInRule::Emergency) = built_in
+        && let Some(trunk) = deleted_trunk(search)
+    {
+        return Some(format!(
+            " The call fails, because trunk {trunk} has been deleted: give the account another outbound trunk."
+        ));
+    }
+    Some(match built_in {
         Some(BuiltInRule::Account) => format!(" The phones of the account {called} ring."),
         Some(BuiltInRule::DialOut) => {
             let trunk = caller(search)?.spec.options().outbound_trunk.as_ref()?;
