@@ -1,6 +1,7 @@
 //! The gateway's interface to failover: it saves and ends copies here, and background tasks carry them on.
 
 use std::collections::HashSet;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, OnceLock};
 use std::thread::Thread;
 use std::time::Instant;
@@ -25,6 +26,7 @@ pub struct CallCopies {
     writer: OnceLock<Thread>,
     /// Calls of this node's last process whose ends this process or another node reports.
     continued: Mutex<HashSet<CallId>>,
+    is_node_removed: AtomicBool,
 }
 
 impl CallCopies {
@@ -35,6 +37,7 @@ impl CallCopies {
             changed: Notify::new(),
             writer: OnceLock::new(),
             continued: Mutex::default(),
+            is_node_removed: AtomicBool::new(false),
         }
     }
 
@@ -90,6 +93,17 @@ impl CallCopies {
     #[must_use]
     pub fn standing(&self, id: &CallId) -> Standing {
         self.protocol().standing(id)
+    }
+
+    /// Notes whether the cluster has removed this node.
+    pub fn set_node_removed(&self, is_removed: bool) {
+        self.is_node_removed.store(is_removed, Ordering::Relaxed);
+    }
+
+    /// Whether the cluster has removed this node. No member answers it then, so no answer ends a [`Standing::InDoubt`].
+    #[must_use]
+    pub fn is_node_removed(&self) -> bool {
+        self.is_node_removed.load(Ordering::Relaxed)
     }
 
     /// Whether another process could continue a call of this one from its copies.

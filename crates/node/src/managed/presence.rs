@@ -89,6 +89,7 @@ impl Presence {
         let mut pause = FIRST_PAUSE;
         while let Err(error) = self.announce().await {
             if let JoinError::Refused(_) = error {
+                self.coordination.copies().set_node_removed(true);
                 self.refuse_new_calls(&error);
             }
             // A node with calls goes on asking, because an operator may still replace its token file.
@@ -100,6 +101,7 @@ impl Presence {
             sleep(pause).await;
             pause = MAX_PAUSE.min(2 * pause);
         }
+        self.coordination.copies().set_node_removed(false);
         if std::mem::take(&mut self.has_drained) {
             self.coordination.nodes().set_admission(Calls::Open);
         }

@@ -42,18 +42,28 @@ pub(super) fn fence(superseded: &[CallId], lease: Instant, cx: &mut CallContext<
         });
     }
     for slot in cx.failover.lease.renew(lease, cx.now) {
-        cx.with_call(slot, |call, cx| {
-            let standing = cx.services.coordination.copies().standing(&call.id);
-            let suspension = &mut call.failover.suspension;
-            if !suspension.try_end(standing, slot, &mut cx.failover.lease) {
-                return;
-            }
-            if let Some(checkpoint) = suspension.take_room_move() {
-                events::follow_room(call, *checkpoint, cx);
-            }
-            call.drive(cx);
-        });
+        cx.with_call(slot, continue_suspended);
     }
+}
+
+/// Lets a call that has waited for the lease go on, if its standing allows that.
+fn continue_suspended(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+    let copies = cx.services.coordination.copies();
+    let standing = copies.standing(&call.id);
+    let suspension = &mut call.failover.suspension;
+    // The cluster continues the calls of a removed node or reports their ends, and never tells that node.
+    if standing == Standing::InDoubt && suspension.holds_hangup() && copies.is_node_removed() {
+        tracing::debug!(call = %call.id, "a removed node leaves a call to its cluster");
+        instruments::failover_call("fenced");
+        return drop_call(call, ReasonCode::TakenOver, cx);
+    }
+    if !suspension.try_end(standing, call.slot, &mut cx.failover.lease) {
+        return;
+    }
+    if let Some(checkpoint) = suspension.take_room_move() {
+        events::follow_room(call, *checkpoint, cx);
+    }
+    call.drive(cx);
 }
 
 /// Leaves a call to its former owner, which may still carry it.

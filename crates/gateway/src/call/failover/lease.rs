@@ -64,6 +64,10 @@ impl Suspension {
         self.begin(slot, lease);
     }
 
+    pub(super) fn holds_hangup(&self) -> bool {
+        self.hangup.is_some()
+    }
+
     pub(super) fn take_hangup(&mut self) -> Option<ReasonCode> {
         self.hangup.take()
     }

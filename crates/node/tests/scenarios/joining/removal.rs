@@ -4,9 +4,11 @@ use std::fs;
 use std::net::SocketAddr;
 
 use tandem_rtp_proto::Codec;
+use tandem_sip_proto::Method;
 use tandem_test_kit::{Phone, wait_until};
 
 use super::hosts::Hosts;
+use crate::failover::expect_copies;
 
 #[test]
 fn absent_gateways_are_removed_and_return_with_a_valid_token() {
@@ -55,6 +57,28 @@ fn operators_removal_is_final() {
     fs::remove_dir_all(hosts.data(2)).expect("removed");
     hosts.join(2, &token);
     hosts.wait_for_members(&[1, 3]);
+}
+
+#[test]
+fn removed_gateway_leaves_its_call_to_the_cluster_and_exits() {
+    let mut hosts = Hosts::founded();
+    hosts.tandem("trunk in create --name main --numbers 100");
+    hosts.tandem("rule create --name all --direct echo");
+    let token = hosts.tandem("cluster token create");
+    let file = hosts.file("gateway.toml", "[rtp]\ninitial_timeout = \"8s\"\n");
+    hosts.start_joining(2, &token, &["--config", &file]);
+    hosts.wait_until_ready(2);
+    let gateway = SocketAddr::new(hosts.ip(2), 5060);
+    let mut phone = Phone::new(gateway, "anna", "100", Codec::Pcmu, 440.0);
+    phone.call();
+    expect_copies(SocketAddr::new(hosts.ip(1), 7880), "standby", 1);
+
+    hosts.tandem("cluster remove 2");
+    assert_eq!(phone.follow_reinvite().ip(), hosts.ip(1));
+    phone.bye();
+    hosts.expect_refusal(2, "empty its data directory");
+    let bye = phone.received(|message| message.is_request() && message.method() == Method::Bye);
+    assert!(bye.is_none(), "{bye:?}");
 }
 
 #[test]
