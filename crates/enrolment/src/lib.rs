@@ -12,6 +12,6 @@ mod token;
 
 pub use client::{ADDRESS_PATH, Applicant, ClusterUrl, Enrolled, LeaderClient};
 pub use error::JoinError;
-pub use leader::{Admission, Announced, EnrolmentService, Sweeper};
+pub use leader::{Admission, Announced, EnrolmentService, Reception, Sweeper};
 pub use secret::Secret;
 pub use token::{InvalidToken, Token, is_superseded};

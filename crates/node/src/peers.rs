@@ -2,6 +2,7 @@
 
 use std::net::{SocketAddr, ToSocketAddrs as _};
 use std::pin::Pin;
+use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, anyhow};
@@ -10,7 +11,7 @@ use tandem_consensus::rpc::{Channels, MAX_UNSENT_BYTES, connect_lazy};
 use tandem_consensus::{NodeId, Timing};
 use tandem_control_plane::ClusterConfig;
 use tandem_coordination::Coordination;
-use tandem_enrolment::{Admission, EnrolmentService};
+use tandem_enrolment::{Admission, Reception};
 use tandem_node::config::Config;
 use tandem_node::config::sections::{Cluster, Tls};
 use tandem_node::member;
@@ -47,6 +48,7 @@ const CONNECTION_WINDOW: u32 = 16 << 20;
 pub(crate) struct Peers {
     listener: PeerListener,
     polling: JoinHandle<()>,
+    _reception: Arc<Reception>,
 }
 
 impl Peers {
@@ -62,11 +64,16 @@ impl Peers {
         let Some(cluster) = &config.cluster else {
             return Ok(None);
         };
-        let enrolment = EnrolmentService::server(coordination.plane().clone(), joining.clone());
+        let reception = Reception::new(coordination.plane().clone(), joining.clone());
+        let enrolment = reception.server();
         let services = services(&cluster.name, coordination, rooms, api).add_service(enrolment);
         let listener = PeerListener::start(cluster.listen, credentials, services).await?;
         let polling = tokio::spawn(poll_nodes(coordination.clone(), rooms.clone()));
-        Ok(Some(Self { listener, polling }))
+        Ok(Some(Self {
+            listener,
+            polling,
+            _reception: reception,
+        }))
     }
 
     pub(crate) fn address(&self) -> SocketAddr {
@@ -79,7 +86,8 @@ impl Peers {
     }
 }
 
-/// Returns the gRPC services that nodes offer each other.
+/// Returns the gRPC services that nodes offer each other. Connections outlive the server, so no service may own the
+/// control plane: the log could not be closed.
 fn services(
     cluster_name: &str,
     coordination: &Coordination,

@@ -44,8 +44,8 @@ impl VaultKeys {
 
     /// The service for other members. Serve it only on the listener between nodes.
     #[must_use]
-    pub fn server(&self) -> VaultKeysServer<VaultKeysService> {
-        VaultKeysServer::new(VaultKeysService::new(self.plane.clone()))
+    pub fn server(self: &Arc<Self>) -> VaultKeysServer<VaultKeysService> {
+        VaultKeysServer::new(VaultKeysService::new(Arc::downgrade(self)))
     }
 
     /// Makes a key, and stores it here and at the members. Waits for any other rotation of this node.

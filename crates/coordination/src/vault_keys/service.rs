@@ -1,5 +1,7 @@
 //! Answers other members' requests about vault keys.
 
+use std::sync::Weak;
+
 use tandem_control_plane::{ControlPlane, VaultKey};
 use tandem_model::VaultKeyId;
 use tandem_trust::check_sender;
@@ -9,14 +11,18 @@ use tonic::{Request, Response, Status};
 
 use super::client::{KeyClient, NodeKeys};
 
-/// The gRPC service `VaultKeys`.
-pub struct VaultKeysService {
-    plane: ControlPlane,
-}
+/// Serves `tandem.internal.v1.VaultKeys`. Open connections do not keep the control plane alive.
+pub struct VaultKeysService(Weak<super::VaultKeys>);
 
 impl VaultKeysService {
-    pub(super) fn new(plane: ControlPlane) -> Self {
-        Self { plane }
+    pub(super) fn new(keys: Weak<super::VaultKeys>) -> Self {
+        Self(keys)
+    }
+
+    fn plane(&self) -> Result<ControlPlane, Status> {
+        let keys = self.0.upgrade();
+        let keys = keys.ok_or_else(|| Status::unavailable("this node is shutting down"))?;
+        Ok(keys.plane.clone())
     }
 }
 
@@ -26,8 +32,9 @@ impl VaultKeys for VaultKeysService {
         &self,
         request: Request<wire::StoreVaultKeyRequest>,
     ) -> Result<Response<wire::StoreVaultKeyResponse>, Status> {
+        let plane = self.plane()?;
         let request = request.into_inner();
-        let own = self.plane.node_id();
+        let own = plane.node_id();
         if request.node_id != own {
             return Err(Status::failed_precondition(format!(
                 "node {own} has its address"
@@ -35,7 +42,7 @@ impl VaultKeys for VaultKeysService {
         }
         let key = request.key.parse::<VaultKey>();
         let key = key.map_err(|error| Status::invalid_argument(error.to_string()))?;
-        let stored = KeyClient(&self.plane).store(own, &key).await;
+        let stored = KeyClient(&plane).store(own, &key).await;
         stored.map_err(Status::unavailable)?;
         tracing::debug!(key = %key.id(), "stored a vault key of another node");
         Ok(Response::new(wire::StoreVaultKeyResponse {}))
@@ -45,13 +52,14 @@ impl VaultKeys for VaultKeysService {
         &self,
         request: Request<wire::SendVaultKeyRequest>,
     ) -> Result<Response<wire::SendVaultKeyResponse>, Status> {
+        let plane = self.plane()?;
         check_sender(&request, request.get_ref().node_id)?;
         let request = request.into_inner();
         let id = VaultKeyId(request.key_id);
-        let key = self.plane.vault().ring().get(id).cloned();
+        let key = plane.vault().ring().get(id).cloned();
         let key = key.ok_or_else(|| Status::not_found(format!("it lacks the key {id} too")))?;
         // The key is not in the response. A certificate from files names no node, so a removed one could claim any id.
-        let stored = KeyClient(&self.plane).store(request.node_id, &key).await;
+        let stored = KeyClient(&plane).store(request.node_id, &key).await;
         stored
             .map_err(|cause| Status::unavailable(format!("node {}: {cause}", request.node_id)))?;
         tracing::info!(node = request.node_id, key = %id, "sent a vault key to a member");
@@ -62,6 +70,7 @@ impl VaultKeys for VaultKeysService {
         &self,
         _: Request<wire::DescribeVaultKeysRequest>,
     ) -> Result<Response<wire::DescribeVaultKeysResponse>, Status> {
-        Ok(Response::new(NodeKeys::of(self.plane.vault()).to_wire()))
+        let plane = self.plane()?;
+        Ok(Response::new(NodeKeys::of(plane.vault()).to_wire()))
     }
 }

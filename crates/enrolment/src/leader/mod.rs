@@ -7,5 +7,5 @@ mod service;
 mod sweeper;
 
 pub use admission::{Admission, Announced};
-pub use service::EnrolmentService;
+pub use service::{EnrolmentService, Reception};
 pub use sweeper::Sweeper;

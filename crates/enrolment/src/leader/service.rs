@@ -1,5 +1,7 @@
 //! The `Enrolment` service. Strangers reach it, so it checks a secret before it waits for anything.
 
+use std::sync::{Arc, Weak};
+
 use tandem_consensus::{Member, Roles};
 use tandem_control_plane::{ControlPlane, Leader};
 use tandem_model::{JoinTokenId, Region};
@@ -21,24 +23,30 @@ const MAX_CHANGES: usize = 64;
 /// The most refusals that wait for a majority. Strangers can take all of them, and then only delay other refusals.
 const MAX_REFUSALS: usize = 4;
 
-/// Serves nodes that join.
-pub struct EnrolmentService {
+/// Checks the requests of nodes that join, and bounds how many of them wait.
+pub struct Reception {
     plane: ControlPlane,
     admission: Admission,
     changes: Semaphore,
     refusals: Semaphore,
 }
 
-impl EnrolmentService {
-    /// The service for the port between nodes. Its clients need no certificate.
+impl Reception {
+    /// Nodes are served for as long as the result is kept.
     #[must_use]
-    pub fn server(plane: ControlPlane, admission: Admission) -> EnrolmentServer<Self> {
-        let service = Self {
+    pub fn new(plane: ControlPlane, admission: Admission) -> Arc<Self> {
+        Arc::new(Self {
             plane,
             admission,
             changes: Semaphore::new(MAX_CHANGES),
             refusals: Semaphore::new(MAX_REFUSALS),
-        };
+        })
+    }
+
+    /// The service for the port between nodes. Its clients need no certificate.
+    #[must_use]
+    pub fn server(self: &Arc<Self>) -> EnrolmentServer<EnrolmentService> {
+        let service = EnrolmentService(Arc::downgrade(self));
         EnrolmentServer::new(service).max_decoding_message_size(MAX_REQUEST_LEN)
     }
 
@@ -74,13 +82,24 @@ impl EnrolmentService {
     }
 }
 
+/// Serves `tandem.internal.v1.Enrolment`. Open connections do not keep the control plane alive.
+pub struct EnrolmentService(Weak<Reception>);
+
+impl EnrolmentService {
+    fn reception(&self) -> Result<Arc<Reception>, Status> {
+        let reception = self.0.upgrade();
+        reception.ok_or_else(|| Status::unavailable("this node is shutting down"))
+    }
+}
+
 #[tonic::async_trait]
 impl Enrolment for EnrolmentService {
     async fn find_leader(
         &self,
         _: Request<wire::FindLeaderRequest>,
     ) -> Result<Response<wire::FindLeaderReply>, Status> {
-        let address = match self.plane.leader() {
+        let reception = self.reception()?;
+        let address = match reception.plane.leader() {
             Leader::Here => String::new(),
             Leader::At { address, .. } => address,
             Leader::Nobody => return Err(Status::unavailable("the cluster has no leader")),
@@ -95,15 +114,18 @@ impl Enrolment for EnrolmentService {
         &self,
         request: Request<wire::EnrolRequest>,
     ) -> Result<Response<wire::EnrolReply>, Status> {
+        let reception = self.reception()?;
         let request = request.into_inner();
-        let application = self.application(&request)?;
-        self.checked(|| self.admission.check(&application)).await?;
+        let application = reception.application(&request)?;
+        reception
+            .checked(|| reception.admission.check(&application))
+            .await?;
         let key = PublicKey::from_der(&request.public_key).map_err(|_| malformed("public_key"))?;
-        let _permit = permit(&self.changes)?;
-        let issued = self.admission.enrol(application, &key).await?;
+        let _permit = permit(&reception.changes)?;
+        let issued = reception.admission.enrol(application, &key).await?;
         Ok(Response::new(wire::EnrolReply {
             issued: issued.to_bytes().into(),
-            vault_key: self.plane.vault().export(),
+            vault_key: reception.plane.vault().export(),
         }))
     }
 
@@ -111,13 +133,14 @@ impl Enrolment for EnrolmentService {
         &self,
         request: Request<wire::AnnounceRequest>,
     ) -> Result<Response<wire::AnnounceReply>, Status> {
+        let reception = self.reception()?;
         let request = request.into_inner();
         let secret = hash("node_secret", &request.node_secret)?;
-        let enrolment = self
-            .checked(|| self.admission.identify(request.node, secret))
+        let enrolment = reception
+            .checked(|| reception.admission.identify(request.node, secret))
             .await?;
-        let _permit = permit(&self.changes)?;
-        let announced = self
+        let _permit = permit(&reception.changes)?;
+        let announced = reception
             .admission
             .announce(&enrolment, member(request)?)
             .await?;

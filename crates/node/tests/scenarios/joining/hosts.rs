@@ -127,6 +127,12 @@ impl Hosts {
         }
     }
 
+    /// Stops a node in good order, and returns its exit code.
+    pub(super) fn terminate(&mut self, host: u8) -> i32 {
+        self.signal(host, "TERM");
+        until("the node ends", || self.exit_code(host))
+    }
+
     /// Sends a signal, such as `STOP` or `CONT`.
     pub(super) fn signal(&self, host: u8, name: &str) {
         let id = self.running[&host].id().to_string();

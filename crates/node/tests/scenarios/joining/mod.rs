@@ -63,6 +63,18 @@ fn voter_gets_its_vote_once() {
 }
 
 #[test]
+fn open_connections_of_members_do_not_delay_a_stop() {
+    let mut hosts = Hosts::founded();
+    let token = hosts.tandem("cluster token create --uses 2");
+    hosts.join(2, &token);
+    hosts.join(3, &token);
+    for host in [2, 1] {
+        assert_eq!(hosts.terminate(host), 0);
+        assert!(!hosts.output(host).contains("keeps the log open"));
+    }
+}
+
+#[test]
 fn node_waits_for_its_cluster() {
     let mut hosts = Hosts::founded();
     let token = hosts.tandem("cluster token create");
