@@ -179,11 +179,12 @@ impl Dispatcher {
     /// Takes a worker's report that a job has ended, with the error if it has failed. Only the connection that accepted
     /// the job is believed. For any other, the departure of the agent tells the same a moment later.
     pub fn end_job(&mut self, worker: &WorkerId, job: &str, error: Option<Box<str>>, now: Instant) {
-        if let Some(job) = self
-            .jobs
-            .get_mut(job)
-            .filter(|job| job.is_assigned() && job.is_at(worker))
-        {
+        let Some(job) = self.jobs.get_mut(job) else {
+            return;
+        };
+        // The same worker may have the successor by now, which must not end with the agent that it replaces.
+        let former = job.former_worker.take_if(|former| former == worker);
+        if former.is_none() && job.is_assigned() && job.is_at(worker) {
             self.pool.remove_agent(job);
             match error {
                 None => self.pool.enter(job, JobState::Succeeded, now),

@@ -55,6 +55,8 @@ pub struct Job {
     pub(crate) assigned_in: Option<RoomSid>,
     /// Whether the job has come from another node, and its agent has not been here yet.
     pub(crate) is_following: bool,
+    /// The worker of a replaced agent, until it has reported that agent's end. Reports name no assignment.
+    pub(crate) former_worker: Option<WorkerId>,
     /// Whether the job has placed a call on another node.
     has_dialled_before: bool,
     /// The place of that worker, which is kept because the agent outlives the worker's connection.
@@ -143,6 +145,7 @@ impl Job {
             assignee: None,
             assigned_in: None,
             is_following: false,
+            former_worker: None,
             has_dialled_before: false,
             assignee_site: None,
             residency: Residency::ANYWHERE,

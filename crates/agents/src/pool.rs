@@ -169,6 +169,9 @@ impl Pool {
 
     /// Offers a job again after its agent has failed, or ends it if it must not be repeated.
     pub(crate) fn restart(&mut self, job: &mut Job, fault: JobFault, now: Instant) {
+        if !matches!(fault, JobFault::Reported(_)) {
+            job.former_worker.clone_from(&job.worker);
+        }
         if job.has_dialled() {
             self.report(job, JobFault::LostAfterDialling);
         } else {

@@ -357,6 +357,10 @@ fn lost_agent_is_replaced_at_once() {
         assert!(bench.dispatcher.is_superseded("1", 1));
         assert!(!bench.dispatcher.is_superseded("1", 2));
         bench.join("agent", ParticipantKind::Agent);
+        bench.expect(&["remove agent"], JobState::Running);
+        // The first report is that of the replaced agent.
+        bench.dispatcher.end_job(&id("a"), "1", None, bench.now);
+        bench.expect(&[], JobState::Running);
         bench.dispatcher.end_job(&id("a"), "1", None, bench.now);
         bench.outputs();
         use JobPhase::{Ended, Pending, Started};
