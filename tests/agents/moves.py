@@ -181,6 +181,24 @@ async def stop_of_room_and_gateway(world):
 
 
 @test
+async def signalling_tells_of_a_move_first(world):
+    """The WebSocket takes a longer way than the media. The agent's connection must stay until it knows of the move."""
+    call, host = await call_with_agent(world, is_at_gateway=False)
+    log = world.folder / "workers.log"
+    earlier_log = len(log.read_text())
+    stopped_at = time.time()
+    world.proxy.delay_seconds = 0.2
+    try:
+        await world.stop_node(host, signal.SIGTERM)
+        await call.assert_same_agent(stopped_at)
+    finally:
+        world.proxy.delay_seconds = 0
+    lines = "\n".join(line for line in log.read_text()[earlier_log:].splitlines() if call.room in line)
+    before, leave, _ = lines.partition("server request to leave")
+    assert leave and "closed unexpectedly" not in before, "the data channels have closed first"
+
+
+@test
 async def crash_of_room_node(world):
     return await follow_crash(world, is_at_gateway=False)
 

@@ -35,6 +35,7 @@ class Proxy:
         self.nodes = list(nodes)
         self.worker_sockets = set()
         self.refuses_until = 0
+        self.delay_seconds = 0
 
     async def serve(self, client_reader, client):
         with contextlib.closing(client), contextlib.suppress(OSError, asyncio.IncompleteReadError, asyncio.CancelledError):
@@ -54,10 +55,10 @@ class Proxy:
                 return await asyncio.open_connection(*address)
         raise ConnectionRefusedError
 
-    @staticmethod
-    async def copy(reader, writer):
+    async def copy(self, reader, writer):
         with contextlib.closing(writer), contextlib.suppress(OSError):
             while octets := await reader.read(65536):
+                await asyncio.sleep(self.delay_seconds)
                 writer.write(octets)
 
     def cut(self, seconds):

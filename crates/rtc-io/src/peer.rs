@@ -381,10 +381,9 @@ impl Peer {
         }
     }
 
-    /// Sends the last messages, and ends the connection.
+    /// Sends the last messages. No DTLS alert follows, because the client must learn of the end by signalling first.
     pub(crate) fn close(&mut self, now: Instant) {
         self.transmit(now);
-        self.transport.close(now);
     }
 }
 

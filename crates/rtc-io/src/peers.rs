@@ -234,7 +234,7 @@ impl Peers {
         }
     }
 
-    /// Closes a connection and tells its client. Returns the tracks that it has published or received.
+    /// Closes a connection. Returns the tracks that it has published or received.
     pub(crate) fn close(&mut self, id: PeerId, port: &mut Port, now: Instant) -> Vec<TrackId> {
         let Some(mut entry) = self.entries.remove(&id) else {
             return Vec::new();

@@ -235,14 +235,6 @@ impl Transport {
         self.fails_at = self.fails_at.map(|at| at.min(now + PROBE_TIMEOUT));
     }
 
-    /// Tells the client that the connection has ended.
-    pub(crate) fn close(&mut self, now: Instant) {
-        if let State::Connected(dtls, _) = &mut self.state {
-            dtls.close(now);
-            self.transmit_dtls(now);
-        }
-    }
-
     /// [`PeerEvent::Connected`] or [`PeerEvent::Failed`], each at most once.
     pub(crate) fn poll_event(&mut self) -> Option<PeerEvent> {
         self.event.take()

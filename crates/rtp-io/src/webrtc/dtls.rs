@@ -125,11 +125,6 @@ impl Dtls {
         let _ = self.endpoint.write(now, PEER, data);
     }
 
-    /// Queues the alert that ends the association.
-    pub fn close(&mut self, now: Instant) {
-        self.endpoint.stop(now, PEER);
-    }
-
     /// The time at which [`Self::transmit`] repeats a part of the handshake.
     #[must_use]
     pub fn poll_timeout(&self) -> Option<Instant> {
