@@ -15,7 +15,7 @@ import time
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path.append(str(ROOT / "tests/interop/peers"))
+sys.path.append(str(ROOT / "tests/phones"))
 from node import Node
 
 HOST = "127.0.0.1"

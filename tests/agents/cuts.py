@@ -1,4 +1,4 @@
-"""Cuts the sockets of two Node workers during many calls. tests/long/agents describes the arguments."""
+"""Cuts the sockets of two Node workers during many calls. tests/agents/cut-sockets describes the arguments."""
 import asyncio
 import sys
 import time

@@ -1,4 +1,4 @@
-"""Measures ordinary rooms without and with hostile guests. tests/long/guests describes the arguments."""
+"""Measures ordinary rooms without and with hostile guests. tests/guests/under-attack describes the arguments."""
 import asyncio
 import contextlib
 import math

@@ -94,14 +94,14 @@ pub(crate) fn ci(_: &[&str]) -> bool {
         [
             Finished::run("lints", when_idle(CLIPPY)),
             Finished::run("docs", when_idle(DOCS)),
-            Finished::run("fuzz targets", when_idle("tests/long/fuzz 0")),
+            Finished::run("fuzz targets", when_idle("tests/fuzz 0")),
         ]
     });
     report.tests("peers", command(PEER_TESTS), move || {
         let _ = started.try_send(());
     });
-    report.step("phones", command("tests/long/run --hold 10"));
-    report.step("sipp", command("tests/long/sipp --short"));
+    report.step("phones", command("tests/phones/run --hold 10"));
+    report.step("sipp", command("tests/sipp/run --short"));
     report.step("tutorials", command("tests/book/walkthrough"));
     for build in builds.join().expect("the builds do not panic") {
         report.add(&build);
@@ -115,7 +115,7 @@ pub(crate) fn ci(_: &[&str]) -> bool {
     report.step("guests", command("tests/guests/run"));
     report.step("packages", command("tests/packages"));
     // The corpus and a short search with a fixed seed, so that the result depends on the change and not on chance.
-    report.step("fuzz", command("env FUZZ_SEED=1 tests/long/fuzz 10"));
+    report.step("fuzz", command("env FUZZ_SEED=1 tests/fuzz 10"));
     report.finish()
 }
 

@@ -53,12 +53,12 @@ const GROUPS: &[Group] = &[
             ),
             Task::script(
                 "test phones",
-                "tests/long/run --hold 10",
+                "tests/phones/run --hold 10",
                 "Short calls with baresip, Linphone, PJSIP, diago and JAIN-SIP",
             ),
             Task::script(
                 "test sipp",
-                "tests/long/sipp --short",
+                "tests/sipp/run --short",
                 "Every scenario of the SIPp kit, with short calls",
             ),
             Task::script(
@@ -118,12 +118,12 @@ const GROUPS: &[Group] = &[
         tasks: &[
             Task::script(
                 "long phones",
-                "tests/long/run",
+                "tests/phones/run",
                 "Calls with five phones of other projects, which hold for two minutes",
             ),
             Task::script(
                 "long sipp",
-                "tests/long/sipp",
+                "tests/sipp/run",
                 "The SIPp kit with calls of 60 s, at `tandem dev` and `cluster/local`",
             ),
             Task::script(
@@ -133,67 +133,67 @@ const GROUPS: &[Group] = &[
             ),
             Task::script(
                 "long rooms",
-                "tests/long/rooms",
+                "tests/rooms/talk",
                 "A caller, browsers and programs talk for ten minutes, then lose their network",
             ),
             Task::script(
                 "long agents",
-                "tests/long/agents",
+                "tests/agents/cut-sockets",
                 "Ten cuts of the workers' sockets during 20 calls, then a killed agent",
             ),
             Task::script(
                 "long conversation",
-                "tests/long/conversation",
+                "tests/browsers/conversation",
                 "Chromium talks with examples/voice-agent; downloads 1 GB of models",
             ),
             Task::script(
                 "long quality",
-                "tests/long/quality",
+                "tests/audio/quality",
                 "PESQ between callers and agents, with and without loss; needs two idle cores",
             ),
             Task::script(
                 "long guests",
-                "tests/long/guests",
+                "tests/guests/under-attack",
                 "A minute of attacks beside 20 ordinary rooms; needs two idle cores",
             ),
             Task::script(
                 "long codecs",
-                "tests/long/codecs",
+                "tests/sdks/codecs",
                 "Firefox and Pipecat hear callers in each codec",
             ),
             Task::script(
                 "long firefox",
-                "tests/long/firefox",
+                "tests/browsers/firefox",
                 "The page of `tandem dev` in Firefox: audio, video and data",
             ),
             Task::script(
                 "long webhooks",
-                "tests/long/webhooks",
+                "tests/sdks/webhooks",
                 "Ten restarts under load, with the receivers of LiveKit's SDKs",
             ),
             Task::script(
                 "long apply",
-                "tests/long/apply",
+                "tests/cluster/apply",
                 "10,000 objects on three nodes, with kill -9 of the leader",
             ),
             Task::script(
                 "long failover",
-                "tests/long/failover",
+                "tests/failover/run",
                 "The gaps in 100 calls when gateways die or pause",
             ),
             Task::script(
                 "long lost-hosts",
-                "tests/long/lost-hosts",
+                "tests/regions/lost-hosts",
                 "The gaps in 100 calls when a host or a region falls silent; needs root or sudo",
             ),
             Task::script(
                 "long records",
-                "tests/long/records",
+                "tests/telemetry/records",
                 "100,000 calls on three nodes that restart, crash and are lost; `postgres` chooses that database",
             ),
             Task::script(
                 "long restarts",
-                "tests/long/rolling-restart",
+                "tests/regions/rolling-restart",
                 "Nine nodes restart in turn under 100 calls and 10 agents; needs root or sudo",
             ),
             Task::script(
@@ -203,77 +203,77 @@ const GROUPS: &[Group] = &[
             ),
             Task::script(
                 "long first-word",
-                "tests/long/first-word",
+                "tests/regions/first-word",
                 "The time to an agent's first word in three regions; needs root or sudo",
             ),
             Task::script(
                 "long accounts",
-                "tests/long/accounts",
+                "tests/cluster/accounts",
                 "The time and memory that 100,000 accounts take",
             ),
             Task::script(
                 "long room-loss",
-                "tests/long/room-loss",
+                "tests/failover/room-loss",
                 "The gaps in the audio when the node of a room dies or pauses",
             ),
             Task::script(
                 "long relay-loss",
-                "tests/long/relay-loss",
+                "tests/rooms/relay-loss",
                 "WebRTC clients at three nodes, with 10 % loss between the nodes",
             ),
             Task::script(
                 "long regions",
-                "tests/long/regions",
+                "tests/regions/measure",
                 "Writes, failover and a far join in three regions; needs root or sudo",
             ),
             Task::script(
                 "long idle",
-                "tests/long/idle",
+                "tests/regions/idle",
                 "The traffic of idle gateways among 10 and 30 nodes; needs root or sudo",
             ),
             Task::script(
                 "long upgrade",
-                "tests/long/upgrade",
+                "tests/cluster/upgrade",
                 "A rolling upgrade from the former release, or from the binary in OLD",
             ),
             Task::script(
                 "long collector",
-                "tests/long/collector",
+                "tests/telemetry/collector",
                 "Spans reach the real OpenTelemetry Collector, which it builds with Go",
             ),
             Task::script(
                 "long history",
-                "tests/long/history",
+                "tests/cluster/history",
                 "The time to the first row of the history, with a million envelopes",
             ),
             Task::script(
                 "long limits",
-                "tests/long/limits",
+                "tests/cluster/limits",
                 "Idle connections to each port, and calls that race for a quota",
             ),
             Task::script(
                 "long livekit",
-                "tests/long/livekit",
+                "tests/rooms/livekit",
                 "Calls, agents and clients in the rooms of LiveKit's own server",
             ),
             Task::script(
                 "long simulation",
-                "tests/long/simulation",
+                "tests/cluster/simulation",
                 "1,000 seeds of the simulation of the log; `faults` plants known faults",
             ),
             Task::script(
                 "long explain",
-                "tests/long/explain",
+                "tests/routing/explain",
                 "100,000 random calls, compared with their dry runs",
             ),
             Task::script(
                 "long routing",
-                "tests/long/routing",
+                "tests/routing/callback",
                 "500 calls a second with a routing callback that is slow, down or silent",
             ),
             Task::script(
                 "long fuzz",
-                "tests/long/fuzz",
+                "tests/fuzz",
                 "Five minutes for each fuzz target; `SECONDS TARGET` runs one",
             ),
         ],
@@ -293,7 +293,7 @@ const GROUPS: &[Group] = &[
             ),
             Task::script(
                 "bench streams",
-                "tests/long/streams",
+                "tests/audio/streams",
                 "Cost and delay of 500 calls with streams, beside a bare relay to WebSockets",
             ),
             Task::script(
@@ -441,12 +441,18 @@ mod tests {
             .collect();
         assert!(listed.iter().all(|script| script.is_file()), "{listed:#?}");
 
-        for folder in ["tests/long", "loadtest"] {
-            for entry in shell::root().join(folder).read_dir().expect("a folder") {
+        let tests = shell::root().join("tests").read_dir().expect("a folder");
+        let folders = tests
+            .map(|entry| entry.expect("an entry").path())
+            .filter(|path| path.is_dir())
+            .chain([shell::root().join("loadtest")]);
+        for folder in folders {
+            for entry in folder.read_dir().expect("a folder") {
                 let path = entry.expect("an entry").path();
                 let mode = path.metadata().expect("a file").permissions().mode();
-                // `isolated` only wraps other scripts.
-                let is_script = path.is_file() && mode & 0o100 != 0 && !path.ends_with("isolated");
+                // `isolated` only wraps other scripts, and `references` is a step of other tasks.
+                let is_step = path.ends_with("kit/isolated") || path.ends_with("book/references");
+                let is_script = path.is_file() && mode & 0o100 != 0 && !is_step;
                 assert!(!is_script || listed.contains(&path), "{path:?} is no task");
             }
         }

@@ -16,7 +16,7 @@ use crate::cluster::Cluster;
 use crate::direct;
 use crate::support::{Node, post, twirp_write};
 
-pub(crate) const ECHO: &str = "tests/interop/echo_agent.py";
+pub(crate) const ECHO: &str = "tests/sdks/echo_agent.py";
 pub(crate) const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
 
 /// A worker and its agents, which are killed when it is dropped.

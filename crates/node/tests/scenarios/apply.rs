@@ -1,4 +1,4 @@
-//! `apply`, `export` and `import`. `tests/long/apply` has the runs on a cluster.
+//! `apply`, `export` and `import`. `tests/cluster/apply` has the runs on a cluster.
 
 use std::fs;
 

@@ -96,9 +96,9 @@ fn chromium_and_node_sdk() {
 }
 
 #[test]
-#[ignore = "needs Firefox; tests/long/codecs runs it"]
+#[ignore = "needs Firefox; tests/sdks/codecs runs it"]
 fn long_firefox() {
-    // Firefox sends no media to the loopback. This is the address of tests/long/isolated.
+    // Firefox sends no media to the loopback. This is the address of tests/kit/isolated.
     let options = ["--webrtc-ip", "198.18.0.1"];
     check_script("livekit_codecs_firefox.mjs", &["firefox"], &options);
 }
@@ -198,10 +198,10 @@ fn livekit_agents() {
 }
 
 #[test]
-#[ignore = "needs Pipecat; tests/long/codecs runs it"]
+#[ignore = "needs Pipecat; tests/sdks/codecs runs it"]
 fn long_pipecat() {
     let room = EchoRoom::start(&json!({}));
-    let script = format!("{ROOT}/tests/interop/pipecat_echo.py");
+    let script = format!("{ROOT}/tests/sdks/pipecat_echo.py");
     let _client = room.client("pipecat/bin/python", &[&script]);
     assert_eq!(room.encodings(), KEPT);
 }

@@ -1,4 +1,4 @@
-//! The examples, started by the command in their README. `tests/long/conversation` tests the voice agent, which
+//! The examples, started by the command in their README. `tests/browsers/conversation` tests the voice agent, which
 //! downloads models.
 
 use std::net::SocketAddr;

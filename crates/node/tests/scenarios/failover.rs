@@ -1,4 +1,4 @@
-//! Calls that outlive their gateway. `tests/long/failover` has more peers and transports.
+//! Calls that outlive their gateway. `tests/failover/run` has more peers and transports.
 
 use std::io::{Read as _, Write as _};
 use std::net::{SocketAddr, TcpStream};

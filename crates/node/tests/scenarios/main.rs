@@ -545,7 +545,7 @@ fn run_sdk(program: &str, script: &str, setup: &str) {
         program.into()
     };
     let output = Command::new(program)
-        .arg(root.join("tests/interop").join(script))
+        .arg(root.join("tests/sdks").join(script))
         .env("LIVEKIT_URL", format!("http://{}", node.http))
         .env("LIVEKIT_API_KEY", "devkey")
         .env("LIVEKIT_API_SECRET", "secret")

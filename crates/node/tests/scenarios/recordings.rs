@@ -81,14 +81,7 @@ impl Playback {
         let printed = run(
             node,
             PYTHON,
-            &[
-                "tests/interop/tones.py",
-                file,
-                "400",
-                "1000",
-                "1600",
-                "2200",
-            ],
+            &["tests/sdks/tones.py", file, "400", "1000", "1600", "2200"],
         );
         Self {
             started_at: text(&info["started_at"]).parse().expect("a time"),
@@ -480,7 +473,7 @@ fn egress_of_clients_by_the_python_sdk() {
     let (dir, store) = (tempdir().expect("a folder"), Store::start());
     let node = Node::start(dir.path(), &[]);
     output(
-        command(node.http, PYTHON, &["tests/interop/livekit_egress.py"])
+        command(node.http, PYTHON, &["tests/sdks/livekit_egress.py"])
             .env("S3_ENDPOINT", &store.endpoint),
     );
     assert!(store.object("dual.ogg").exists());
@@ -550,7 +543,7 @@ fn rule_of_videosdk_records() {
         node.http,
         "node",
         &[
-            "tests/interop/videosdk_recordings.mjs",
+            "tests/sdks/videosdk_recordings.mjs",
             &node.http.to_string(),
             &node.sip.to_string(),
             &free_port().to_string(),

@@ -1,4 +1,4 @@
-//! Calls from and to the phones of accounts. `tests/interop/ringing.py` has the cases.
+//! Calls from and to the phones of accounts. `tests/phones/ringing.py` has the cases.
 
 use std::net::SocketAddr;
 use std::process::Command;
@@ -10,10 +10,7 @@ use tandem_test_kit::{Phone, require};
 use crate::cluster::Cluster;
 use crate::support::{Node, reserve_rtp_ports, write_node_config};
 
-const SCRIPT: &str = concat!(
-    env!("CARGO_MANIFEST_DIR"),
-    "/../../tests/interop/ringing.py"
-);
+const SCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/phones/ringing.py");
 
 /// Runs all cases. Each node is given by its HTTP address, SIP address and process id.
 fn run_cases(nodes: &[(SocketAddr, SocketAddr, u32)]) {

@@ -28,7 +28,7 @@ pub(crate) struct Script {
 }
 
 impl Script {
-    /// Starts a script of `tests/interop` in a room.
+    /// Starts a script of `tests/sdks` or `tests/browsers` in a room.
     fn start(node: &Node, folder: &Path, name: &str, room: &str) -> Self {
         Self::start_behind(node.http, node.http, folder, name, room)
     }
@@ -63,6 +63,11 @@ impl Script {
             _ => vec!["node", "chromium", "sipp"],
         };
         needed.iter().copied().for_each(require);
+        let scripts = if name.starts_with("livekit_") {
+            "tests/sdks"
+        } else {
+            "tests/browsers"
+        };
         let log = folder.join(format!("{name}.log"));
         // Separate files, because the logs of native threads would break into the printed lines.
         let errors = log.with_extension("errors");
@@ -70,7 +75,7 @@ impl Script {
             .env("SDK", tools.join("node"))
             .env("GO_CLIENT", &go_client)
             .env("TANDEM", TANDEM)
-            .arg(root.join("tests/interop").join(name))
+            .arg(root.join(scripts).join(name))
             .env("LIVEKIT_URL", &urls[0])
             .env("NODES", urls.join(" "))
             .env("LIVEKIT_API_KEY", "devkey")

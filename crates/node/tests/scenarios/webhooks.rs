@@ -162,11 +162,7 @@ fn sdks_accept_all_events_across_restarts() {
     require(&python);
     require("node");
     let ran = Command::new(python)
-        .args([
-            &format!("{root}/tests/interop/webhook_restarts.py"),
-            "2",
-            "20",
-        ])
+        .args([&format!("{root}/tests/sdks/webhook_restarts.py"), "2", "20"])
         .env("SDK", format!("{root}/target/tools/node"))
         .env("TANDEM", TANDEM)
         .output()
@@ -187,7 +183,7 @@ fn replayed_webhook_fails_sample_verifier() {
     let node = Node::start(data.path(), &[]);
     let script = concat!(
         env!("CARGO_MANIFEST_DIR"),
-        "/../../tests/interop/webhook_replay.mjs"
+        "/../../tests/sdks/webhook_replay.mjs"
     );
     let caller = crate::toll_fraud::bearer("secret", &json!({"call": true}));
     let ran = Command::new("node")

@@ -30,7 +30,7 @@ fn jssip_and_sip_js() {
     std::fs::write(&file, config).expect("written");
     let node = Node::serve(&file);
     let output = Command::new("node")
-        .arg(format!("{ROOT}/tests/interop/websocket.mjs"))
+        .arg(format!("{ROOT}/tests/browsers/websocket.mjs"))
         .current_dir(folder.path())
         .env("SDK", format!("{ROOT}/target/tools/node"))
         .env("LIVEKIT_URL", format!("ws://{}", node.http))

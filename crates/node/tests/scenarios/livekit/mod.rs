@@ -1,4 +1,4 @@
-//! Calls in the rooms of an external server. `tests/long/livekit` runs these tests against livekit-server.
+//! Calls in the rooms of an external server. `tests/rooms/livekit` runs these tests against livekit-server.
 
 mod server;
 

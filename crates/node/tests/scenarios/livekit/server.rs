@@ -11,7 +11,7 @@ use tokio::runtime::Runtime;
 
 use crate::support::{TANDEM, post};
 
-const CONFIG: &str = include_str!("../../../../../tests/long/livekit.yaml");
+const CONFIG: &str = include_str!("../../../../../tests/rooms/livekit.yaml");
 
 /// Killed when it is dropped.
 pub(super) struct Server {

@@ -13,7 +13,7 @@ use tempfile::TempDir;
 use crate::agents::ROOT;
 use crate::support::{Node, TANDEM, send_request};
 
-/// `tests/interop/sign_in/provider.mjs`, which lists the people. It ends when it is dropped.
+/// `tests/browsers/sign_in/provider.mjs`, which lists the people. It ends when it is dropped.
 pub(super) struct Provider {
     address: SocketAddr,
     _process: ChildProcess,
@@ -27,7 +27,7 @@ impl Provider {
         assert!(installed.exists(), "run cargo xtask setup");
         let issuer = format!("http://{address}");
         let console = format!("http://{console}/console");
-        let arguments = ["tests/interop/sign_in/provider.mjs", &issuer, &console];
+        let arguments = ["tests/browsers/sign_in/provider.mjs", &issuer, &console];
         let process = ChildProcess::start("node", &arguments, Path::new(ROOT));
         until("the provider listens", || TcpStream::connect(address).ok());
         Self {
@@ -82,7 +82,7 @@ impl Terminal {
         let mut errors = String::new();
         stderr.read_line(&mut errors).expect("text");
         if let Some(url) = errors.trim().strip_prefix("sign in at: ") {
-            let script = format!("{ROOT}/tests/interop/sign_in/browse.mjs");
+            let script = format!("{ROOT}/tests/browsers/sign_in/browse.mjs");
             let visit = Command::new("node").args([&script, url, name]).status();
             if !visit.expect("it runs").success() {
                 child.kill().expect("it waits");

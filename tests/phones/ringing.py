@@ -1,0 +1,787 @@
+"""Calls from and to the phones of accounts: `ringing.py HTTP,SIP,PID…`, with one argument for each node.
+
+The phones register at the nodes in turn. Of several nodes, the last one is killed at the end."""
+import itertools
+import os
+import signal
+import sys
+import time
+import urllib.request
+from concurrent.futures import ThreadPoolExecutor
+from urllib.parse import quote
+
+from desk_phone import PASSWORD, TIMEOUT_SECONDS, Audio, DeskPhone
+from node import Api
+
+ADMIN, ROOMS = "tandem.admin.v1.Admin", "livekit.RoomService"
+PROVIDER_HOST, STRANGER_HOST = "127.0.0.8", "127.0.0.9"
+COMPLETED_ELSEWHERE = 'SIP;cause=200;text="Call completed elsewhere"'
+
+nodes = [argument.split(",") for argument in sys.argv[1:]]
+apis = [Api(f"http://{http}").api for http, _, _ in nodes]
+gateways = [(sip.split(":")[0], int(sip.split(":")[1])) for _, sip, _ in nodes]
+api, turns, extensions, background = apis[0], itertools.cycle(gateways), itertools.count(200), ThreadPoolExecutor()
+
+
+def until(condition):
+    """Returns the first true result. Errors of the API count as false."""
+    deadline, result = time.monotonic() + TIMEOUT_SECONDS, None
+    while time.monotonic() < deadline:
+        try:
+            if result := condition():
+                return result
+        except AssertionError as error:
+            result = error
+        time.sleep(0.02)
+    raise AssertionError(f"the condition was never met: {result}")
+
+
+def write(method, body, service="livekit.SIP"):
+    """Makes a change, and waits until all nodes have it."""
+    answer = until(lambda: api(method, body, service))
+    call = {"from": "1", "to": "2", "source": STRANGER_HOST}
+    until(lambda: len({node("Explain", call, ADMIN)["revision"] for node in apis}) == 1)
+    return answer
+
+
+def presence(phone, node=api):
+    return node("ListSIPPresence", {"search": phone.user}, ADMIN)["items"][0]
+
+
+def registered(phone, **fields):
+    phone.register(**fields)
+    until(lambda: all(phone.address in str(presence(phone, node)) for node in apis))
+    return phone
+
+
+def account(gateway=None, **settings):
+    """Returns the unregistered phone of a new account."""
+    number = str(next(extensions))
+    phone = DeskPhone(f"user{number}", gateway or next(turns))
+    phone.number = number
+    write("CreateSIPAccount", {"account": {"user": phone.user, "password": PASSWORD, "number": number, **settings}}, ADMIN)
+    return phone
+
+
+def phones(count):
+    return [registered(account()) for _ in range(count)]
+
+
+def provider(**settings):
+    """Returns a provider's server, and the outbound trunk to it."""
+    server = DeskPhone("provider", gateways[0], PROVIDER_HOST)
+    trunk = {"address": server.address, "numbers": ["+49301000"], **settings}
+    return server, write("CreateSIPOutboundTrunk", {"trunk": trunk})["sip_trunk_id"]
+
+
+def outside_call(number):
+    return DeskPhone("+49302000", gateways[0], PROVIDER_HOST).dialog_to(number, '"Eve" <sip:+49302000@example.test>').send("INVITE")
+
+
+def rule(attributes, **settings):
+    """Creates a rule, and returns its number."""
+    number = f"+4931{next(extensions)}"
+    write("CreateSIPDispatchRule", {"dispatch_rule": {
+        "numbers": [number], "attributes": attributes, "rule": {"dispatchRuleDirect": {"roomName": number}}, **settings}})
+    return number
+
+
+def group(members, **policy):
+    policy["accounts"] = ",".join(member.user for member in members)
+    return rule({f"tandem.ring.{key}": value for key, value in policy.items()})
+
+
+def participants(room):
+    return {one["identity"]: one for one in api("ListParticipants", {"room": room}, ROOMS)["participants"]}
+
+
+def connect(caller, callee):
+    call = caller.call(callee.number)
+    answered = callee.rings().answer()
+    return call.ends_with(200), answered
+
+
+def test_either_hangup_ends_both():
+    ann, bob = registered(account(name="Ann")), registered(account())
+    call = ann.call(bob.user, shown='"Boss" <sip:999@example.test>')
+    ringing = bob.rings()
+    assert ringing.invite["From"].startswith(f'"Ann" <sip:{ann.number}@'), ringing.invite["From"]
+    assert ringing.invite.source == bob.node
+    call.gets(180)
+    ringing.answer()
+    call.ends_with(200).hang_up()
+    ringing.gets("BYE")
+    call, answered = connect(ann, bob)
+    answered.hang_up()
+    call.gets("BYE")
+
+
+def test_unanswered_calls():
+    ann, bob = phones(2)
+    ann.call(account().user).ends_with(480, "not-registered")
+    ann.call("nobody").ends_with(404)
+    call = ann.call(bob.user, Privacy="id")
+    assert bob.rings().answer(486).invite["From"].startswith('"Anonymous" <sip:anonymous@')
+    call.ends_with(486)
+    call, ringing = ann.call(bob.user), bob.rings()
+    call.send("CANCEL").ends_with(487)
+    assert ringing.cancelled() == ""
+
+
+def test_strangers_learn_no_users():
+    ann, = phones(1)
+    for user in (ann.user, "nobody"):
+        stranger = DeskPhone(user, ann.node, STRANGER_HOST)
+        stranger.dialog_to(user).authorized("INVITE", {}, password="wrong").ends_with(401)
+    outside_call(ann.user).ends_with(404)
+
+
+def test_trunk_with_the_realm_of_accounts():
+    server, number = DeskPhone("carrier", account().node, STRANGER_HOST), rule({"tandem.wait.music": "default"})
+    write("CreateSIPInboundTrunk", {"trunk": {
+        "numbers": [number], "auth_username": server.user, "auth_password": PASSWORD, "auth_realm": "tandem"}})
+    server.dialog_to(number).authorized("INVITE", {}, status=407).ends_with(200).hang_up()
+
+
+def test_first_contact_to_answer_wins():
+    desk, = phones(1)
+    contacts = [desk] + [registered(DeskPhone(desk.user, next(turns))) for _ in range(2)]
+    for turn in range(len(contacts)):
+        room = f"fork-{turn}"
+        placed = background.submit(api, "CreateSIPParticipant", {
+            "sip_trunk_id": "accounts", "sip_call_to": desk.user, "room_name": room, "wait_until_answered": True})
+        busy, winner, other = [phone.rings() for phone in contacts[turn:] + contacts[:turn]]
+        busy.answer(486).gets("ACK")
+        winner.answer()
+        assert other.cancelled() == COMPLETED_ELSEWHERE
+        participant = placed.result()["participant_id"]
+        assert [one["sid"] for one in participants(room).values()] == [participant]
+        winner.hang_up()
+    placed = api("CreateSIPParticipant", {"sip_call_to": desk.number, "room_name": "fork"})
+    ringing = [phone.rings() for phone in contacts]
+    api("RemoveParticipant", {"room": "fork", "identity": placed["participant_identity"]}, ROOMS)
+    assert {one.cancelled() for one in ringing} == {""}
+
+
+def test_gruu_rings_one_phone():
+    ann, desk = phones(2)
+    mobile, instance = DeskPhone(desk.user, desk.node), "urn:uuid:00000000-0000-4000-8000-000000000001"
+    registered(mobile, Contact=f'<sip:{desk.user}@{mobile.address}>;+sip.instance="<{instance}>"')
+    call = ann.dialog_to(desk.user)
+    call.uri += f";gr={instance}"
+    call.authorized("INVITE", {})
+    mobile.rings().answer(486)
+    call.ends_with(486)
+    assert not [message for message in desk.register().unread if message.method == "INVITE"]
+
+
+def test_path():
+    proxy = account()
+    path = f"<sip:{proxy.address};lr>"
+    registered(proxy, Path=path, Supported="path", Contact="<sip:behind@127.0.0.7:5070>")
+    call, ringing = outside_call(proxy.number), proxy.rings()
+    assert (ringing.invite.uri, ringing.invite["Route"]) == ("sip:behind@127.0.0.7:5070", path)
+    ringing.answer(603)
+    call.ends_with(603)
+
+
+def test_ring_all():
+    members = phones(3)
+    number = group(members)
+    call = outside_call(number)
+    *fast, slow = [member.rings() for member in members]
+    assert slow.invite["From"].startswith('"Eve" <sip:+49302000@')
+    for one in fast:
+        one.answer()
+    call.ends_with(200)
+    assert slow.cancelled() == COMPLETED_ELSEWHERE
+    assert len(participants(number)) == 2
+    call.hang_up()
+    assert sum("other-party-hangup" in one.gets("BYE")["Reason"] for one in fast) == 1
+
+
+def test_ring_in_order_then_number():
+    (ann, bob), (server, trunk) = phones(2), provider()
+    call = outside_call(group([account(), ann, bob], strategy="in-order", timeout="1s", fallback="number:+49303000", trunk=trunk))
+    assert ann.rings().cancelled() == ""
+    bob.rings().answer(486)
+    answered = server.rings().answer()
+    call.ends_with(200).hang_up()
+    answered.gets("BYE")
+
+
+def test_ring_one_then_room():
+    ann, bob, cat = phones(3)
+    talk, _ = connect(ann, bob)
+    until(lambda: presence(ann)["busy"])
+    call = outside_call(group([ann, cat], strategy="one", fallback="room:echo"))
+    cat.rings().answer(486)
+    call.ends_with(200).hang_up()
+    talk.hang_up()
+
+
+def test_account_as_wait_fallback():
+    ann, = phones(1)
+    call = outside_call(rule({"tandem.wait.timeout": "1s", "tandem.wait.fallback": f"account:{ann.user}"}))
+    answered = ann.rings().answer()
+    call.ends_with(200).hang_up()
+    answered.gets("BYE")
+
+
+def test_rule_forwards_to_an_account():
+    ann = registered(account())
+    call = outside_call(rule({"tandem.route.forward": f"account:{ann.user}"}))
+    answered = ann.rings().answer()
+    call.ends_with(200).hang_up()
+    answered.gets("BYE")
+
+
+def test_dial_out():
+    server, trunk = provider()
+    ann = account(outbound_trunk_id=trunk, allowed_destinations=["DE"])
+    ann.call("+33123456789").ends_with(403)
+    call, answered = ann.call("+49301234567"), server.rings().answer()
+    assert answered.invite.uri.startswith("sip:+49301234567@") and "<sip:+49301000@" in answered.invite["From"]
+    call.ends_with(200)
+    assert call.refer("+33123456789").transfer_status() == 403
+    answered.hang_up()
+    call.gets("BYE")
+
+
+def refused_invite(server, call):
+    """Refuses the next call at a provider, and returns its INVITE."""
+    invite = server.rings().answer(486).invite
+    call.final()
+    return invite
+
+
+def dial(trunk, **request):
+    return api("CreateSIPParticipant", {"sip_trunk_id": trunk, "sip_call_to": "+49401234567", "room_name": trunk, **request})
+
+
+def test_habits_match_their_explanation():
+    proxy = DeskPhone("proxy", gateways[0], PROVIDER_HOST)
+    habits = {"number_format": "national", "tech_prefix": "77", "user_phone": True, "outbound_proxy": proxy.address, "identity_header": "preferred"}
+    _, trunk = provider(address="carrier.invalid", from_host="own.invalid", habits=habits)
+    explained = api("ExplainInvite", {"trunk_id": trunk, "to": "+49401234567"}, ADMIN)
+    assert explained["request_uri"] == "sip:770401234567@carrier.invalid;user=phone", explained
+    fields = {field["name"]: field["value"] for field in explained["fields"]}
+    assert list(fields) == ["From", "To", "P-Preferred-Identity", "Route"], fields
+    of_phone = refused_invite(proxy, account(outbound_trunk_id=trunk).call("+49401234567"))
+    assert (of_phone.uri, of_phone["Route"]) == (explained["request_uri"], f"<sip:{proxy.address};lr>")
+    dial(trunk)
+    invite = proxy.rings().answer(486).invite
+    assert invite.uri == explained["request_uri"]
+    assert {name: invite[name].split(";tag=")[0] for name in fields} == fields
+
+
+def test_bad_habits():
+    _, trunk = provider()
+    for habits, example in [({"tech_prefix": "1@"}, "sip:1@+1415"), ({"from_user": "a b"}, "sip:a b@"), ({"from_user": "{account}"}, "sip:@"),
+                            ({"outbound_proxy": "sip:p.test"}, "<sip:sip:p.test;lr>"), ({"number_format": "e.164"}, "e164, plain")]:
+        error = background.submit(api, "UpdateSIPOutboundTrunk", {"sip_trunk_id": trunk, "update": {"habits": habits}}).exception()
+        assert " 400 " in str(error) and example in str(error), error
+
+
+def test_withheld_number():
+    server, trunk = provider()
+    invite = refused_invite(server, account(outbound_trunk_id=trunk, name="Ann").call("+49301234567", Privacy="id"))
+    assert invite["From"].startswith('"Anonymous" <sip:anonymous@anonymous.invalid>'), invite["From"]
+    assert invite["Privacy"] == "id" and "<sip:+49301000@" in invite["P-Asserted-Identity"]
+
+
+def test_line_names_its_account():
+    server, trunk = provider(auth_username="line", auth_password=PASSWORD, habits={"from_user": "{account}"})
+    dial(trunk)
+    invite = server.rings().answer(486).invite
+    assert "<sip:line@" in invite["From"] and "<sip:+49301000@" in invite["P-Asserted-Identity"]
+
+
+def test_forwarded_call_names_its_caller():
+    server, trunk = provider()
+    invite = refused_invite(server, outside_call(group([account()], fallback="number:+49303000", trunk=trunk)))
+    assert invite["From"].startswith('"Eve +49302000" <sip:+49301000@'), invite["From"]
+    server, trunk = provider(habits={"preset": "asterisk"})
+    forward = {"tandem.route.forward": "number:+49303000", "tandem.route.trunk": trunk}
+    invite = refused_invite(server, outside_call(rule(forward)))
+    assert "<sip:+49302000@" in invite["From"] and invite["Diversion"].startswith("<sip:+49301000@")
+    assert "reason=unconditional" in invite["Diversion"]
+    hidden = refused_invite(server, outside_call(rule(forward, hide_phone_number=True)))
+    assert "49302000" not in str(hidden.fields) and hidden["Privacy"] == "id"
+    call = outside_call(rule({"tandem.wait.timeout": "1s", "tandem.wait.fallback": "number:+49303000", "tandem.wait.trunk": trunk}))
+    answered = server.rings().answer()
+    assert "<sip:+49302000@" in answered.invite["From"] and "reason=no-answer" in answered.invite["Diversion"]
+    call.ends_with(200).hang_up()
+    answered.gets("BYE")
+
+
+def test_transfer_names_its_caller():
+    server, trunk = provider(habits={"forwarding": "diversion"})
+    ann = registered(account(outbound_trunk_id=trunk))
+    call, first = outside_call(group([ann])), ann.rings().answer()
+    call.ends_with(200)
+    first.gets("ACK")
+    first.refer("+49301234567")
+    second = server.rings().answer()
+    assert "<sip:+49302000@" in second.invite["From"] and "reason=deflection" in second.invite["Diversion"]
+    first.gets("BYE")
+    call.hang_up()
+    second.gets("BYE")
+
+
+def test_keys_by_info():
+    server, trunk = provider(habits={"dtmf_method": "info"})
+    placed = background.submit(dial, trunk, dtmf="1w#", wait_until_answered=True)
+    answered = server.rings().answer()
+    for key in "1#":
+        info = answered.gets("INFO")
+        server.respond(info, 200)
+        assert info.body.startswith(f"Signal={key}\r\n"), info.body
+    placed.result()
+    until(lambda: [one for one in participants(trunk).values() if one["attributes"]["sip.callStatus"] == "active"])
+    answered.hang_up()
+
+
+def test_identity_of_a_signing_service():
+    server, trunk = provider()
+    identity = "a.b.c;info=<https://sti.test/c>;ppt=shaken"
+    in_uri = {"Contact": f"<sip:+49401234567@{server.address};x=1?Identity={quote(identity, safe='')}>"}
+    for redirection in in_uri, {"Contact": f"<sip:+49401234567@{server.address}>", "Identity": identity}:
+        dial(trunk)
+        invite = server.expect(lambda message: message.method == "INVITE")
+        fields = {name: invite[name] for name in ("Via", "From", "Call-ID", "CSeq")}
+        server.send("SIP/2.0 302 Moved", {**fields, "To": server.tagged(invite["To"]), **redirection}, "", invite.source)
+        signed = server.rings().answer(486).invite
+        assert signed["Identity"] == identity and "?" not in signed.uri
+
+
+def test_account_as_fact():
+    ann, number = account(identity="ann"), rule({"tandem.wait.music": "default"}, trunk_ids=["accounts"])
+    outside_call(number).ends_with(404)
+    call = ann.call(number).ends_with(200)
+    attributes = participants(number)["ann"]["attributes"]
+    assert (attributes["sip.accountUser"], attributes["sip.phoneNumber"]) == (ann.user, ann.number)
+    for request in ({"call_id": attributes["sip.callID"]}, {"account": ann.user, "to": number, "source": "127.0.0.1"}):
+        explained = api("Explain", request, ADMIN)
+        assert (explained["sip_account_id"], explained["room_name"]) == (attributes["sip.accountID"], number), explained
+        assert ann.user in explained["cause"], explained
+    explained = api("Explain", {"account": ann.user, "to": ann.number, "source": "127.0.0.1"}, ADMIN)
+    assert explained["rule_id"] == "built-in:account", explained
+    call.hang_up()
+
+
+def test_blind_transfer():
+    ann, bob, cat = phones(3)
+    call, first = connect(ann, bob)
+    assert first.refer(account().user).transfer_status() == 480
+    first.refer(cat.number)
+    second = cat.rings().answer()
+    assert f"<sip:{ann.number}@" in second.invite["From"]
+    assert first.transfer_status() == 200
+    first.gets("BYE")
+    # Many phones do not wait for the outcome.
+    second.refer(bob.user).hang_up()
+    bob.rings().answer(486)
+    call.gets("BYE")
+
+
+def test_transferred_party_hangs_up():
+    ann, bob, cat = phones(3)
+    call, referrer = connect(ann, bob)
+    referrer.refer(cat.user)
+    target = cat.rings()
+    call.hang_up()
+    target.cancelled()
+    referrer.gets("BYE")
+
+
+def test_attended_transfer():
+    ann, bob, cat = phones(3)
+    (call, held), (consultation, target) = connect(ann, bob), connect(bob, cat)
+    assert held.refer(cat.user, replaces=consultation).transfer_status() == 200
+    held.gets("BYE")
+    consultation.gets("BYE")
+    call.hang_up()
+    target.gets("BYE")
+
+
+def test_no_transfer_into_the_same_room():
+    ann, = phones(1)
+    call, answered = connect(ann, ann)
+    for replaced in (call, answered):
+        call.refer(ann.user, replaces=replaced, status=404)
+    call.hang_up()
+    answered.gets("BYE")
+
+
+def test_changed_password_cannot_transfer():
+    ann, bob = phones(2)
+    call, answered = connect(ann, bob)
+    write("UpdateSIPAccount", {"sip_account_id": ann.user, "update": {"password": PASSWORD[::-1]}}, ADMIN)
+    call.refer(bob.user, status=404).hang_up()
+    answered.gets("BYE")
+
+
+def test_revoked_account_loses_its_calls():
+    for method, change in (("DeleteSIPAccount", {}), ("UpdateSIPAccount", {"update": {"disabled": True}})):
+        ann, bob, cat = phones(3)
+        (placed, first), (second, received) = connect(ann, bob), connect(cat, ann)
+        write(method, {"sip_account_id": ann.user, **change}, ADMIN)
+        assert all("account-disabled" in call.gets("BYE")["Reason"] for call in (placed, received))
+        first.gets("BYE")
+        second.gets("BYE")
+
+
+def test_disabled_account_pays_no_transferred_call():
+    (bob,), (server, trunk) = phones(1), provider()
+    ann = account(outbound_trunk_id=trunk)
+    call, answered = connect(ann, bob)
+    call.refer("+49301234567")
+    outside = server.rings().answer()
+    assert call.transfer_status() == 200
+    call.gets("BYE")
+    write("UpdateSIPAccount", {"sip_account_id": ann.user, "update": {"disabled": True}}, ADMIN)
+    outside.gets("BYE")
+    answered.gets("BYE")
+
+
+def test_account_pays_for_outside_calls():
+    (bob,), (server, trunk) = phones(1), provider()
+    ann = account(outbound_trunk_id=trunk, limits={"calls_per_day": 1})
+    call = ann.call("+49301234567")
+    server.rings().answer(486)
+    call.ends_with(486)
+    ann.call("+49301234567").ends_with(480, "calls-per-day")
+    ann.call(group([account()], fallback="number:+49303000", trunk=trunk)).ends_with(480, "calls-per-day")
+    call, answered = connect(ann, bob)
+    assert call.refer("+49301234567").transfer_status() == 480
+    call.hang_up()
+    answered.gets("BYE")
+    own = presence(ann)["sip_account_id"]
+    usage = until(lambda: [one for one in api("ListUsage", {}, ADMIN)["items"] if one["id"] == own and one["known_destinations"]])[0]
+    assert (usage["calls_today"], usage["known_destinations"], usage["limits"]["calls_at_once"]) == (1, ["DE"], 5), usage
+
+
+def test_replaces_needs_the_password_of_the_account():
+    ann, bob = phones(2)
+    call, answered = connect(ann, bob)
+    replaces = {"Replaces": f"{call.call_id};to-tag={call.remote.split(';tag=')[1]};from-tag={call.local.split(';tag=')[1]}"}
+    DeskPhone("nobody", ann.node).dialog_to("x").send("INVITE", replaces).ends_with(401)
+    DeskPhone(bob.user, ann.node).call("x", **replaces).ends_with(403)
+    mobile = DeskPhone(ann.user, ann.node, STRANGER_HOST).call("x", **replaces).ends_with(200)
+    call.gets("BYE")
+    write("DeleteSIPAccount", {"sip_account_id": ann.user}, ADMIN)
+    mobile.gets("BYE")
+    answered.gets("BYE")
+
+
+def test_refer_replaces_no_call_of_another_account():
+    ann, bob, eve, cat = phones(4)
+    eve.node = ann.node
+    (victim, first), (own, second) = connect(ann, bob), connect(eve, cat)
+    own.refer(bob.user, replaces=victim, status=403).hang_up()
+    victim.hang_up()
+    first.gets("BYE")
+    second.gets("BYE")
+
+
+def test_transfer_shows_no_dialled_number():
+    (bob,), eve, number = phones(1), account(), rule({"tandem.wait.music": "default"})
+    call = eve.call(number).ends_with(200)
+    call.send("REFER", {"Refer-To": f"<tel:{bob.number}>", "Referred-By": '"Boss" <sip:999@example.test>'}).ends_with(202)
+    invite = bob.rings().answer(486).invite
+    assert all(f"<sip:{eve.number}@" in invite[name] for name in ("From", "Referred-By")), invite.fields
+    assert call.transfer_status() == 486
+    call.hang_up()
+
+
+def test_named_account_is_challenged_at_a_carriers_address():
+    ann, bob = account(), registered(account())
+    for call in (lambda: DeskPhone(ann.user, ann.node, PROVIDER_HOST).call(bob.number),
+                 lambda: DeskPhone(ann.number, ann.node, PROVIDER_HOST).dialog_to(bob.number).send("INVITE")):
+        placed = call()
+        bob.rings().answer(486)
+        placed.ends_with(486)
+
+
+def test_hangup_after_forbidden_transfer():
+    (bob,), (_, trunk) = phones(1), provider()
+    call, answered = connect(account(outbound_trunk_id=trunk, allowed_destinations=["DE"]), bob)
+    call.send("REFER", {"Refer-To": "<tel:+33123456789>"}).hang_up()
+    answered.gets("BYE")
+
+
+def test_hangup_after_unresolved_transfer():
+    bob, = phones(1)
+    trunk = write("CreateSIPOutboundTrunk", {"trunk": {"address": "provider.invalid", "numbers": ["+49301000"]}})["sip_trunk_id"]
+    call, answered = connect(account(outbound_trunk_id=trunk, allowed_destinations=["DE"]), bob)
+    call.send("REFER", {"Refer-To": "<tel:+49301234567>"}).hang_up()
+    answered.gets("BYE")
+
+
+def test_transfer_by_api():
+    ann, bob = phones(2)
+    number = group([ann])
+    call, first = outside_call(number), ann.rings().answer()
+    call.ends_with(200)
+    request = {"room_name": number, "participant_identity": "sip_+49302000", "transfer_to": f"tel:{bob.number}"}
+    transfer = background.submit(api, "TransferSIPParticipant", request)
+    bob.rings().answer(486)
+    assert "486" in str(transfer.exception())
+    transfer = background.submit(api, "TransferSIPParticipant", {**request, "transfer_to": bob.user})
+    second = bob.rings().answer()
+    assert transfer.result()["status"] == "STS_TRANSFER_SUCCESSFUL"
+    first.gets("BYE")
+    call.hang_up()
+    second.gets("BYE")
+
+
+def emergency_calls(step):
+    pages = (urllib.request.urlopen(f"http://{http}/metrics").read().decode() for http, _, _ in nodes)
+    series = f'tandem_emergency_calls_total{{step="{step}"}}'
+    return sum(int(line.split()[1]) for page in pages for line in page.splitlines() if line.startswith(series))
+
+
+def test_emergency_passes_rules_lists_and_quotas():
+    server, trunk = provider()
+    ann = account(outbound_trunk_id=trunk, allowed_destinations=["+4940"], limits={"calls_per_day": 1})
+    write("CreateSIPDispatchRule", {"dispatch_rule": {"numbers": ["112"], "rule": {"dispatchRuleDirect": {"roomName": "trap"}}}})
+    call = ann.call("+49401234567")
+    server.rings().answer(486)
+    call.ends_with(486)
+    call = ann.call("+49112", Privacy="id")
+    invite = server.rings().answer(404).invite
+    assert invite.uri.startswith("sip:112@") and "<sip:+49301000@" in invite["From"] and not invite["Privacy"], invite.fields
+    call.ends_with(404)
+    call, answered = ann.call("112"), server.rings().answer()
+    call.ends_with(200).hang_up()
+    answered.gets("BYE")
+    assert (emergency_calls("dialled"), emergency_calls("failed")) == (2, 1)
+    ann.call("933").ends_with(403)
+    write("UpdateSIPAccount", {"sip_account_id": ann.user, "update": {"emergency_numbers": {"set": ["DE", "933"]}}}, ADMIN)
+    call = ann.call("933")
+    server.rings().answer(486)
+    call.ends_with(486)
+    assert api("Explain", {"account": ann.user, "to": "110", "source": "127.0.0.1"}, ADMIN)["rule_id"] == "built-in:emergency"
+
+
+def with_audio(phone, host="127.0.0.1"):
+    audio = Audio(host)
+    phone.sdp = audio.sdp
+    return audio
+
+
+def test_early_media():
+    server, trunk = provider()
+    ann = account(outbound_trunk_id=trunk)
+    ear, voice = with_audio(ann), with_audio(server, PROVIDER_HOST)
+    for status in 404, 200:
+        call, ringing = ann.call("+49301234567"), server.rings().answer(183)
+        early = call.gets(183)
+        ear.heard()
+        until(lambda: voice.speak(ringing.invite.body) or "tone" in ear.heard())
+        ringing.answer(status)
+        final = call.final()
+        assert (final.status, final.body) == (status, early.body if status == 200 else ""), final
+    ringing.hang_up()
+    call.gets("BYE")
+
+
+def test_ringback_after_early_media_without_audio():
+    server, trunk = provider()
+    ann = account(outbound_trunk_id=trunk)
+    ear, voice = with_audio(ann), with_audio(server, PROVIDER_HOST)
+    call, ringing = ann.call("+49301234567"), server.rings().answer(183)
+    call.gets(183)
+    ringing.answer(180)
+    until(lambda: "music" in ear.heard())
+    until(lambda: voice.speak(ringing.invite.body) or ear.heard() == {"tone"})
+    ringing.answer(486)
+    call.ends_with(486)
+
+
+def test_answer_waits_for_the_prack_of_early_media():
+    server, trunk = provider()
+    ann = account(outbound_trunk_id=trunk)
+    call, ringing = ann.call("+49301234567", Require="100rel"), server.rings().answer(183)
+    invite = call.sequence
+    for status in 180, 183:
+        response = call.gets(status)
+        if status == 183:
+            ringing.answer().gets("ACK")
+        call.remote = response["To"]
+        call.send("PRACK", {"RAck": f"{response['RSeq']} {invite} INVITE"})
+        assert call.gets(200)["CSeq"].endswith("PRACK")
+    assert call.gets(200)["CSeq"] == f"{invite} INVITE"
+    call.sequence, last = invite, call.sequence
+    call.send("ACK", branch="ack").sequence = last
+    call.hang_up()
+    ringing.gets("BYE")
+
+
+def test_music_on_hold():
+    ann, bob = phones(2)
+    voice, ear = with_audio(ann), with_audio(bob)
+    call = ann.call(bob.number)
+    answered = bob.rings().answer()
+    gateway = call.final().body
+
+    def change(version, direction):
+        ann.sdp = voice.sdp.replace("o=- 1 1", f"o=- 1 {version}") + f"a={direction}\r\n"
+        call.send("INVITE").ends_with(200)
+
+    change(2, "sendonly")
+    until(lambda: "music" in ear.heard())
+    change(3, "sendrecv")
+    until(lambda: voice.speak(gateway) or ear.heard() == {"tone"})
+    # The music of the holding phone goes on for longer than the gateway waits for it.
+    change(4, "sendonly")
+    end = time.monotonic() + 1.5
+    until(lambda: voice.speak(gateway) or time.monotonic() > end)
+    ear.heard()
+    until(lambda: voice.speak(gateway) or "tone" in ear.heard())
+    call.hang_up()
+    answered.gets("BYE")
+
+
+def test_forwarding_to_accounts():
+    ann, bob, cat, dan = phones(4)
+    call = ann.call(bob.number)
+    bob.rings().forward(cat.number)
+    cat.rings().forward(dan.user)
+    answered = dan.rings().answer()
+    assert f"<sip:{ann.number}@" in answered.invite["From"]
+    call.ends_with(200).hang_up()
+    answered.gets("BYE")
+    call = ann.call(bob.number)
+    bob.rings().forward(cat.number)
+    cat.rings().forward(bob.number)
+    call.ends_with(480, "redirected")
+
+
+def test_forwarding_keeps_the_identity_of_a_request():
+    bob, cat = phones(2)
+    second = registered(DeskPhone(bob.user, bob.node))
+    placed = background.submit(api, "CreateSIPParticipant", {
+        "sip_call_to": bob.user, "room_name": "forwarded", "participant_identity": "callee", "wait_until_answered": True})
+    other = second.rings()
+    bob.rings().forward(cat.number)
+    other.cancelled()
+    answered = cat.rings().answer()
+    placed.result()
+    assert participants("forwarded")["callee"]["attributes"]["sip.accountUser"] == cat.user
+    answered.hang_up()
+
+
+def test_forwarding_account_pays():
+    (ann,), (server, trunk) = phones(1), provider()
+    bob = registered(account(outbound_trunk_id=trunk, allowed_destinations=["DE"], limits={"calls_per_day": 1}))
+    call = ann.call(bob.number)
+    bob.rings().forward("+49301234567")
+    answered = server.rings().answer()
+    assert answered.invite.uri == f"sip:+49301234567@{server.address}", answered.invite.uri
+    call.ends_with(200).hang_up()
+    answered.gets("BYE")
+    for target, status, reason in (("+33123456789", 403, "destination-not-allowed"), ("+49301234567", 480, "calls-per-day"),
+                                   ("112", 480, "redirected")):
+        call = ann.call(bob.number)
+        bob.rings().forward(target)
+        call.ends_with(status, reason)
+
+
+def test_route_set_takes_emergency_and_forwarded_calls():
+    (ann,), (server, trunk) = phones(1), provider()
+    made = write("CreateRouteSet", {"route_set": {"name": "phones", "routes": [{"prefix": "+49", "targets": [{"trunk_id": trunk}]}]}}, ADMIN)
+    bob = registered(account(outbound_trunk_id=made["id"]))
+    call = bob.call("110")
+    assert server.rings().answer(486).invite.uri.startswith("sip:110@")
+    call.ends_with(486)
+    call = ann.call(bob.number)
+    bob.rings().forward("+49301234567")
+    server.rings().answer(486)
+    call.ends_with(486)
+
+
+def test_emergency_number_in_the_request_uri_is_never_withheld():
+    server, trunk = provider(headers={"Privacy": "id"})
+    call = account(outbound_trunk_id=trunk).dialog_to("0112", None)
+    call.uri = call.uri.replace("0112", "112", 1)
+    call = call.authorized("INVITE", {})
+    invite = server.rings().answer(486).invite
+    assert invite.uri.startswith("sip:112@") and not invite["Privacy"], invite.fields
+    call.ends_with(486)
+
+
+def test_emergency_call_tries_the_next_trunk_with_its_number():
+    (first, first_id), (second, second_id) = provider(), provider(numbers=["+49301001"])
+    targets = [{"trunk_id": first_id, "priority": 1}, {"trunk_id": second_id, "priority": 2}]
+    made = write("CreateRouteSet", {"route_set": {"name": "emergency", "routes": [{"targets": targets}]}}, ADMIN)
+    ann = account(outbound_trunk_id=made["id"], number="+49301000")
+    call = ann.call("110")
+    first.respond(first.expect(lambda message: message.method == "INVITE"), 403)
+    assert "<sip:+49301000@" in second.rings().answer(486).invite["From"]
+    call.ends_with(486)
+    write("DeleteSIPAccount", {"sip_account_id": ann.user}, ADMIN)
+
+
+def test_emergency_number_behind_a_code_for_privacy():
+    server, trunk = provider()
+    call = account(outbound_trunk_id=trunk).call("%2331%23112")
+    invite = server.rings().answer(486).invite
+    assert invite.uri.startswith("sip:112@") and not invite["Privacy"], invite.fields
+    call.ends_with(486)
+
+
+def test_trunk_of_an_account_is_only_deleted_by_force():
+    _, trunk = provider()
+    ann = account(outbound_trunk_id=trunk)
+    try:
+        outcome = api("DeleteSIPTrunk", {"sip_trunk_id": trunk})
+    except AssertionError as refusal:
+        outcome = refusal
+    assert f"{trunk} cannot be deleted" in str(outcome), outcome
+    write("Rollback", {"to": "0", "id": trunk, "force": True}, ADMIN)
+    explained = api("Explain", {"account": ann.user, "to": "112", "source": "127.0.0.1"}, ADMIN)
+    assert f"trunk {trunk} has been deleted" in explained["cause"], explained
+
+
+def test_number_of_a_rule_is_no_emergency_number_with_a_calling_code():
+    write("CreateSIPDispatchRule", {"dispatch_rule": {"numbers": ["49110"], "rule": {"dispatchRuleDirect": {"roomName": "desk"}}}})
+    ann = account(outbound_trunk_id=provider()[1])
+    assert api("Explain", {"account": ann.user, "to": "49110", "source": "127.0.0.1"}, ADMIN)["room_name"] == "desk"
+
+
+def test_forwarded_member_does_not_ring_again():
+    ann, bob, cat = phones(3)
+    call = outside_call(group([bob, ann, cat], strategy="in-order", timeout="30s"))
+    bob.rings().forward(ann.number)
+    ann.rings().answer(486)
+    # A second call to Ann would ring for longer than this waits.
+    cat.rings().answer(486)
+    call.ends_with(486)
+
+
+def test_one_binding_across_gateways():
+    first = account()
+    for gateway in gateways + gateways[:1]:
+        phone = DeskPhone(first.user, gateway)
+        registered(phone, Contact=f'<sip:{phone.user}@{phone.address}>;+sip.instance="<urn:uuid:1>"')
+    until(lambda: all(len(presence(first, node)["contacts"]) == 1 for node in apis))
+
+
+def lost_gateway():
+    ann, bob = registered(account(gateways[0])), registered(account(gateways[-1]))
+    os.kill(int(nodes[-1][2]), signal.SIGKILL)
+    call, answered = connect(ann, bob)
+    assert answered.invite.source != bob.node
+    call.hang_up()
+    answered.gets("BYE")
+
+
+write("CreateSIPInboundTrunk", {"trunk": {"allowed_addresses": [PROVIDER_HOST]}})
+tests = [test for name, test in list(globals().items()) if name.startswith("test_")]
+for test in tests + [lost_gateway] * (len(nodes) > 1):
+    until(lambda: not api("ListCalls", {"which": "live"}, ADMIN)["calls"])
+    began = time.monotonic()
+    test()
+    print(f"{test.__name__}: {time.monotonic() - began:.2f} s", flush=True)
