@@ -141,7 +141,7 @@ mod tests {
         encode(
             &Header::default(),
             &all,
-            &EncodingKey::from_secret(secret.as_bytes()),
+            &EncodingKey::from_secret(secret.as_bytes()).expect("a secret"),
         )
         .expect("a token")
     }

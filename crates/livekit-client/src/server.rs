@@ -72,7 +72,8 @@ impl Server {
         Ok(Self {
             base,
             key: config.api_key.clone(),
-            secret: EncodingKey::from_secret(config.api_secret.as_bytes()),
+            secret: EncodingKey::from_secret(config.api_secret.as_bytes())
+                .map_err(io::Error::other)?,
             client: Client::builder(TokioExecutor::new())
                 .pool_max_idle_per_host(MAX_IDLE_CONNECTIONS)
                 .build(connector),

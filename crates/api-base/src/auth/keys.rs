@@ -137,7 +137,8 @@ impl Keys {
         let claims = serde_json::to_value(claims).expect("claims have a JSON form");
         let issuer = claims.get("iss")?.as_str()?;
         self.role(issuer)?;
-        let key = EncodingKey::from_secret(self.ring.open(issuer).ok()?.secret().as_bytes());
+        let key = self.ring.open(issuer).ok()?;
+        let key = EncodingKey::from_secret(key.secret().as_bytes()).ok()?;
         encode(&Header::default(), &claims, &key).ok()
     }
 

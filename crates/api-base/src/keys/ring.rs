@@ -118,9 +118,9 @@ impl KeyRing {
     /// # Errors
     /// The key is unknown or revoked.
     pub fn decoding_key(&self, name: &str) -> Result<DecodingKey, KeyFault> {
-        Ok(DecodingKey::from_secret(
-            self.open(name)?.secret().as_bytes(),
-        ))
+        let key = self.open(name)?;
+        // This fails only for an empty secret, which no key has.
+        DecodingKey::from_secret(key.secret().as_bytes()).map_err(|_| KeyFault::Unknown)
     }
 
     /// Whether a token that names this key is no guess at its secret. A revoked key has no secret left to guess, and its

@@ -62,7 +62,7 @@ impl Key {
 
     fn sign(&self, mut claims: Value) -> String {
         claims["exp"] = 4_000_000_000_u64.into();
-        let key = EncodingKey::from_secret(self.secret.as_bytes());
+        let key = EncodingKey::from_secret(self.secret.as_bytes()).expect("a secret");
         encode(&Header::default(), &claims, &key).expect("a token")
     }
 }

@@ -381,7 +381,7 @@ pub(crate) fn token(claims: &Value) -> String {
     for (name, value) in claims.as_object().expect("claims") {
         all[name] = value.clone();
     }
-    let key = EncodingKey::from_secret(b"secret");
+    let key = EncodingKey::from_secret(b"secret").expect("a secret");
     encode(&Header::default(), &all, &key).expect("a token")
 }
 

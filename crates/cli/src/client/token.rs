@@ -39,6 +39,6 @@ pub(crate) fn sign_claims(
     encode(
         &Header::default(),
         claims,
-        &EncodingKey::from_secret(context.api_secret.as_bytes()),
+        &EncodingKey::from_secret(context.api_secret.as_bytes())?,
     )
 }

@@ -84,6 +84,7 @@ fn token(body: &[u8], key: &SigningKey, now_s: u64) -> String {
         exp: now_s + TOKEN_LIFETIME_S,
         sha256: STANDARD.encode(digest(&SHA256, body)),
     };
-    let secret = EncodingKey::from_secret(key.secret().as_bytes());
-    jsonwebtoken::encode(&Header::default(), &claims, &secret).expect("HMAC takes any secret")
+    EncodingKey::from_secret(key.secret().as_bytes())
+        .and_then(|secret| jsonwebtoken::encode(&Header::default(), &claims, &secret))
+        .expect("no API key has an empty secret")
 }

@@ -106,7 +106,7 @@ fn credentials(node: &Node, role: &str) -> [String; 3] {
         "video": {"roomCreate": true, "roomList": true, "roomRecord": true, "roomAdmin": true, "room": "r",
             "destinationRoom": "d", "agent": true},
     });
-    let key = EncodingKey::from_secret(secret.as_bytes());
+    let key = EncodingKey::from_secret(secret.as_bytes()).expect("a secret");
     let token = encode(&Header::default(), &claims, &key).expect("a token");
     let basic = STANDARD.encode(format!("{id}:{secret}"));
     [format!("Bearer {token}"), token, format!("Basic {basic}")]
@@ -216,7 +216,7 @@ fn tokens_fit_only_their_api() {
         let token = encode(
             &Header::new(algorithm),
             &claims,
-            &EncodingKey::from_secret(secret.as_bytes()),
+            &EncodingKey::from_secret(secret.as_bytes()).expect("a secret"),
         )
         .expect("a token");
         let twirp = node.post_as(

@@ -236,7 +236,7 @@ pub(crate) fn token_for_room(room: &str) -> String {
     encode(
         &Header::default(),
         &claims,
-        &EncodingKey::from_secret(b"secret"),
+        &EncodingKey::from_secret(b"secret").expect("a secret"),
     )
     .expect("a token")
 }

@@ -83,7 +83,7 @@ pub(crate) fn bearer(secret: &str, sip: &Value) -> String {
     let token = encode(
         &Header::default(),
         &claims,
-        &EncodingKey::from_secret(secret.as_bytes()),
+        &EncodingKey::from_secret(secret.as_bytes()).expect("a secret"),
     );
     format!("Bearer {}", token.expect("a token"))
 }

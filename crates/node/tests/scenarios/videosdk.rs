@@ -30,7 +30,7 @@ pub(crate) fn manager() -> String {
         "apikey": "videosdk-devkey", "permissions": ["allow_join", "allow_mod"], "version": 2, "roles": ["crawler"],
         "exp": 4_000_000_000_u64,
     });
-    let key = EncodingKey::from_secret(b"videosdk-secret");
+    let key = EncodingKey::from_secret(b"videosdk-secret").expect("a secret");
     encode(&Header::default(), &claims, &key).expect("a token")
 }
 

@@ -224,7 +224,7 @@ fn moved_caller_outlives_its_fallback_and_waits_again() {
         let token = jsonwebtoken::encode(
             &Header::default(),
             &claims,
-            &EncodingKey::from_secret(b"secret"),
+            &EncodingKey::from_secret(b"secret").expect("a secret"),
         );
         let token = format!("Bearer {}", token.expect("a token"));
         assert_eq!(

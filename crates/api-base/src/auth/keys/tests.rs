@@ -12,7 +12,7 @@ fn token(algorithm: Algorithm, secret: &str, claims: &Value) -> String {
     encode(
         &Header::new(algorithm),
         claims,
-        &EncodingKey::from_secret(secret.as_bytes()),
+        &EncodingKey::from_secret(secret.as_bytes()).expect("a secret"),
     )
     .expect("a token")
 }
@@ -113,7 +113,7 @@ fn invalid_tokens() {
 
 #[test]
 fn critical_header_parameters() {
-    let key = EncodingKey::from_secret(b"secret");
+    let key = EncodingKey::from_secret(b"secret").expect("a secret");
     for crit in [json!(["exp"]), json!(["b64"]), json!([]), Value::Null] {
         let header = json!({"alg": "HS256", "typ": "JWT", "crit": crit, "b64": true});
         let claims = json!({"iss": "devkey", "exp": NOW});

@@ -22,7 +22,7 @@ pub(crate) fn manager() -> String {
         "iat": 1,
         "exp": 4_000_000_000_u64,
     });
-    let key = EncodingKey::from_secret(b"vssecret");
+    let key = EncodingKey::from_secret(b"vssecret").expect("a secret");
     encode(&Header::default(), &claims, &key).expect("a token")
 }
 

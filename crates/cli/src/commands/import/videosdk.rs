@@ -78,12 +78,9 @@ pub(super) fn token(key: &str, secret: &str) -> Result<String, Fault> {
         "apikey": key, "permissions": ["allow_join", "allow_mod"], "version": 2, "roles": ["crawler"],
         "iat": now, "exp": now + TOKEN_LIFETIME_S,
     });
-    encode(
-        &Header::default(),
-        &claims,
-        &EncodingKey::from_secret(secret.as_bytes()),
-    )
-    .map_err(|error| Fault::new(format!("no token can be signed: {error}"), "use --token"))
+    EncodingKey::from_secret(secret.as_bytes())
+        .and_then(|secret| encode(&Header::default(), &claims, &secret))
+        .map_err(|error| Fault::new(format!("no token can be signed: {error}"), "use --token"))
 }
 
 pub(super) fn read(client: &Client) -> Result<Inventory, Fault> {

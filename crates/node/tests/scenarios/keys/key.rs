@@ -63,7 +63,7 @@ impl Key {
     pub(super) fn sign(&self, mut claims: Value) -> String {
         claims["iss"] = json!(self.id);
         claims["exp"] = json!(4_000_000_000_u64);
-        let secret = EncodingKey::from_secret(self.secret.as_bytes());
+        let secret = EncodingKey::from_secret(self.secret.as_bytes()).expect("a secret");
         encode(&Header::default(), &claims, &secret).expect("a token")
     }
 

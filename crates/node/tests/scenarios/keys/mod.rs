@@ -141,7 +141,7 @@ fn node_without_configured_keys() {
     let expect_signature_of = |key: &Key| {
         let phone = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
         phone.invite(1, "");
-        let secret = DecodingKey::from_secret(key.secret.as_bytes());
+        let secret = DecodingKey::from_secret(key.secret.as_bytes()).expect("a secret");
         let asked = server.next();
         let token = jsonwebtoken::decode::<Value>(
             &asked.headers["authorization"],

@@ -79,7 +79,7 @@ fn answer_chooses_room_agent_and_attributes() {
     let mut anna = invite(&node, "anna", "X-Case: 7\r\n");
 
     let asked = server.next();
-    let secret = DecodingKey::from_secret(b"secret");
+    let secret = DecodingKey::from_secret(b"secret").expect("a secret");
     let token = &asked.headers["authorization"];
     let token = jsonwebtoken::decode::<Value>(token, &secret, &Validation::default());
     let hash = STANDARD.encode(digest(&SHA256, asked.body.as_bytes()));
