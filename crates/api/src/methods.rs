@@ -2,6 +2,7 @@
 
 use std::sync::{Arc, LazyLock};
 
+use futures::future::BoxFuture;
 use tandem_api_accounts::AccountMethods;
 use tandem_api_admin::{AdminMethods, CallStreams};
 use tandem_api_base::ApiError;
@@ -49,49 +50,53 @@ pub(crate) struct NodeMethods {
     pub(crate) signalling: Signalling,
 }
 
-#[tonic::async_trait]
 impl LocalMethods for NodeMethods {
     fn cluster_name(&self) -> Option<&str> {
         self.forwarder.cluster_name()
     }
 
-    async fn call_locally(
-        &self,
-        service: &str,
-        method: &str,
+    fn call_locally<'a>(
+        &'a self,
+        service: &'a str,
+        method: &'a str,
         call: Call,
-    ) -> Option<Result<Reply, ApiError>> {
-        let caller = &call.context.caller;
-        self.key_lookup.for_node(caller.key()).await;
-        // The other node may be behind, and a revoked key must not write through it.
-        if let Err(fault) = self.key_ring.check_accepted(caller.key(), caller.role()) {
-            return Some(Err(fault.into()));
-        }
-        // The REST APIs are not in the table of methods, and have service names of their own between nodes.
-        if service == SERVICE {
-            return Some(self.videosdk.serve_for_node(method, call).await);
-        }
-        if service == tandem_api_twilio::SERVICE {
-            return Some(self.twilio.serve_for_node(method, call).await);
-        }
-        Some(
-            self.dispatcher
-                .serve_for_node((service, method), call)?
-                .await,
-        )
+    ) -> BoxFuture<'a, Option<Result<Reply, ApiError>>> {
+        Box::pin(async move {
+            let caller = &call.context.caller;
+            self.key_lookup.for_node(caller.key()).await;
+            // The other node may be behind, and a revoked key must not write through it.
+            if let Err(fault) = self.key_ring.check_accepted(caller.key(), caller.role()) {
+                return Some(Err(fault.into()));
+            }
+            // The REST APIs are not in the table of methods, and have service names of their own between nodes.
+            if service == SERVICE {
+                return Some(self.videosdk.serve_for_node(method, call).await);
+            }
+            if service == tandem_api_twilio::SERVICE {
+                return Some(self.twilio.serve_for_node(method, call).await);
+            }
+            Some(
+                self.dispatcher
+                    .serve_for_node((service, method), call)?
+                    .await,
+            )
+        })
     }
 
-    async fn serve_client(
+    fn serve_client(
         &self,
         first: Option<Frame>,
         from: Streaming<SignalFrame>,
         to: mpsc::Sender<Result<SignalFrame, Status>>,
-    ) -> Result<(), Status> {
-        self.signalling.serve_for_node(first, from, to).await
+    ) -> BoxFuture<'_, Result<(), Status>> {
+        Box::pin(self.signalling.serve_for_node(first, from, to))
     }
 
-    async fn serve_peer(&self, commands: Streaming<PeerCommand>) -> Result<EventStream, Status> {
-        self.signalling.serve_peer(commands).await
+    fn serve_peer(
+        &self,
+        commands: Streaming<PeerCommand>,
+    ) -> BoxFuture<'_, Result<EventStream, Status>> {
+        Box::pin(self.signalling.serve_peer(commands))
     }
 }
 

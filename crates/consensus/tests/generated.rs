@@ -5,6 +5,7 @@ use std::path::Path;
 
 use protox::prost_reflect::{DescriptorPool, FieldDescriptor, Kind};
 use tandem_model::WebhookEvent;
+use tandem_test_kit::without_async_trait;
 use tempfile::tempdir;
 
 #[test]
@@ -20,7 +21,8 @@ fn generated_code_is_current() {
         .compile_fds_with_config(descriptors, config)
         .expect("generated");
     for name in ["tandem.events.v1.rs", "tandem.raft.v1.rs"] {
-        let current = fs::read_to_string(dir.path().join(name)).expect("generated");
+        let code = fs::read_to_string(dir.path().join(name)).expect("generated");
+        let current = without_async_trait(&code);
         let path = root.join("src/generated").join(name);
         if fs::read_to_string(&path).ok().as_ref() != Some(&current) {
             fs::write(&path, current).expect("writable");

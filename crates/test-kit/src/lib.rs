@@ -5,6 +5,7 @@
 //! phone's two halves, [`SipSocket`] and [`RtpPeer`].
 
 mod bot;
+mod codegen;
 mod phone;
 mod postgres;
 mod programs;
@@ -15,6 +16,7 @@ mod sip_socket;
 mod wait;
 
 pub use bot::{Bot, BotStream};
+pub use codegen::without_async_trait;
 pub use phone::{Phone, talk, talk_until};
 pub use postgres::PostgresServer;
 pub use programs::{ChildProcess, require};

@@ -8,6 +8,7 @@ use std::path::Path;
 use prost::Message as _;
 use prost_types::field_descriptor_proto::{Label, Type};
 use prost_types::{DescriptorProto, FieldDescriptorProto, FileDescriptorSet};
+use tandem_test_kit::without_async_trait;
 use tempfile::tempdir;
 
 const PROTOS: [&str; 7] = [
@@ -122,6 +123,9 @@ fn generate_internal(proto: &Path, dir: &Path) {
         .out_dir(dir)
         .compile_fds_with_config(descriptors.expect("valid"), config)
         .expect("generated");
+    let path = dir.join("tandem.internal.v1.rs");
+    let code = fs::read_to_string(&path).expect("generated");
+    fs::write(path, without_async_trait(&code)).expect("written");
 }
 
 /// Generates the messages of signalling. They have no JSON form either.

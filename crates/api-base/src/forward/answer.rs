@@ -2,6 +2,7 @@
 
 use std::sync::Weak;
 
+use futures::future::BoxFuture;
 use futures::stream::BoxStream;
 use tandem_telemetry::spans::{self, TRACEPARENT};
 use tandem_wire::internal as wire;
@@ -14,38 +15,39 @@ use crate::call::{Call, Reply};
 use crate::traced::traced;
 
 /// The methods of this node. The trait keeps the forwarding independent of the protocols that use it.
-#[tonic::async_trait]
+///
+/// It boxes its futures itself, because `#[async_trait]` would double the time to compile the crate that implements it.
 pub trait LocalMethods: Send + Sync {
     /// The name of the node's cluster; `None` if the node is alone.
     fn cluster_name(&self) -> Option<&str>;
 
     /// Serves one method without forwarding it; `None` if the method does not exist.
-    async fn call_locally(
-        &self,
-        service: &str,
-        method: &str,
+    fn call_locally<'a>(
+        &'a self,
+        service: &'a str,
+        method: &'a str,
         call: Call,
-    ) -> Option<Result<Reply, ApiError>>;
+    ) -> BoxFuture<'a, Option<Result<Reply, ApiError>>>;
 
     /// Serves a WebRTC client or an agent worker that is connected to another node.
     ///
     /// # Errors
     /// A status with the reason for the client.
-    async fn serve_client(
+    fn serve_client(
         &self,
         first: Option<wire::signal_frame::Frame>,
         from: Streaming<wire::SignalFrame>,
         to: mpsc::Sender<Result<wire::SignalFrame, Status>>,
-    ) -> Result<(), Status>;
+    ) -> BoxFuture<'_, Result<(), Status>>;
 
     /// Serves a WebRTC connection for the node of its room.
     ///
     /// # Errors
     /// A status with the reason for that node.
-    async fn serve_peer(
+    fn serve_peer(
         &self,
         commands: Streaming<wire::PeerCommand>,
-    ) -> Result<EventStream, Status>;
+    ) -> BoxFuture<'_, Result<EventStream, Status>>;
 }
 
 /// Serves a forwarded request. A node that is stopping refuses it.

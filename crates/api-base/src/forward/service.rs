@@ -31,7 +31,6 @@ impl ForwardService {
     }
 }
 
-#[tonic::async_trait]
 impl Forward for ForwardService {
     async fn call(
         &self,

@@ -1,5 +1,6 @@
 //! The gRPC health service (`grpc.health.v1`), which agrees with `/readyz`.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::stream::{self, BoxStream, StreamExt as _};
@@ -17,14 +18,16 @@ const WATCH_INTERVAL: Duration = Duration::from_secs(1);
 
 #[derive(Clone)]
 pub(crate) struct HealthService {
-    readiness: Readiness,
+    /// A closure, because under `#[async_trait]` rustc takes seconds to prove that all of [`Readiness`] is `Send`.
+    is_ready: Arc<dyn Fn() -> bool + Send + Sync>,
     /// Ends the watches when the server stops.
     stopped: watch::Receiver<bool>,
 }
 
 impl HealthService {
     pub(crate) fn new(readiness: Readiness, stopped: watch::Receiver<bool>) -> Self {
-        Self { readiness, stopped }
+        let is_ready = Arc::new(move || readiness.not_ready_reason().is_none());
+        Self { is_ready, stopped }
     }
 
     async fn status(&self, service: &str) -> ServingStatus {
@@ -32,9 +35,10 @@ impl HealthService {
         if !service.is_empty() && !METHODS.iter().any(|(known, _)| *known == service) {
             return ServingStatus::ServiceUnknown;
         }
-        match self.readiness.not_ready_reason() {
-            Some(_) => ServingStatus::NotServing,
-            None => ServingStatus::Serving,
+        if (self.is_ready)() {
+            ServingStatus::Serving
+        } else {
+            ServingStatus::NotServing
         }
     }
 

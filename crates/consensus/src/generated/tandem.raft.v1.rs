@@ -621,7 +621,6 @@ pub mod raft_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with RaftServer.
-    #[async_trait]
     pub trait Raft: std::marker::Send + std::marker::Sync + 'static {
         /// Server streaming response type for the Append method.
         type AppendStream: tonic::codegen::tokio_stream::Stream<
@@ -630,27 +629,27 @@ pub mod raft_server {
             + std::marker::Send
             + 'static;
         /// Log entries and heartbeats, answered in order. The stream ends after the first answer that is not a success.
-        async fn append(
+        fn append(
             &self,
             request: tonic::Request<tonic::Streaming<super::AppendRequest>>,
-        ) -> std::result::Result<tonic::Response<Self::AppendStream>, tonic::Status>;
-        async fn vote(
+        ) -> impl Future<Output = std::result::Result<tonic::Response<Self::AppendStream>, tonic::Status>> + Send;
+        fn vote(
             &self,
             request: tonic::Request<super::VoteRequest>,
-        ) -> std::result::Result<tonic::Response<super::VoteReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::VoteReply>, tonic::Status>> + Send;
         /// Transfers leadership to the given node.
-        async fn transfer_leader(
+        fn transfer_leader(
             &self,
             request: tonic::Request<super::TransferLeaderRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<super::TransferLeaderReply>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Sends one snapshot file: first its offer, then its bytes.
-        async fn install_snapshot(
+        fn install_snapshot(
             &self,
             request: tonic::Request<tonic::Streaming<super::SnapshotChunk>>,
-        ) -> std::result::Result<tonic::Response<super::SnapshotReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::SnapshotReply>, tonic::Status>> + Send;
         /// Server streaming response type for the FetchJournal method.
         type FetchJournalStream: tonic::codegen::tokio_stream::Stream<
                 Item = std::result::Result<super::JournalChunk, tonic::Status>,
@@ -658,23 +657,23 @@ pub mod raft_server {
             + std::marker::Send
             + 'static;
         /// Fetches envelopes of the journal, in order.
-        async fn fetch_journal(
+        fn fetch_journal(
             &self,
             request: tonic::Request<super::JournalRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<Self::FetchJournalStream>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Returns the node's disk and the hash of its journal. The leader asks every member once a second.
-        async fn describe(
+        fn describe(
             &self,
             request: tonic::Request<super::DescribeRequest>,
-        ) -> std::result::Result<tonic::Response<super::Description>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::Description>, tonic::Status>> + Send;
         /// Sets the repair that the node makes at its next start.
-        async fn repair(
+        fn repair(
             &self,
             request: tonic::Request<super::RepairRequest>,
-        ) -> std::result::Result<tonic::Response<super::RepairReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::RepairReply>, tonic::Status>> + Send;
     }
     /// Raft between nodes. The metadata of each call contains the caller's cluster, node and schema version
     /// (`tandem-cluster`, `tandem-node`, `tandem-schema`). If they do not match, the call is rejected unread.

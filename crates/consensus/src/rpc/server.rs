@@ -60,7 +60,6 @@ fn incoming<T: Send + 'static>(requests: Streaming<T>) -> BoxStream<'static, T> 
         .boxed()
 }
 
-#[tonic::async_trait]
 impl raft_server::Raft for Endpoint {
     type AppendStream = Answers<wire::AppendReply>;
     type FetchJournalStream = Answers<wire::JournalChunk>;

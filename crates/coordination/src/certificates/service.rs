@@ -23,7 +23,6 @@ pub(super) fn server(signer: &Arc<Signer>) -> CertificatesServiceServer<Certific
         .max_decoding_message_size(MAX_REQUEST_BYTES)
 }
 
-#[tonic::async_trait]
 impl CertificatesService for CertificateService {
     async fn renew(
         &self,

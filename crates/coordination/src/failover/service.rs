@@ -34,7 +34,6 @@ impl StandbyService {
     }
 }
 
-#[tonic::async_trait]
 impl Standby for StandbyService {
     async fn store(
         &self,

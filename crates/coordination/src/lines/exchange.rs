@@ -106,7 +106,6 @@ impl Lines {
 /// Serves `tandem.internal.v1.Lines`. The handle is weak, so that open connections do not keep the control plane alive.
 pub struct LinesService(Weak<Lines>);
 
-#[tonic::async_trait]
 impl lines_server::Lines for LinesService {
     async fn exchange(&self, request: Request<LineReport>) -> Result<Response<LineReport>, Status> {
         check_sender(&request, request.get_ref().node)?;

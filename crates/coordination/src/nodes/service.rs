@@ -28,7 +28,6 @@ impl Nodes {
     }
 }
 
-#[tonic::async_trait]
 impl nodes_server::Nodes for NodesService {
     async fn pulse(
         &self,

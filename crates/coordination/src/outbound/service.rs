@@ -137,7 +137,6 @@ fn not_taken(why: &NotTaken) -> FromGateway {
     FromGateway::NotTaken(to_wire::not_taken(why))
 }
 
-#[tonic::async_trait]
 impl Calls for CallsService {
     type PlaceStream = BoxStream<'static, Result<wire::PlacedWord, Status>>;
 

@@ -187,7 +187,6 @@ impl PacingService {
     }
 }
 
-#[tonic::async_trait]
 impl Pacing for PacingService {
     async fn take_turn(
         &self,

@@ -41,7 +41,6 @@ impl PhonesService {
     }
 }
 
-#[tonic::async_trait]
 impl Phones for PhonesService {
     async fn exchange(
         &self,

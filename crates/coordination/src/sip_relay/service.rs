@@ -29,7 +29,6 @@ impl SipRelayService {
     }
 }
 
-#[tonic::async_trait]
 impl sip_relay_server::SipRelay for SipRelayService {
     async fn find_call(
         &self,

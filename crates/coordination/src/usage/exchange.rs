@@ -241,7 +241,6 @@ impl Usage {
 /// Serves `tandem.internal.v1.Usage`. The handle is weak, so that open connections do not keep the control plane alive.
 pub struct UsageService(Weak<Usage>);
 
-#[tonic::async_trait]
 impl usage_server::Usage for UsageService {
     async fn exchange(
         &self,

@@ -26,7 +26,6 @@ impl VaultKeysService {
     }
 }
 
-#[tonic::async_trait]
 impl VaultKeys for VaultKeysService {
     async fn store_vault_key(
         &self,

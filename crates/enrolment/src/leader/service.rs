@@ -92,7 +92,6 @@ impl EnrolmentService {
     }
 }
 
-#[tonic::async_trait]
 impl Enrolment for EnrolmentService {
     async fn find_leader(
         &self,

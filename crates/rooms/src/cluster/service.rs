@@ -49,7 +49,6 @@ fn no_host() -> Status {
     Status::unavailable("this node opens no rooms, and reaches no node that does")
 }
 
-#[tonic::async_trait]
 impl wire::rooms_server::Rooms for Service {
     type EnterStream = ReceiverStream<Result<wire::RoomNotice, Status>>;
 

@@ -542,7 +542,6 @@ pub mod calls_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with CallsServer.
-    #[async_trait]
     pub trait Calls: std::marker::Send + std::marker::Sync + 'static {
         /// Server streaming response type for the Place method.
         type PlaceStream: tonic::codegen::tokio_stream::Stream<
@@ -553,20 +552,20 @@ pub mod calls_server {
         /// Places a call from this node, in two steps: the node answers a request with `ready`, and sends an INVITE only after
         /// `go`. If the node is lost before `go`, another node can place the call, and the callee never gets two calls. A
         /// stream that ends before `go` has no effect.
-        async fn place(
+        fn place(
             &self,
             request: tonic::Request<tonic::Streaming<super::PlaceWord>>,
-        ) -> std::result::Result<tonic::Response<Self::PlaceStream>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<Self::PlaceStream>, tonic::Status>> + Send;
         /// Whether this node has placed the call, or is placing it.
-        async fn has_placed(
+        fn has_placed(
             &self,
             request: tonic::Request<super::HasPlacedRequest>,
-        ) -> std::result::Result<tonic::Response<super::HasPlacedReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::HasPlacedReply>, tonic::Status>> + Send;
         /// Connects or ends one of several calls that ring for one answer.
-        async fn settle(
+        fn settle(
             &self,
             request: tonic::Request<super::SettleRequest>,
-        ) -> std::result::Result<tonic::Response<super::SettleReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::SettleReply>, tonic::Status>> + Send;
     }
     #[derive(Debug)]
     pub struct CallsServer<T> {
@@ -1476,13 +1475,12 @@ pub mod forward_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with ForwardServer.
-    #[async_trait]
     pub trait Forward: std::marker::Send + std::marker::Sync + 'static {
         /// Serves a request of another node. A forwarded request is never forwarded again.
-        async fn call(
+        fn call(
             &self,
             request: tonic::Request<super::CallRequest>,
-        ) -> std::result::Result<tonic::Response<super::CallResponse>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::CallResponse>, tonic::Status>> + Send;
         /// Server streaming response type for the Calls method.
         type CallsStream: tonic::codegen::tokio_stream::Stream<
                 Item = std::result::Result<super::AnswerBatch, tonic::Status>,
@@ -1490,10 +1488,10 @@ pub mod forward_server {
             + std::marker::Send
             + 'static;
         /// Serves many requests over one stream. Each is answered as soon as it is decided.
-        async fn calls(
+        fn calls(
             &self,
             request: tonic::Request<tonic::Streaming<super::CallBatch>>,
-        ) -> std::result::Result<tonic::Response<Self::CallsStream>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<Self::CallsStream>, tonic::Status>> + Send;
         /// Server streaming response type for the Signal method.
         type SignalStream: tonic::codegen::tokio_stream::Stream<
                 Item = std::result::Result<super::SignalFrame, tonic::Status>,
@@ -1502,10 +1500,10 @@ pub mod forward_server {
             + 'static;
         /// Connects a WebRTC client to its room on this node. A refusal is a status: UNAUTHENTICATED, INVALID_ARGUMENT or
         /// UNAVAILABLE. Also connects an agent worker to the jobs of this node.
-        async fn signal(
+        fn signal(
             &self,
             request: tonic::Request<tonic::Streaming<super::SignalFrame>>,
-        ) -> std::result::Result<tonic::Response<Self::SignalStream>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<Self::SignalStream>, tonic::Status>> + Send;
         /// Server streaming response type for the Peer method.
         type PeerStream: tonic::codegen::tokio_stream::Stream<
                 Item = std::result::Result<super::PeerEvent, tonic::Status>,
@@ -1514,10 +1512,10 @@ pub mod forward_server {
             + 'static;
         /// Opens a WebRTC connection on this node, which has offered that in SignalJoin.media_node. The room's node calls.
         /// The connection lasts as long as the stream, also if the client's signalling resumes at another node.
-        async fn peer(
+        fn peer(
             &self,
             request: tonic::Request<tonic::Streaming<super::PeerCommand>>,
-        ) -> std::result::Result<tonic::Response<Self::PeerStream>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<Self::PeerStream>, tonic::Status>> + Send;
     }
     #[derive(Debug)]
     pub struct ForwardServer<T> {
@@ -2458,26 +2456,25 @@ pub mod records_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with RecordsServer.
-    #[async_trait]
     pub trait Records: std::marker::Send + std::marker::Sync + 'static {
         /// Keeps copies of another node's entries. Answers when they are on disk.
-        async fn copy(
+        fn copy(
             &self,
             request: tonic::Request<super::CopyRecordsRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<super::CopyRecordsReply>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Says which of some calls are live at this node, or have a record there.
-        async fn known(
+        fn known(
             &self,
             request: tonic::Request<super::KnownCalls>,
-        ) -> std::result::Result<tonic::Response<super::KnownCalls>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::KnownCalls>, tonic::Status>> + Send;
         /// Returns the figures in this node's own database, those of its copies too.
-        async fn figures(
+        fn figures(
             &self,
             request: tonic::Request<super::FiguresRequest>,
-        ) -> std::result::Result<tonic::Response<super::FiguresReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::FiguresReply>, tonic::Status>> + Send;
     }
     #[derive(Debug)]
     pub struct RecordsServer<T> {
@@ -3350,35 +3347,34 @@ pub mod standby_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with StandbyServer.
-    #[async_trait]
     pub trait Standby: std::marker::Send + std::marker::Sync + 'static {
         /// Stores changes of a gateway's calls. Fails with FAILED_PRECONDITION unless the request begins a later term or
         /// continues the current one.
-        async fn store(
+        fn store(
             &self,
             request: tonic::Request<super::StoreCopiesRequest>,
-        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status>> + Send;
         /// Like Store, for a standby that is not the first in its line. Earlier releases lack this method, because they would
         /// take over without waiting for the first.
-        async fn store_behind(
+        fn store_behind(
             &self,
             request: tonic::Request<super::StoreCopiesRequest>,
-        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status>> + Send;
         /// Drops the copies of earlier terms, because the gateway has another standby.
-        async fn release(
+        fn release(
             &self,
             request: tonic::Request<super::CopySource>,
-        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status>> + Send;
         /// Reports this node's knowledge of a process and its calls. Changes nothing.
-        async fn survey(
+        fn survey(
             &self,
             request: tonic::Request<super::SurveyRequest>,
-        ) -> std::result::Result<tonic::Response<super::SurveyReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::SurveyReply>, tonic::Status>> + Send;
         /// Tells this node how take-overs have ended.
-        async fn tell(
+        fn tell(
             &self,
             request: tonic::Request<super::TakeOverNotices>,
-        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status>> + Send;
     }
     #[derive(Debug)]
     pub struct StandbyServer<T> {
@@ -3959,23 +3955,22 @@ pub mod successor_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with SuccessorServer.
-    #[async_trait]
     pub trait Successor: std::marker::Send + std::marker::Sync + 'static {
         /// Reports how many more calls this gateway takes. Changes nothing.
-        async fn vacancy(
+        fn vacancy(
             &self,
             request: tonic::Request<super::VacancyRequest>,
-        ) -> std::result::Result<tonic::Response<super::VacancyReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::VacancyReply>, tonic::Status>> + Send;
         /// Sends the call's re-INVITE, and replies when the call is in its room or has been given back: within 40 s.
-        async fn offer(
+        fn offer(
             &self,
             request: tonic::Request<super::OfferRequest>,
-        ) -> std::result::Result<tonic::Response<super::OfferReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::OfferReply>, tonic::Status>> + Send;
         /// Ends a call that has moved here, because it has ended at its former gateway during the move.
-        async fn end_moved(
+        fn end_moved(
             &self,
             request: tonic::Request<super::EndMovedRequest>,
-        ) -> std::result::Result<tonic::Response<super::EndMovedReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::EndMovedReply>, tonic::Status>> + Send;
     }
     #[derive(Debug)]
     pub struct SuccessorServer<T> {
@@ -5339,7 +5334,6 @@ pub mod rooms_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with RoomsServer.
-    #[async_trait]
     pub trait Rooms: std::marker::Send + std::marker::Sync + 'static {
         /// Server streaming response type for the Enter method.
         type EnterStream: tonic::codegen::tokio_stream::Stream<
@@ -5349,81 +5343,81 @@ pub mod rooms_server {
             + 'static;
         /// Joins a caller to a room; the requesting node relays the caller's audio. The first message is the answer. The
         /// caller stays in the room until either side ends the stream, but see `sends_leave`.
-        async fn enter(
+        fn enter(
             &self,
             request: tonic::Request<super::EnterRequest>,
-        ) -> std::result::Result<tonic::Response<Self::EnterStream>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<Self::EnterStream>, tonic::Status>> + Send;
         /// Removes a caller whose call has ended.
-        async fn leave(
+        fn leave(
             &self,
             request: tonic::Request<super::LeaveRequest>,
-        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::Done>, tonic::Status>> + Send;
         /// Merges attributes into those of a participant. An empty value deletes the key.
-        async fn set_attributes(
+        fn set_attributes(
             &self,
             request: tonic::Request<super::SetAttributesRequest>,
-        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::Done>, tonic::Status>> + Send;
         /// Sends a key that a caller has pressed to the other participants.
-        async fn send_key(
+        fn send_key(
             &self,
             request: tonic::Request<super::SendKeyRequest>,
-        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::Done>, tonic::Status>> + Send;
         /// Sends the answer to an RPC to the participant that has called it.
-        async fn send_packet(
+        fn send_packet(
             &self,
             request: tonic::Request<super::SendPacketRequest>,
-        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::Done>, tonic::Status>> + Send;
         /// Withdraws the agents of a caller's room, and may request another one.
-        async fn replace_agents(
+        fn replace_agents(
             &self,
             request: tonic::Request<super::ReplaceAgentsRequest>,
-        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::Done>, tonic::Status>> + Send;
         /// Returns the node that has a room, if this node knows it. May claim the room's name for the requesting node.
-        async fn find(
+        fn find(
             &self,
             request: tonic::Request<super::FindRequest>,
-        ) -> std::result::Result<tonic::Response<super::FindReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::FindReply>, tonic::Status>> + Send;
         /// Finds a room, or prepares to open it here, for a node that cannot open rooms.
-        async fn place(
+        fn place(
             &self,
             request: tonic::Request<super::PlaceRoomRequest>,
-        ) -> std::result::Result<tonic::Response<super::PlaceRoomReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::PlaceRoomReply>, tonic::Status>> + Send;
         /// Reports rooms of the requesting node to an owner of their names, or to a node that has rooms with the same names.
-        async fn held(
+        fn held(
             &self,
             request: tonic::Request<super::HeldRequest>,
-        ) -> std::result::Result<tonic::Response<super::HeldReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::HeldReply>, tonic::Status>> + Send;
         /// Requests of clients, for the node that has the room. Other nodes answer NOT_FOUND.
-        async fn create_room(
+        fn create_room(
             &self,
             request: tonic::Request<super::CreateRoomRequest>,
-        ) -> std::result::Result<tonic::Response<super::RoomFacts>, tonic::Status>;
-        async fn list_rooms(
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::RoomFacts>, tonic::Status>> + Send;
+        fn list_rooms(
             &self,
             request: tonic::Request<super::ListRoomsRequest>,
-        ) -> std::result::Result<tonic::Response<super::RoomList>, tonic::Status>;
-        async fn list_participants(
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::RoomList>, tonic::Status>> + Send;
+        fn list_participants(
             &self,
             request: tonic::Request<super::ParticipantQuery>,
-        ) -> std::result::Result<tonic::Response<super::ParticipantList>, tonic::Status>;
-        async fn remove_participant(
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::ParticipantList>, tonic::Status>> + Send;
+        fn remove_participant(
             &self,
             request: tonic::Request<super::ParticipantQuery>,
-        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status>;
-        async fn delete_room(
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::Done>, tonic::Status>> + Send;
+        fn delete_room(
             &self,
             request: tonic::Request<super::ParticipantQuery>,
-        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::Done>, tonic::Status>> + Send;
         /// Succeeds if this node would adopt a room now. Searches for the room then wait for it here.
-        async fn can_adopt(
+        fn can_adopt(
             &self,
             request: tonic::Request<super::CanAdoptRequest>,
-        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::Done>, tonic::Status>> + Send;
         /// Continues a room that the requesting node has given up. Its participants follow.
-        async fn adopt(
+        fn adopt(
             &self,
             request: tonic::Request<super::AdoptRequest>,
-        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::Done>, tonic::Status>> + Send;
     }
     #[derive(Debug)]
     pub struct RoomsServer<T> {
@@ -6478,23 +6472,22 @@ pub mod enrolment_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with EnrolmentServer.
-    #[async_trait]
     pub trait Enrolment: std::marker::Send + std::marker::Sync + 'static {
         /// Names the leader, which alone serves the other methods.
-        async fn find_leader(
+        fn find_leader(
             &self,
             request: tonic::Request<super::FindLeaderRequest>,
-        ) -> std::result::Result<tonic::Response<super::FindLeaderReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::FindLeaderReply>, tonic::Status>> + Send;
         /// Gives a node with a token its id, its certificate and the vault key.
-        async fn enrol(
+        fn enrol(
             &self,
             request: tonic::Request<super::EnrolRequest>,
-        ) -> std::result::Result<tonic::Response<super::EnrolReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::EnrolReply>, tonic::Status>> + Send;
         /// Makes an enrolled node that runs a member, or updates its addresses, region and roles.
-        async fn announce(
+        fn announce(
             &self,
             request: tonic::Request<super::AnnounceRequest>,
-        ) -> std::result::Result<tonic::Response<super::AnnounceReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::AnnounceReply>, tonic::Status>> + Send;
     }
     /// A refusal has the code PERMISSION_DENIED. After any other error, the client tries again.
     #[derive(Debug)]
@@ -6943,21 +6936,20 @@ pub mod certificates_service_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with CertificatesServiceServer.
-    #[async_trait]
     pub trait CertificatesService: std::marker::Send + std::marker::Sync + 'static {
         /// Signs a certificate for a member. Only voters answer.
-        async fn renew(
+        fn renew(
             &self,
             request: tonic::Request<super::RenewRequest>,
-        ) -> std::result::Result<tonic::Response<super::RenewResponse>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::RenewResponse>, tonic::Status>> + Send;
         /// Gives the called voter the private key of an authority that its log names.
-        async fn store_authority_key(
+        fn store_authority_key(
             &self,
             request: tonic::Request<super::StoreAuthorityKeyRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<super::StoreAuthorityKeyResponse>,
             tonic::Status,
-        >;
+        >> + Send;
     }
     #[derive(Debug)]
     pub struct CertificatesServiceServer<T> {
@@ -7437,13 +7429,12 @@ pub mod lines_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with LinesServer.
-    #[async_trait]
     pub trait Lines: std::marker::Send + std::marker::Sync + 'static {
         /// Stores the sender's claims, and returns those of the receiver.
-        async fn exchange(
+        fn exchange(
             &self,
             request: tonic::Request<super::LineReport>,
-        ) -> std::result::Result<tonic::Response<super::LineReport>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::LineReport>, tonic::Status>> + Send;
     }
     #[derive(Debug)]
     pub struct LinesServer<T> {
@@ -7752,18 +7743,17 @@ pub mod pacing_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with PacingServer.
-    #[async_trait]
     pub trait Pacing: std::marker::Send + std::marker::Sync + 'static {
         /// Answers when the call may be placed. A cancelled request leaves the queue.
-        async fn take_turn(
+        fn take_turn(
             &self,
             request: tonic::Request<super::TakeTurnRequest>,
-        ) -> std::result::Result<tonic::Response<super::TakeTurnReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::TakeTurnReply>, tonic::Status>> + Send;
         /// Reports that the INVITE of a turn has been sent, or will not be.
-        async fn end_turn(
+        fn end_turn(
             &self,
             request: tonic::Request<super::EndTurnRequest>,
-        ) -> std::result::Result<tonic::Response<super::EndTurnReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::EndTurnReply>, tonic::Status>> + Send;
     }
     #[derive(Debug)]
     pub struct PacingServer<T> {
@@ -8144,13 +8134,12 @@ pub mod usage_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with UsageServer.
-    #[async_trait]
     pub trait Usage: std::marker::Send + std::marker::Sync + 'static {
         /// Stores the sender's counts, and returns the receiver's counts for the same trunks and keys.
-        async fn exchange(
+        fn exchange(
             &self,
             request: tonic::Request<super::UsageReport>,
-        ) -> std::result::Result<tonic::Response<super::UsageReport>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::UsageReport>, tonic::Status>> + Send;
     }
     #[derive(Debug)]
     pub struct UsageServer<T> {
@@ -8538,32 +8527,31 @@ pub mod vault_keys_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with VaultKeysServer.
-    #[async_trait]
     pub trait VaultKeys: std::marker::Send + std::marker::Sync + 'static {
         /// Stores a key on the receiver's disk.
-        async fn store_vault_key(
+        fn store_vault_key(
             &self,
             request: tonic::Request<super::StoreVaultKeyRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<super::StoreVaultKeyResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Makes the receiver call StoreVaultKey at a member. Returns when that member has the key.
-        async fn send_vault_key(
+        fn send_vault_key(
             &self,
             request: tonic::Request<super::SendVaultKeyRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<super::SendVaultKeyResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Lists the ids of the receiver's keys, and the rotations in its log.
-        async fn describe_vault_keys(
+        fn describe_vault_keys(
             &self,
             request: tonic::Request<super::DescribeVaultKeysRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<super::DescribeVaultKeysResponse>,
             tonic::Status,
-        >;
+        >> + Send;
     }
     #[derive(Debug)]
     pub struct VaultKeysServer<T> {
@@ -9140,19 +9128,18 @@ pub mod phones_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with PhonesServer.
-    #[async_trait]
     pub trait Phones: std::marker::Send + std::marker::Sync + 'static {
         /// Stores records, and returns those that the sender wants. Later changes of the wanted ones are sent to it.
-        async fn exchange(
+        fn exchange(
             &self,
             request: tonic::Request<super::PhoneBatch>,
-        ) -> std::result::Result<tonic::Response<super::PhoneBatchReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::PhoneBatchReply>, tonic::Status>> + Send;
         /// Returns the records that have changed after the cursor. Waits up to half a second if there are none. Only used with
         /// nodes of a release without Exchange.
-        async fn changes(
+        fn changes(
             &self,
             request: tonic::Request<super::PhoneCursor>,
-        ) -> std::result::Result<tonic::Response<super::PhoneChanges>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::PhoneChanges>, tonic::Status>> + Send;
     }
     #[derive(Debug)]
     pub struct PhonesServer<T> {
@@ -9527,23 +9514,22 @@ pub mod sip_relay_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with SipRelayServer.
-    #[async_trait]
     pub trait SipRelay: std::marker::Send + std::marker::Sync + 'static {
         /// Reports whether this node has the call.
-        async fn find_call(
+        fn find_call(
             &self,
             request: tonic::Request<super::FindCallRequest>,
-        ) -> std::result::Result<tonic::Response<super::RelayReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::RelayReply>, tonic::Status>> + Send;
         /// Passes a message of a phone to its call. A request is not accepted if this node does not have the call.
-        async fn pass_to_call(
+        fn pass_to_call(
             &self,
             request: tonic::Request<super::RelayedMessage>,
-        ) -> std::result::Result<tonic::Response<super::RelayReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::RelayReply>, tonic::Status>> + Send;
         /// Sends a message over a connection of this node. Not accepted if it is closed.
-        async fn pass_to_phone(
+        fn pass_to_phone(
             &self,
             request: tonic::Request<super::RelayedMessage>,
-        ) -> std::result::Result<tonic::Response<super::RelayReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::RelayReply>, tonic::Status>> + Send;
     }
     /// Carries SIP between the node that has a phone's connection and the node that has its call.
     #[derive(Debug)]
@@ -10019,13 +10005,12 @@ pub mod nodes_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with NodesServer.
-    #[async_trait]
     pub trait Nodes: std::marker::Send + std::marker::Sync + 'static {
         /// Returns the node's state. The node's neighbours always have one such request open.
-        async fn pulse(
+        fn pulse(
             &self,
             request: tonic::Request<super::PulseRequest>,
-        ) -> std::result::Result<tonic::Response<super::PulseReply>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::PulseReply>, tonic::Status>> + Send;
     }
     #[derive(Debug)]
     pub struct NodesServer<T> {
@@ -10339,17 +10324,16 @@ pub mod webhook_copies_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with WebhookCopiesServer.
-    #[async_trait]
     pub trait WebhookCopies: std::marker::Send + std::marker::Sync + 'static {
         /// Stores changes of a node's undelivered events, and renews their lease. Fails with FAILED_PRECONDITION if the
         /// request continues a series of which this node lacks the beginning.
-        async fn store(
+        fn store(
             &self,
             request: tonic::Request<super::StoreWebhooksRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<super::StoreWebhooksReply>,
             tonic::Status,
-        >;
+        >> + Send;
     }
     #[derive(Debug)]
     pub struct WebhookCopiesServer<T> {

@@ -25,7 +25,6 @@ impl RecordsService {
     }
 }
 
-#[tonic::async_trait]
 impl Records for RecordsService {
     async fn copy(
         &self,

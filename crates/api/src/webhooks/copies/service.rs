@@ -47,7 +47,6 @@ impl CopiesService {
     }
 }
 
-#[tonic::async_trait]
 impl WebhookCopies for CopiesService {
     async fn store(
         &self,

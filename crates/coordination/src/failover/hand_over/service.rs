@@ -65,7 +65,6 @@ impl SuccessorService {
     }
 }
 
-#[tonic::async_trait]
 impl Successor for SuccessorService {
     async fn vacancy(
         &self,
