@@ -273,7 +273,7 @@ const GROUPS: &[Group] = &[
             ),
             Task::script(
                 "long fuzz",
-                "tests/fuzz",
+                "tests/fuzz/run",
                 "Five minutes for each fuzz target; `SECONDS TARGET` runs one",
             ),
         ],

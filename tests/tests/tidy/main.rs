@@ -237,15 +237,7 @@ fn sources() -> Vec<PathBuf> {
                 .and_then(|name| name.to_str())
                 .unwrap_or_default();
             if path.is_dir()
-                && ![
-                    "generated",
-                    "fuzz",
-                    "target",
-                    "tests",
-                    "benches",
-                    "examples",
-                ]
-                .contains(&name)
+                && !["generated", "target", "tests", "benches", "examples"].contains(&name)
             {
                 open.push(path);
             } else if name.ends_with(".rs") && name != "tests.rs" && !name.ends_with("_tests.rs") {

@@ -1,0 +1,51 @@
+//! One module for each target. Its corpus is the folder of the same name in `corpus`.
+
+mod body;
+mod bot;
+mod digest;
+mod endpoint;
+mod masked;
+mod message;
+mod outgoing;
+mod registrar;
+mod registration;
+mod relay;
+mod relay_tracks;
+mod rtp;
+mod sdp;
+mod sound;
+mod srtp;
+mod stream;
+mod turn;
+mod twiml;
+mod uri;
+mod via;
+mod websocket;
+
+/// Gives any input to a parser, and panics if that breaks a promise.
+pub type Target = fn(&[u8]);
+
+/// All targets, with their names.
+pub const TARGETS: &[(&str, Target)] = &[
+    ("body", body::run),
+    ("bot", bot::run),
+    ("digest", digest::run),
+    ("endpoint", endpoint::run),
+    ("masked", masked::run),
+    ("message", message::run),
+    ("outgoing", outgoing::run),
+    ("registrar", registrar::run),
+    ("registration", registration::run),
+    ("relay", relay::run),
+    ("relay_tracks", relay_tracks::run),
+    ("rtp", rtp::run),
+    ("sdp", sdp::run),
+    ("sound", sound::run),
+    ("srtp", srtp::run),
+    ("stream", stream::run),
+    ("turn", turn::run),
+    ("twiml", twiml::run),
+    ("uri", uri::run),
+    ("via", via::run),
+    ("websocket", websocket::run),
+];
