@@ -24,6 +24,7 @@ use tandem_model::{
 use tandem_provisioning::Event;
 
 /// The same allocator as in the node.
+#[cfg(not(debug_assertions))]
 #[global_allocator]
 static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 

@@ -15,7 +15,9 @@ use tandem_node::managed::Prepared;
 
 use crate::run::Mode;
 
-/// Returns memory to the system after a burst of calls, and is faster than the system's allocator.
+/// Returns memory to the system after a burst of calls, and is faster than the system's allocator. Development builds do
+/// without it: see `.cargo/skip-jemalloc.sh`.
+#[cfg(not(debug_assertions))]
 #[global_allocator]
 static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
