@@ -6,6 +6,7 @@
 
 mod bot;
 mod codegen;
+mod node_log;
 mod phone;
 mod postgres;
 mod programs;
@@ -17,6 +18,7 @@ mod wait;
 
 pub use bot::{Bot, BotStream};
 pub use codegen::without_async_trait;
+pub use node_log::node_log;
 pub use phone::{Phone, talk, talk_until};
 pub use postgres::PostgresServer;
 pub use programs::{ChildProcess, require};

@@ -6,7 +6,7 @@ use std::process::{Child, Command, Output, Stdio};
 use std::sync::LazyLock;
 
 use serde_json::{Value, json};
-use tandem_test_kit::{Net, until};
+use tandem_test_kit::{Net, node_log, until};
 
 use crate::support::{Node, post, rtp_ports};
 
@@ -50,7 +50,7 @@ fn serve(dir: &Path, node: u8) -> Serving {
         .args(["serve", "--config"])
         .arg(dir.join(format!("{node}.toml")))
         .stdout(Stdio::null())
-        .stderr(Stdio::null())
+        .stderr(node_log(&format!("node {node}")))
         .spawn()
         .expect("the node starts");
     Serving(child)

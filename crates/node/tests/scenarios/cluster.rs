@@ -18,7 +18,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
-use tandem_test_kit::{Net, Phone, TIMEOUT, Turn, talk_until, until};
+use tandem_test_kit::{Net, Phone, TIMEOUT, Turn, node_log, talk_until, until};
 
 use crate::outbound::Provider;
 use crate::support::{TANDEM, post, send_request, twirp_write};
@@ -163,7 +163,7 @@ impl Cluster {
             .arg(self.dir.path().join(format!("{node}.toml")))
             .envs(self.environment.iter().cloned())
             .stdout(Stdio::null())
-            .stderr(Stdio::null())
+            .stderr(node_log(&format!("node {node}")))
             .spawn()
             .expect("the node starts");
         if self.nodes.len() <= node {

@@ -11,7 +11,9 @@ use std::thread::JoinHandle;
 
 use jsonwebtoken::{EncodingKey, Header, encode};
 use serde_json::{Value, json};
-use tandem_test_kit::{MEDIA_PORTS_PER_NODE, SipSocket, TIMEOUT, media_ports, response, until};
+use tandem_test_kit::{
+    MEDIA_PORTS_PER_NODE, SipSocket, TIMEOUT, media_ports, node_log, response, until,
+};
 
 pub(crate) const TANDEM: &str = env!("CARGO_BIN_EXE_tandem");
 
@@ -82,7 +84,7 @@ impl Node {
     fn run(mut command: Command) -> Self {
         let mut child = command
             .stdout(Stdio::piped())
-            .stderr(Stdio::null())
+            .stderr(node_log("the node"))
             .spawn()
             .expect("the node starts");
         let lines = BufReader::new(child.stdout.take().expect("a pipe")).lines();
