@@ -30,7 +30,7 @@ PUBLISHED = {
 
 
 def service_monitor_schema():
-    definition = yaml.safe_load((REPOSITORY / "target/tools/deployment/servicemonitors.yaml").read_text())
+    definition = yaml.safe_load((REPOSITORY / "target/tools/schemas/servicemonitors.yaml").read_text())
     return strict(definition["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["spec"])
 
 

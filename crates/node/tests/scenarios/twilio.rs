@@ -96,7 +96,7 @@ fn echo_rule_with_callbacks(application: &Application) -> Value {
 #[test]
 #[ignore = "needs an SDK"]
 fn twilio_python_library() {
-    run_sdk("", "twilio_client.py", "twilio/bin/python");
+    run_sdk("", "twilio_client.py", "python/bin/python");
 }
 
 #[test]
