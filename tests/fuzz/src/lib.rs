@@ -52,4 +52,5 @@ mod track {
     }
 }
 
+use refusal::Refusal;
 pub use targets::{TARGETS, Target};

@@ -63,7 +63,14 @@ fn drain(
             Event::ClientFailed {
                 tx, owner: PROBE, ..
             } => probe.handle_failure(tx, now),
-            _ => {}
+            Event::Request { .. }
+            | Event::Cancelled { .. }
+            | Event::Accepted { .. }
+            | Event::AckTimedOut { .. }
+            | Event::ServerFailed { .. }
+            | Event::Declined { .. }
+            | Event::Response { .. }
+            | Event::ClientFailed { .. } => {}
         }
     }
     while let Some(transmit) = endpoint.poll_transmit() {
