@@ -22,4 +22,14 @@ jobs:
       options: --privileged --init
     steps:
       - uses: actions/checkout@v4
+      # An entry cannot be changed, so the key names all that decides its content. A stale one still saves most of the work.
+      - uses: actions/cache@v4
+        with:
+          path: |
+            ~/.cache/tandem
+            ~/.cache/go-build
+            ~/go/pkg/mod
+            /usr/local/cargo/registry/cache
+          key: tools-${{ hashFiles('Cargo.*', 'rust-toolchain.toml', 'tests/setup', '**/requirements.txt', '**/package-lock.json', '**/go.sum') }}
+          restore-keys: tools-
       - run: .ci/run

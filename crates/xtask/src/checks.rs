@@ -1,125 +1,288 @@
-//! The tasks that consist of several commands.
-//!
-//! All builds name the whole workspace. Cargo then always chooses the same features, and compiles each dependency once.
+//! The tasks that consist of several commands. CONTRIBUTING.md says which one to run when.
 
-use std::process::Command;
-use std::sync::mpsc;
 use std::thread;
 
-use crate::report::{Finished, Report};
+use crate::build::{build_and_lint, restore_dependencies};
+use crate::changes::Changes;
+use crate::report::Report;
 use crate::shell::{self, command};
+use crate::step::Step;
+use crate::tasks::suite;
 
-const FORMAT: &str = "cargo fmt --all --check";
-const CLIPPY: &str = "cargo clippy --workspace --all-targets --quiet -- -D warnings";
-const DOCS: &str = "env RUSTDOCFLAGS=-Dwarnings cargo doc --workspace --no-deps --quiet";
 /// The profiles are in `.config/nextest.toml`.
 const RUST_TESTS: &str = "cargo nextest run --workspace --profile rust";
 const PEER_TESTS: &str = "cargo nextest run --workspace --profile peers --run-ignored only";
 
+/// The tests that read guides. Their names say so.
+const GUIDE_TESTS: &str = "test(/documented_|guide_|every_page_|reference_is_current/)";
+/// The step `tidy` has run these already.
+const NOT_TIDY: &str = "not package(=tandem-tests)";
+
+/// The suites of scripts, each with the beginnings of the paths that it is made of.
+const SUITE_SOURCES: &[(&str, &[&str])] = &[
+    ("agents", &["tests/agents/", "tests/kit/"]),
+    (
+        "bots",
+        &[
+            "tests/bots/",
+            "tests/agents/",
+            "tests/kit/",
+            "examples/pipecat/",
+        ],
+    ),
+    ("compatibility", &["tests/compatibility/", "proto/livekit/"]),
+    ("guests", &["tests/guests/", "tests/kit/"]),
+    (
+        "lifecycle",
+        &["tests/lifecycle/", "tests/regions/", "tests/kit/"],
+    ),
+    (
+        "packages",
+        &["tests/packages", "tests/deployment/", "cluster/"],
+    ),
+    (
+        "peers",
+        &[
+            "tests/sdks/",
+            "tests/browsers/",
+            "tests/phones/",
+            "tests/kit/",
+            "examples/",
+            "web/",
+            "cluster/observability/",
+        ],
+    ),
+    ("phones", &["tests/phones/", "tests/kit/"]),
+    ("proto", &["tests/proto", "proto/", "buf.yaml"]),
+    ("regions", &["tests/regions/", "tests/kit/"]),
+    ("sipp", &["tests/sipp/", "tests/kit/", "loadtest/sipp/"]),
+    (
+        "tutorials",
+        &["tests/book/", "tests/kit/", "cluster/local", "examples/"],
+    ),
+];
+
 pub(crate) fn test_rust(arguments: &[&str]) -> bool {
-    has_nextest() && shell::run(command(RUST_TESTS).args(arguments))
+    run_nextest(&rust_tests("rust").with_arguments(arguments))
 }
 
 pub(crate) fn test_peers(arguments: &[&str]) -> bool {
-    has_nextest() && shell::run(command(PEER_TESTS).args(arguments))
+    run_nextest(&step("peers").with_arguments(arguments))
 }
 
-/// Installs nextest if it is missing. That needs nothing but Rust.
-fn has_nextest() -> bool {
-    shell::run(&mut command("tests/setup nextest"))
-}
-
-pub(crate) fn lint(_: &[&str]) -> bool {
-    let mut report = Report::new();
-    report.step("format", command(FORMAT));
-    report.step("lints", command(CLIPPY));
-    report.step("docs", command(DOCS));
-    report.step("proto", command("tests/proto"));
-    check_dependencies_and_workflow(&mut report);
-    report.finish()
-}
-
-fn check_dependencies_and_workflow(report: &mut Report) {
-    let deny = |checks: &str| command(&format!("cargo deny --log-level error check {checks}"));
-    report.step("dependencies", deny("bans licenses sources"));
-    // The advisory database is a Git repository on GitHub, which some build machines cannot reach.
-    if shell::run_reading(command("timeout 60 cargo deny fetch db"), |_| {}) {
-        report.step("advisories", deny("--disable-fetch advisories"));
-    } else {
-        println!("== advisories are skipped: their database cannot be downloaded");
-    }
-    let workflows = "actionlint .github/workflows/ci.yml .github/workflows/release.yml";
-    report.step("workflow", command(workflows));
+fn run_nextest(step: &Step) -> bool {
+    restore_dependencies();
+    shell::run(&mut command("tests/setup nextest")) && shell::run(&mut step.command())
 }
 
 pub(crate) fn generate(_: &[&str]) -> bool {
-    let mut report = Report::new();
+    let report = Report::new();
+    report.run(&Step::new(
+        "set-up",
+        "tests/setup nextest python protocol web",
+    ));
     // These tests write their files, and fail if that has changed one. So only a second run has a meaningful result.
-    let generators = format!("{RUST_TESTS} -E binary(generated)+test(reference_is_current)");
-    shell::run_reading(command(&generators), |_| {});
-    report.step("code and references", command(&generators));
-    report.step("compatibility", command("tests/compatibility/run --write"));
-    report.step(
-        "book's references",
-        command("tests/book/references --write"),
-    );
-    report.step("web pages", command("npm run --silent --prefix web build"));
+    let generators = rust_tests("code and references")
+        .with_arguments(&["-E", "binary(generated) + test(reference_is_current)"]);
+    shell::run_reading(generators.command(), |_| {});
+    report.run_each(&[
+        generators,
+        suite("compatibility").with_arguments(&["--write"]),
+        suite("references").with_arguments(&["--write"]),
+        Step::new("web pages", "npm run --silent --prefix web build"),
+    ]);
     report.finish()
+}
+
+/// Ends at the first failed step. The argument is the revision to compare with.
+pub(crate) fn check(arguments: &[&str]) -> bool {
+    let changes = match Changes::since(arguments.first().copied()) {
+        Ok(changes) => changes,
+        Err(error) => {
+            eprintln!("{error}Name a revision, such as `cargo xtask check main`.");
+            return false;
+        }
+    };
+    let report = Report::new();
+    if lint(&report) {
+        let mut steps = affected_steps(&changes).into_iter();
+        if steps.find(|step| !report.run(step)).is_some() {
+            steps.for_each(|step| report.skip(step.name(), "an earlier step has failed"));
+        }
+    }
+    report.finish()
+}
+
+/// The fastest steps come first, and those nearest to the change.
+fn affected_steps(changes: &Changes) -> Vec<Step> {
+    let selected = |name, filter: &str| {
+        rust_tests(name).with_arguments(&["--fail-fast", "--no-tests=pass", "-E", filter])
+    };
+    let mut steps = Vec::new();
+    if changes.touch_pages(&[""]) {
+        steps.extend([book(), selected("guides", GUIDE_TESTS)]);
+    }
+    if changes.touch_pages(&["docs/"]) || changes.touch(&["crates/", "proto/"]) {
+        steps.push(suite("references"));
+    }
+    let own = changes.own_tests();
+    steps.extend(own.as_ref().map(|own| selected("changed crates", own)));
+    if let Some(dependent) = changes.dependent_tests() {
+        let own = own.as_deref().unwrap_or("none()");
+        steps.push(selected(
+            "dependent crates",
+            &format!("({dependent}) - ({own}) & {NOT_TIDY}"),
+        ));
+    }
+
+    let mut suites: Vec<_> = SUITE_SOURCES
+        .iter()
+        .filter(|(_, sources)| changes.touch(sources))
+        .map(|(name, _)| step(name))
+        .collect();
+    for (pages, step) in [
+        (&["README.md", "docs/tutorials/"][..], suite("tutorials")),
+        (&["docs/compatibility.md"], suite("compatibility")),
+        (
+            &["docs/providers/", "examples/"],
+            step("peers").with_arguments(&["documented_", "examples::"]),
+        ),
+    ] {
+        if changes.touch_pages(pages) && !suites.iter().any(|suite| suite.name() == step.name()) {
+            suites.push(step);
+        }
+    }
+    if !suites.is_empty() {
+        steps.push(Step::new("set-up", "tests/setup"));
+    }
+    steps.extend(suites);
+    steps
 }
 
 pub(crate) fn ci(_: &[&str]) -> bool {
-    let mut report = Report::new();
-    report.step("format", command(FORMAT));
-
-    // The set-up mostly waits for downloads, so it runs beside the build.
-    let set_up = thread::spawn(|| Finished::run("set-up", command("tests/setup")));
-    report.step("build", command("cargo test --workspace --no-run --quiet"));
-    report.add(&set_up.join().expect("the set-up does not panic"));
-
-    check_dependencies_and_workflow(&mut report);
-    report.step("proto", command("tests/proto"));
-    report.step("compatibility", command("tests/compatibility/run"));
-    report.step("book's references", command("tests/book/references"));
-    report.step("book", command("tests/book/build"));
-    report.step("doc tests", command("cargo test --workspace --doc --quiet"));
-    // These tests are not repeated, and the cores of a build machine are often shared. So fewer of them run at once.
-    let rust_tests = format!("env SIM_SCHEDULES=24 {RUST_TESTS} --test-threads 2");
-    report.tests("tests", command(&rust_tests), || {});
-
-    // Tests with peers mostly wait for calls and timers, so the remaining builds use the time between.
-    let (started, start) = mpsc::sync_channel(1);
-    let builds = thread::spawn(move || {
-        // An error means that the tests have ended without starting.
-        let _ = start.recv();
-        [
-            Finished::run("lints", when_idle(CLIPPY)),
-            Finished::run("docs", when_idle(DOCS)),
-            Finished::run("fuzz targets", when_idle("tests/fuzz 0")),
-        ]
-    });
-    report.tests("peers", command(PEER_TESTS), move || {
-        let _ = started.try_send(());
-    });
-    report.step("phones", command("tests/phones/run --hold 10"));
-    report.step("sipp", command("tests/sipp/run --short"));
-    report.step("tutorials", command("tests/book/walkthrough"));
-    for build in builds.join().expect("the builds do not panic") {
-        report.add(&build);
-    }
-
-    // These depend on audio, rates and timeouts in real time, which even a build of idle priority disturbs.
-    report.step("regions", command("tests/regions/run"));
-    report.step("lifecycle", command("tests/lifecycle/run"));
-    report.step("agents", command("tests/agents/run"));
-    report.step("bots", command("tests/bots/run"));
-    report.step("guests", command("tests/guests/run"));
-    report.step("packages", command("tests/packages"));
-    // The corpus and a short search with a fixed seed, so that the result depends on the change and not on chance.
-    report.step("fuzz", command("env FUZZ_SEED=1 tests/fuzz 10"));
+    let report = Report::new();
+    run_ci(&report);
     report.finish()
 }
 
-/// A command that gets only the processor time that nothing else wants.
-fn when_idle(line: &str) -> Command {
-    command(&format!("chrt --idle 0 {line}"))
+pub(crate) fn nightly(_: &[&str]) -> bool {
+    let report = Report::new();
+    if run_ci(&report) {
+        report.run_each(&[
+            Step::new(
+                "docs",
+                "env RUSTDOCFLAGS=-Dwarnings cargo doc --workspace --no-deps --quiet",
+            ),
+            Step::new("fuzzers", "tests/fuzz/run 60"),
+            Step::new("more seeds", "tests/cluster/simulation"),
+        ]);
+        test_newest_sdks(&report);
+    }
+    report.finish()
+}
+
+fn test_newest_sdks(report: &Report) {
+    // A report of its own, so that a failure here is not taken for one with the locked versions.
+    report.record("newest SDKs", || {
+        let newest = Report::new();
+        if newest.run(&Step::new("set-up", "env NEWEST=1 tests/setup")) {
+            newest.run_each(&["compatibility", "peers", "agents", "bots"].map(step));
+        }
+        newest.finish()
+    });
+    report.run(&Step::new("locked SDKs", "tests/setup"));
+}
+
+/// Returns whether it has come as far as the tests.
+fn run_ci(report: &Report) -> bool {
+    if !report.run(&format()) {
+        report.skip("all other steps", "run `cargo fmt --all`");
+        return false;
+    }
+    // The set-up waits for downloads much of the time, so it runs beside the build. Both would install nextest.
+    report.run(&Step::new("nextest", "tests/setup nextest"));
+    thread::scope(|scope| {
+        scope.spawn(|| report.run(&Step::new("set-up", "tests/setup")));
+        tidy_and_build(report);
+    });
+    if report.has_failed() {
+        report.skip(
+            "all tests",
+            "the set-up, the build and the lints must pass first",
+        );
+        return false;
+    }
+
+    let workflows = "actionlint .github/workflows/ci.yml .github/workflows/nightly.yml .github/workflows/release.yml";
+    report.run_each(&[Step::new("workflows", workflows), book()]);
+    check_dependencies(report);
+    report.run_each(&["proto", "compatibility", "references"].map(suite));
+    report.run(&Step::new(
+        "doc tests",
+        "cargo test --workspace --doc --quiet",
+    ));
+    let rust = Step::new("rust", &format!("env SIM_SCHEDULES=24 {RUST_TESTS}"))
+        .with_arguments(&["-E", NOT_TIDY]);
+    report.run_each(&[rust, step("peers")]);
+    report.run_side_by_side(&[
+        &["phones", "sipp", "tutorials"].map(suite),
+        &["agents", "bots", "guests"].map(suite),
+    ]);
+    report.run_each(&["regions", "lifecycle", "packages"].map(suite));
+    true
+}
+
+/// Format, tidy, the build and its lints. Returns whether all have passed.
+fn lint(report: &Report) -> bool {
+    let has_passed = report.run(&format())
+        && report.run(&Step::new("nextest", "tests/setup nextest"))
+        && tidy_and_build(report);
+    if !has_passed {
+        report.skip(
+            "all tests",
+            "the format, the build and the lints must pass first",
+        );
+    }
+    has_passed
+}
+
+fn tidy_and_build(report: &Report) -> bool {
+    restore_dependencies();
+    report.run(&rust_tests("tidy").with_arguments(&["--test", "tidy"])) && build_and_lint(report)
+}
+
+fn check_dependencies(report: &Report) {
+    let deny = |name, checks| {
+        Step::new(
+            name,
+            &format!("cargo deny --log-level error check {checks}"),
+        )
+    };
+    report.run(&deny("dependencies", "bans licenses sources"));
+    // The advisory database is a Git repository on GitHub, which some build machines cannot reach.
+    if shell::run_reading(command("timeout 60 cargo deny fetch db"), |_| {}) {
+        report.run(&deny("advisories", "--disable-fetch advisories"));
+    } else {
+        report.skip("advisories", "their database cannot be downloaded");
+    }
+}
+
+fn format() -> Step {
+    Step::new("format", "cargo fmt --all --check")
+}
+
+fn book() -> Step {
+    Step::new("book", "tests/book/build")
+}
+
+fn rust_tests(name: &'static str) -> Step {
+    Step::new(name, RUST_TESTS)
+}
+
+/// The step that does the same as `cargo xtask test NAME`.
+fn step(name: &'static str) -> Step {
+    match name {
+        "peers" => Step::new(name, PEER_TESTS),
+        _ => suite(name),
+    }
 }

@@ -8,9 +8,13 @@
     reason = "a command for people"
 )]
 
+mod build;
+mod changes;
 mod checks;
+mod output;
 mod report;
 mod shell;
+mod step;
 mod tasks;
 
 use std::process::ExitCode;

@@ -1,112 +1,197 @@
-//! The steps of a run, and their summary.
+//! Runs the steps of a task, and prints their summary.
 
-use std::process::Command;
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+use std::sync::{Mutex, MutexGuard};
+use std::thread;
 use std::time::Instant;
 
+use crate::output::{Outcome, TestResult};
 use crate::shell;
+use crate::step::Step;
 
-/// Runs steps, goes on after a failed one, and counts steps and tests.
+/// How many of the slowest tests the summary lists.
+const SLOWEST_TESTS: usize = 20;
+
+/// Counts steps and tests. Several threads may run steps, so each printed line begins with the name of its step.
 pub(crate) struct Report {
     begun: Instant,
-    passed: usize,
-    failed: usize,
-    failed_steps: Vec<&'static str>,
+    results: Mutex<Results>,
 }
 
-/// A step that has run beside others. Its output was kept, so that it does not mix with theirs.
-pub(crate) struct Finished {
+#[derive(Default)]
+struct Results {
+    steps: Vec<StepResult>,
+    /// By step, binary and name. A later attempt replaces the earlier one.
+    tests: BTreeMap<(&'static str, Option<String>, String), TestResult>,
+    skipped: Vec<String>,
+}
+
+struct StepResult {
     name: &'static str,
-    output: String,
+    begun_s: u64,
+    took_s: u64,
     has_passed: bool,
-}
-
-impl Finished {
-    pub(crate) fn run(name: &'static str, command: Command) -> Self {
-        let mut output = String::new();
-        let has_passed = shell::run_reading(command, |line| output.extend([line, "\n"]));
-        Self {
-            name,
-            output,
-            has_passed,
-        }
-    }
 }
 
 impl Report {
     pub(crate) fn new() -> Self {
         Self {
             begun: Instant::now(),
-            passed: 0,
-            failed: 0,
-            failed_steps: Vec::new(),
+            results: Mutex::default(),
         }
     }
 
-    pub(crate) fn step(&mut self, name: &'static str, mut command: Command) {
-        self.announce(name);
-        self.count(name, shell::run(&mut command));
+    /// Runs a step, and returns whether it has passed.
+    pub(crate) fn run(&self, step: &Step) -> bool {
+        self.record(step.name(), || {
+            shell::run_reading(step.command(), |line| self.read(step.name(), line))
+        })
     }
 
-    /// Runs nextest, and counts its tests. `on_start` is called once nextest has released the build directory.
-    pub(crate) fn tests(
-        &mut self,
-        name: &'static str,
-        nextest: Command,
-        mut on_start: impl FnMut(),
-    ) {
-        self.announce(name);
-        let has_passed = shell::run_reading(nextest, |line| {
-            println!("{line}");
-            if line.trim_start().starts_with("Starting ") {
-                on_start();
-            }
-            if let Some((run, passed)) = parse_summary(line) {
-                self.passed += passed;
-                self.failed += run - passed;
+    /// Runs steps one after the other, also after a failed one.
+    pub(crate) fn run_each(&self, steps: &[Step]) {
+        for step in steps {
+            self.run(step);
+        }
+    }
+
+    /// Runs the lists at the same time, and the steps of each in their order.
+    pub(crate) fn run_side_by_side(&self, lists: &[&[Step]]) {
+        thread::scope(|scope| {
+            for steps in lists {
+                scope.spawn(|| self.run_each(steps));
             }
         });
-        self.count(name, has_passed);
     }
 
-    pub(crate) fn add(&mut self, step: &Finished) {
-        self.announce(step.name);
-        print!("{}", step.output);
-        self.count(step.name, step.has_passed);
+    /// Counts `work` as a step, and returns whether it has passed.
+    pub(crate) fn record(&self, name: &'static str, work: impl FnOnce() -> bool) -> bool {
+        let begun_s = self.begun.elapsed().as_secs();
+        println!("== {name} (at {begun_s} s)");
+        let has_passed = work();
+        if !has_passed {
+            println!("== {name} FAILED");
+        }
+        self.results().steps.push(StepResult {
+            name,
+            begun_s,
+            took_s: self.begun.elapsed().as_secs() - begun_s,
+            has_passed,
+        });
+        has_passed
+    }
+
+    pub(crate) fn skip(&self, name: &str, reason: &str) {
+        self.results().skipped.push(format!("{name}: {reason}"));
+    }
+
+    pub(crate) fn has_failed(&self) -> bool {
+        self.results().steps.iter().any(|step| !step.has_passed)
     }
 
     /// Prints the summary, and returns whether everything has passed.
     pub(crate) fn finish(self) -> bool {
-        if !self.failed_steps.is_empty() {
-            println!("== failed steps: {}", self.failed_steps.join(", "));
-        }
-        println!("tandem: {} passed, {} failed", self.passed, self.failed);
-        self.failed == 0
+        print!("{}", self.results().summary(self.begun.elapsed().as_secs()));
+        !self.has_failed()
     }
 
-    fn announce(&self, name: &str) {
-        println!("== {name} (at {} s)", self.begun.elapsed().as_secs());
+    fn read(&self, step: &'static str, line: &str) {
+        if let Some(reason) = line.strip_prefix("skipped: ") {
+            self.skip(step, reason);
+        }
+        let result = TestResult::parse(line);
+        // Thousands of Rust tests that pass would hide the one that fails.
+        let is_hidden = result
+            .as_ref()
+            .is_some_and(|result| result.binary.is_some() && result.outcome == Outcome::Passed);
+        if !is_hidden {
+            println!("{step}: {line}");
+        }
+        if let Some(result) = result {
+            let key = (step, result.binary.clone(), result.name.clone());
+            self.results().tests.insert(key, result);
+        }
     }
 
-    fn count(&mut self, name: &'static str, has_passed: bool) {
-        if has_passed {
-            self.passed += 1;
-        } else {
-            println!("== {name} FAILED");
-            self.failed += 1;
-            self.failed_steps.push(name);
-        }
+    fn results(&self) -> MutexGuard<'_, Results> {
+        self.results.lock().expect("no step panics")
     }
 }
 
-/// The numbers of tests that have run and that have passed, if this is the summary line of nextest.
-fn parse_summary(line: &str) -> Option<(usize, usize)> {
-    let (_, counts) = line
-        .trim_start()
-        .strip_prefix("Summary [")?
-        .split_once("] ")?;
-    let (run, results) = counts.split_once(" run: ")?;
-    let first_number = |text: &str| text.split([' ', '/']).next()?.parse().ok();
-    Some((first_number(run)?, first_number(results)?))
+impl Results {
+    /// Ends with the line that build servers read.
+    fn summary(&self, took_s: u64) -> String {
+        let failed_steps: Vec<_> = self
+            .steps
+            .iter()
+            .filter(|step| !step.has_passed)
+            .map(|step| step.name.to_owned())
+            .collect();
+        let failed_tests = self.commands_for(Outcome::Failed);
+        let failed = failed_steps.len() + failed_tests.len();
+        let passed = self.steps.len() + self.tests.len() - failed;
+
+        let mut text = String::new();
+        for (heading, lines) in [
+            ("the slowest tests", self.slowest_tests()),
+            (&format!("the steps, in {took_s} s"), self.step_times()),
+            ("skipped", self.skipped.clone()),
+            (
+                "passed only when repeated",
+                self.commands_for(Outcome::Repeated),
+            ),
+            (
+                "failed tests, with the commands that repeat them",
+                failed_tests,
+            ),
+            ("failed steps", failed_steps),
+        ] {
+            let _ = writeln!(
+                text,
+                "== {heading}:{}",
+                if lines.is_empty() { " none" } else { "" }
+            );
+            text.extend(lines.iter().map(|line| format!("   {line}\n")));
+        }
+        text + &format!("tandem: {passed} passed, {failed} failed\n")
+    }
+
+    fn slowest_tests(&self) -> Vec<String> {
+        let mut tests: Vec<_> = self.tests.iter().collect();
+        tests.sort_by(|(_, first), (_, second)| second.seconds.total_cmp(&first.seconds));
+        tests
+            .iter()
+            .take(SLOWEST_TESTS)
+            .map(|((step, ..), test)| format!("{:5.0} s  {step}: {}", test.seconds, test.name))
+            .collect()
+    }
+
+    fn step_times(&self) -> Vec<String> {
+        let mut steps: Vec<_> = self.steps.iter().collect();
+        steps.sort_by_key(|step| step.begun_s);
+        steps
+            .iter()
+            .map(|step| {
+                format!(
+                    "{:5} s  {}, from {} s",
+                    step.took_s, step.name, step.begun_s
+                )
+            })
+            .collect()
+    }
+
+    /// For each test with this outcome, the command that runs it alone.
+    fn commands_for(&self, outcome: Outcome) -> Vec<String> {
+        self.tests
+            .iter()
+            .filter(|(_, test)| test.outcome == outcome)
+            .map(|((step, ..), test)| match (*step, &test.binary) {
+                ("peers", _) | (_, None) => format!("cargo xtask test {step} {}", test.name),
+                (_, Some(_)) => format!("cargo xtask test {}", test.name),
+            })
+            .collect()
+    }
 }
 
 #[cfg(test)]
@@ -114,26 +199,42 @@ mod tests {
     use super::*;
 
     #[test]
-    fn summary_of_nextest() {
-        let line =
-            "     Summary [ 201.512s] 1650 tests run: 1647 passed (2 slow), 3 failed, 129 skipped";
-
-        assert_eq!(parse_summary(line), Some((1650, 1647)));
-        assert_eq!(
-            parse_summary("    Starting 1650 tests across 70 binaries"),
-            None
-        );
-    }
-
-    #[test]
     fn failed_step_fails_the_run() {
         for (program, has_passed) in [("true", true), ("false", false), ("no-such-program", false)]
         {
-            let mut report = Report::new();
-            report.add(&Finished::run("step", shell::command(program)));
-            report.step("later step", shell::command("true"));
+            let report = Report::new();
+            let first = [Step::new("step", program), Step::new("later step", "true")];
+            report.run_side_by_side(&[&first, &[Step::new("other step", "true")]]);
 
+            assert_eq!(report.results().steps.len(), 3);
             assert_eq!(report.finish(), has_passed, "{program}");
         }
+    }
+
+    #[test]
+    fn summary_names_failed_repeated_and_skipped_tests() {
+        let report = Report::new();
+        report.read("peers", "TRY 1 FAIL [ 9.000s] (1/2) x::y flaky");
+        report.read("peers", "TRY 2 PASS [ 1.000s] (1/2) x::y flaky");
+        report.read("rust", "FAIL [ 2.000s] (2/2) x::y broken");
+        report.read("bots", "test slow ... ok (30.0 s)");
+        report.read("regions", "skipped: no root");
+
+        let expected = "\
+== the slowest tests:
+      30 s  bots: slow
+       2 s  rust: broken
+       1 s  peers: flaky
+== the steps, in 40 s: none
+== skipped:
+   regions: no root
+== passed only when repeated:
+   cargo xtask test peers flaky
+== failed tests, with the commands that repeat them:
+   cargo xtask test broken
+== failed steps: none
+tandem: 2 passed, 1 failed
+";
+        assert_eq!(report.results().summary(40), expected);
     }
 }

@@ -33,6 +33,9 @@ pub(crate) fn command(line: &str) -> Command {
     let path = env::join_paths(tools.into_iter().chain(env::split_paths(&path)));
     command.env("PATH", path.expect("no folder has a colon"));
 
+    // Clippy is a whole compiler. Used as such, it spares a second pass over the workspace and all its dependencies.
+    command.env("RUSTC_WORKSPACE_WRAPPER", "clippy-driver");
+
     // `cargo run` has described this package in the environment. The build script of ring watches these variables, so
     // ring and all that depends on it would be compiled again at each change between xtask and plain cargo.
     for (name, _) in env::vars_os() {

@@ -1,5 +1,6 @@
 //! The table of tasks.
 
+use crate::step::Step;
 use crate::{checks, shell};
 
 const GROUPS: &[Group] = &[
@@ -17,9 +18,9 @@ const GROUPS: &[Group] = &[
                 "The tests that need only Rust; arguments go to nextest, such as a part of a name",
             ),
             Task::function(
-                "lint",
-                checks::lint,
-                "Format, clippy, documentation, proto files, dependencies and the workflow",
+                "check",
+                checks::check,
+                "Format, clippy, and the tests that your change can affect; the argument is a revision to compare with",
             ),
             Task::function(
                 "generate",
@@ -34,7 +35,12 @@ const GROUPS: &[Group] = &[
             Task::function(
                 "ci",
                 checks::ci,
-                "Everything that CI runs: set-up, lint and all of the next group",
+                "Everything that CI runs: set-up, lints, the Rust tests and all of the next group",
+            ),
+            Task::function(
+                "nightly",
+                checks::nightly,
+                "`ci`, then cargo doc, the fuzzers, more seeds and the newest SDKs",
             ),
             Task::script(
                 "package",
@@ -90,6 +96,11 @@ const GROUPS: &[Group] = &[
                 "test tutorials",
                 "tests/book/walkthrough",
                 "Runs the code blocks of the README and the tutorials in order",
+            ),
+            Task::script(
+                "test references",
+                "tests/book/references",
+                "The generated pages of commands, metrics and methods are current",
             ),
             Task::script(
                 "test compatibility",
@@ -400,6 +411,15 @@ pub(crate) fn find<'a>(words: &'a [&'a str]) -> Option<(&'static Task, &'a [&'a 
         .max_by_key(|(task, _)| task.name.len())
 }
 
+/// The script of `cargo xtask test NAME`, as a step of a larger task.
+pub(crate) fn suite(name: &'static str) -> Step {
+    let task = all().find(|task| task.name.strip_prefix("test ") == Some(name));
+    match task.map(|task| &task.action) {
+        Some(Action::Script(line)) => Step::new(name, line),
+        Some(Action::Function(_)) | None => unreachable!("`test {name}` is no script"),
+    }
+}
+
 pub(crate) fn list() -> String {
     let mut text = String::from("Usage: cargo xtask TASK [ARGUMENT...]\n");
     for group in GROUPS {
@@ -450,8 +470,8 @@ mod tests {
             for entry in folder.read_dir().expect("a folder") {
                 let path = entry.expect("an entry").path();
                 let mode = path.metadata().expect("a file").permissions().mode();
-                // `isolated` only wraps other scripts, and `references` is a step of other tasks.
-                let is_step = path.ends_with("kit/isolated") || path.ends_with("book/references");
+                // `isolated` only wraps other scripts.
+                let is_step = path.ends_with("kit/isolated");
                 let is_script = path.is_file() && mode & 0o100 != 0 && !is_step;
                 assert!(!is_script || listed.contains(&path), "{path:?} is no task");
             }

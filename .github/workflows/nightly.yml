@@ -1,0 +1,23 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  nightly:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    # As in ci.yml, but without its cache: this run also shows that a bare machine gets the same result.
+    container:
+      image: rust:1.95-bookworm
+      options: --privileged --init
+    env:
+      CI: "true"
+    steps:
+      - uses: actions/checkout@v4
+      - run: cargo xtask nightly

@@ -1,0 +1,156 @@
+//! Finds the tests that a change can affect.
+
+use std::collections::BTreeSet;
+
+use crate::shell::{self, command};
+
+/// Files that every crate is built with.
+const WORKSPACE_FILES: [&str; 6] = [
+    ".cargo/",
+    ".clippy.toml",
+    ".config/",
+    "Cargo.",
+    "crates/consensus/no-histogram/",
+    "rust-toolchain.toml",
+];
+
+/// The files that differ from a revision, whether they are committed or not.
+pub(crate) struct Changes(BTreeSet<String>);
+
+impl Changes {
+    /// Without a revision, the changes that the upstream branch lacks; without such a branch, the uncommitted ones.
+    ///
+    /// # Errors
+    /// Git's message, if it does not know the revision.
+    pub(crate) fn since(revision: Option<&str>) -> Result<Self, String> {
+        let base = match revision {
+            Some(revision) => revision.to_owned(),
+            None => {
+                git("merge-base HEAD @{upstream}").map_or("HEAD".to_owned(), |lines| lines.concat())
+            }
+        };
+        let changed = git(&format!("diff --name-only --no-renames {base} --"))?;
+        let added = git("ls-files --others --exclude-standard")?;
+        Ok(Self(changed.into_iter().chain(added).collect()))
+    }
+
+    /// Whether the path of a changed file begins with one of these.
+    pub(crate) fn touch(&self, prefixes: &[&str]) -> bool {
+        self.code()
+            .any(|path| prefixes.iter().any(|prefix| path.starts_with(prefix)))
+    }
+
+    /// Whether a page has changed whose path begins with one of these.
+    pub(crate) fn touch_pages(&self, prefixes: &[&str]) -> bool {
+        let mut pages = self.0.iter().filter(|path| is_page(path));
+        pages.any(|path| prefixes.iter().any(|prefix| path.starts_with(prefix)))
+    }
+
+    /// Nextest's filter for the tests of the changed packages; `None` if there are none.
+    pub(crate) fn own_tests(&self) -> Option<String> {
+        let packages = self.code().filter_map(|path| package(path));
+        union(packages.map(|package| format!("package(={package})")))
+    }
+
+    /// Nextest's filter for the tests of all packages that use changed code; `None` if there are none.
+    pub(crate) fn dependent_tests(&self) -> Option<String> {
+        if self.touch(&WORKSPACE_FILES) {
+            return Some("all()".to_owned());
+        }
+        // No other package uses the tests of a crate.
+        let sources = self.code().filter(|path| {
+            !matches!(
+                path.split('/').nth(2),
+                Some("tests" | "benches" | "examples")
+            )
+        });
+        union(
+            sources
+                .filter_map(|path| package(path))
+                .map(|package| format!("rdeps(={package})")),
+        )
+    }
+
+    fn code(&self) -> impl Iterator<Item = &String> {
+        self.0.iter().filter(|path| !is_page(path))
+    }
+}
+
+fn is_page(path: &str) -> bool {
+    path.starts_with("docs/") || path.ends_with(".md")
+}
+
+/// The package that a file belongs to, or whose tests check it.
+fn package(path: &str) -> Option<String> {
+    let name = match path.split('/').collect::<Vec<_>>()[..] {
+        ["crates", name, _, ..] => name,
+        ["loadtest", "src" | "tests" | "Cargo.toml", ..] => "loadtest",
+        ["tests", "fuzz", ..] => "fuzz",
+        ["proto", "tandem", "events" | "raft", ..] => "consensus",
+        ["proto", ..] => "wire",
+        _ => return None,
+    };
+    // Nextest refuses the name of a package that has been removed.
+    let is_removed =
+        path.starts_with("crates/") && !shell::root().join("crates").join(name).exists();
+    (!is_removed).then(|| format!("tandem-{name}"))
+}
+
+fn union(filters: impl Iterator<Item = String>) -> Option<String> {
+    BTreeSet::from_iter(filters)
+        .into_iter()
+        .reduce(|all, next| format!("{all} + {next}"))
+}
+
+fn git(arguments: &str) -> Result<Vec<String>, String> {
+    let output = command(&format!("git -c core.quotePath=false {arguments}"))
+        .output()
+        .map_err(|error| format!("git does not start: {error}"))?;
+    if !output.status.success() {
+        return Err(String::from_utf8_lossy(&output.stderr).into_owned());
+    }
+    Ok(String::from_utf8_lossy(&output.stdout)
+        .lines()
+        .map(str::to_owned)
+        .collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn filters(paths: &[&str]) -> [String; 2] {
+        let changes = Changes(paths.iter().map(ToString::to_string).collect());
+        [changes.own_tests(), changes.dependent_tests()].map(Option::unwrap_or_default)
+    }
+
+    #[test]
+    fn source_selects_its_dependents() {
+        assert_eq!(
+            filters(&[
+                "crates/dispatch/src/lib.rs",
+                "crates/gateway/tests/cluster.rs"
+            ]),
+            [
+                "package(=tandem-dispatch) + package(=tandem-gateway)",
+                "rdeps(=tandem-dispatch)"
+            ]
+        );
+    }
+
+    #[test]
+    fn lock_file_selects_everything() {
+        assert_eq!(filters(&["Cargo.lock"]), ["", "all()"]);
+    }
+
+    #[test]
+    fn pages_and_removed_crates_select_no_package() {
+        let paths = [
+            "crates/dispatch/NOTES.md",
+            "docs/cli.md",
+            "crates/removed/src/lib.rs",
+        ];
+
+        assert_eq!(filters(&paths), ["", ""]);
+    }
+}
