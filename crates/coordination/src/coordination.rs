@@ -3,6 +3,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use futures::future::BoxFuture;
 use tandem_call_log::trunks::TrunkStates;
 use tandem_control_plane::ControlPlane;
 use tokio::task::JoinSet;
@@ -60,7 +61,16 @@ pub struct CoordinationOwner {
 
 impl Coordination {
     /// Reads the saved usage and phones from `dir`, which must exist, and starts the tasks.
-    pub async fn start(
+    pub fn start(
+        plane: ControlPlane,
+        dir: &Path,
+        metrics: Arc<dyn PlacementMetrics>,
+    ) -> BoxFuture<'_, (Self, CoordinationOwner)> {
+        // Without the box, all tasks would be compiled again in each program that awaits this.
+        Box::pin(Self::open(plane, dir, metrics))
+    }
+
+    async fn open(
         plane: ControlPlane,
         dir: &Path,
         metrics: Arc<dyn PlacementMetrics>,

@@ -15,6 +15,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use openraft::async_runtime::watch::WatchReceiver;
 use tandem_model::{EventId, Revision};
 use tandem_provisioning::{Catalog, Envelope};
@@ -98,7 +99,17 @@ impl Consensus {
     /// # Errors
     /// As [`Self::open`].
     #[doc(hidden)]
-    pub async fn open_simulated(
+    pub fn open_simulated(
+        config: ConsensusConfig,
+        observer: Arc<dyn Observer>,
+        peers: Arc<dyn Peers>,
+        simulated_disk: Option<Arc<dyn SimulatedDisk>>,
+    ) -> BoxFuture<'static, Result<(Self, ConsensusOwner), OpenError>> {
+        // Without the box, all of Raft would be compiled again in each program that awaits this.
+        Box::pin(Self::start(config, observer, peers, simulated_disk))
+    }
+
+    async fn start(
         config: ConsensusConfig,
         observer: Arc<dyn Observer>,
         peers: Arc<dyn Peers>,
