@@ -23,6 +23,9 @@ const SINGLE_BLOCKS: Range<u16> = 100..180;
 /// Larger requests have their own blocks, because scattered single ones would leave no gap for them.
 const JOINED_BLOCKS: Range<u16> = 180..327;
 
+/// Three nodes of a development build take a third of a core. More clusters would delay each other's elections.
+const MAX_CLUSTERS: u16 = 3;
+
 /// The longest wait for another test to release its claim.
 const MAX_WAIT: Duration = Duration::from_secs(600);
 
@@ -141,8 +144,20 @@ impl Turn {
     /// Waits until no other test has a turn at `subject`.
     #[must_use]
     pub fn wait_for(subject: &str) -> Self {
-        let claim = until_within(MAX_WAIT, subject, || Claim::new(subject, 0));
-        Self { _claim: claim }
+        Self::one_of(1, subject)
+    }
+
+    /// Waits until a test may start a cluster of processes.
+    #[must_use]
+    pub fn for_cluster() -> Self {
+        Self::one_of(MAX_CLUSTERS, "cluster")
+    }
+
+    fn one_of(turns: u16, subject: &str) -> Self {
+        let free = || (0..turns).find_map(|turn| Claim::new(subject, turn));
+        Self {
+            _claim: until_within(MAX_WAIT, subject, free),
+        }
     }
 }
 

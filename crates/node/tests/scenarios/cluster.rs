@@ -32,7 +32,6 @@ pub(crate) struct Cluster {
     /// The transports of each node's SIP listeners.
     transports: &'static [&'static str],
     nodes: Vec<Option<Child>>,
-    /// Only one cluster runs at a time, as the nodes of several would delay each other's elections.
     _turn: Turn,
 }
 
@@ -62,7 +61,7 @@ impl Cluster {
             dir: tempfile::tempdir().expect("a folder"),
             net: Net::claim(),
             nodes: Vec::new(),
-            _turn: Turn::wait_for("cluster"),
+            _turn: Turn::for_cluster(),
         };
         cluster.certificates("certs", &["n0", "n1", "n2", "n4"]);
         std::fs::write(cluster.dir.path().join("vault.key"), "ab".repeat(32)).expect("written");

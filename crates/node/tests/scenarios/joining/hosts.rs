@@ -26,7 +26,7 @@ impl Hosts {
             dir: tempfile::tempdir().expect("a folder"),
             net: Net::claim(),
             running: BTreeMap::new(),
-            _turn: Turn::wait_for("cluster"),
+            _turn: Turn::for_cluster(),
         }
     }
 
