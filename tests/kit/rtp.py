@@ -1,0 +1,60 @@
+"""RTP with PCMU and telephone events."""
+import socket
+import struct
+
+RATE = 8000
+PACKET_SAMPLES = 160
+PACKET_SECONDS = PACKET_SAMPLES / RATE
+PCMU = 0
+TELEPHONE_EVENT = 101
+HEADER_BYTES = 12
+SILENCE = b"\xff" * PACKET_SAMPLES
+
+
+def sdp(ip, port=9, has_keys=False):
+    """Returns an offer or an answer. Port 9 is for calls whose audio does not matter."""
+    formats = f"{PCMU} {TELEPHONE_EVENT}\r\na=rtpmap:{TELEPHONE_EVENT} telephone-event/{RATE}" if has_keys else PCMU
+    return f"v=0\r\no=- 1 1 IN IP4 {ip}\r\ns=-\r\nc=IN IP4 {ip}\r\nt=0 0\r\nm=audio {port} RTP/AVP {formats}\r\n"
+
+
+def packet(payload, sequence, payload_type=PCMU, timestamp=None, ssrc=1):
+    timestamp = sequence * PACKET_SAMPLES if timestamp is None else timestamp
+    return struct.pack("!BBHII", 0x80, payload_type, sequence % 2**16, timestamp, ssrc) + payload
+
+
+def parse(octets):
+    """Returns the payload type, the timestamp and the payload of a packet."""
+    return octets[1] & 0x7F, int.from_bytes(octets[4:8], "big"), octets[HEADER_BYTES:]
+
+
+def is_louder(payload, code):
+    """Whether a sample exceeds the level of a µ-law code. 0x7F is silence, and 0 the loudest."""
+    return any(octet & 0x7F < code for octet in payload)
+
+
+def udp_socket(ip="127.0.0.1"):
+    udp = socket.socket(type=socket.SOCK_DGRAM)
+    udp.bind((ip, 0))
+    return udp
+
+
+class Stream:
+    """The RTP port of one call."""
+
+    def __init__(self, udp, has_keys=False):
+        self.socket = udp
+        self.sdp = sdp(*udp.getsockname(), has_keys)
+        self.packets_sent = 0
+
+    def send(self, payload, destination):
+        self.socket.sendto(packet(payload, self.packets_sent, ssrc=self.socket.getsockname()[1]), destination)
+        self.packets_sent += 1
+
+    def received(self):
+        """Yields the payload type and the payload of each packet that has arrived, without waiting."""
+        while True:
+            try:
+                payload_type, _, payload = parse(self.socket.recv(2048, socket.MSG_DONTWAIT))
+            except BlockingIOError:
+                return
+            yield payload_type, payload
