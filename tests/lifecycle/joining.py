@@ -5,8 +5,9 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 from callers import Callers
+from kit.wait import until
 from managed import ManagedWorld
-from world import GATEWAY, VOTERS_IN_EU, until
+from world import GATEWAY, VOTERS_IN_EU
 
 # 240 ms from the voters.
 FAR = 38

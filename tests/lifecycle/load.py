@@ -1,8 +1,9 @@
 """Writes and short calls that go on at every node, and are never repeated after a failure."""
 import threading
 
-from phone import call
-from world import until
+from carrier import call
+from kit.api import new_trunk
+from kit.wait import until
 
 # Between two requests of one thread, so that the load leaves processor time for the audio.
 PAUSE_SECONDS = 0.2
@@ -12,7 +13,6 @@ class Load:
     """A `with` block. `key` signs the writes, and may be changed at any time."""
 
     def __init__(self, world, key):
-        self.world = world
         self.key = key
         self.number = world.voters[0].add_route()["name"]
         world.await_same_revision()
@@ -46,7 +46,7 @@ class Load:
 
     def write(self, node):
         """Creates a trunk with a password, which the vault seals."""
-        body = self.world.new_trunk()
+        body = new_trunk()
         body["trunk"] |= {"auth_username": "carrier", "auth_password": password_of(body["trunk"])}
         answer = node.ask("SIP/CreateSIPInboundTrunk", body, key=self.key)
         assert answer, answer

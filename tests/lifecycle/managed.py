@@ -2,24 +2,23 @@
 import json
 import shlex
 
-from world import ApiKey, Node, World, until
+from kit.api import ApiKey
+from kit.wait import until
+from world import RegionalNode, World
 
 
-class JoiningNode(Node):
+class JoiningNode(RegionalNode):
     """The cluster assigns the node's id, so `number` is only that of its host."""
 
     # `--init`, or `--join` and its token.
     entry = None
-    has_config = False
 
-    def options(self):
-        config = ["--config", self.config_file] if self.has_config else []
-        return [*self.entry, "--region", self.region, "--bind", self.ip, "--data-dir", self.storage, *config]
+    def arguments(self):
+        config = ["--config", self.config_file] if self.config_file.exists() else []
+        return ["serve", *self.entry, "--region", self.region, "--bind", self.ip, "--data-dir", self.storage, *config]
 
-    def configure(self, cluster_settings):
-        keys = "".join(f"{key} = {json.dumps(value)}\n" for key, value in cluster_settings.items())
-        self.config_file.write_text(f"{self.world.sections}\n[cluster]\n{keys}")
-        self.has_config = True
+    def default_settings(self):
+        return {}
 
     def invite(self, member, token):
         self.entry = ["--join", member.url, "--token", token]
@@ -31,12 +30,14 @@ class ManagedWorld(World):
     node_class = JoiningNode
 
     def create_cluster(self):
-        first, *others = self.voters = [self[number] for number in self.layout]
+        first, *others = self.voters = [self[number] for number in self.numbers]
         for node in self.voters:
-            node.configure(self.cluster_settings)
+            node.configure()
         first.entry = ["--init"]
         first.start()
-        self.key = first_key(first)
+        key = first_key(first)
+        for node in self.nodes:
+            node.key = key
         first.await_ready()
         token = self.new_token("--role", "voter", "--uses", len(others))
         for node in others:

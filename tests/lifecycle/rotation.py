@@ -6,14 +6,16 @@ import shutil
 import subprocess
 import time
 
+from agents.workers import read_events
 from callers import Callers
 from echo_agents import WORKER_START_SECONDS, route_to_agents, worker
+from kit.api import new_trunk
+from kit.wait import DEADLINE_SECONDS, until
 from load import Load
 from managed import ManagedWorld
-from workers import read_events
-from world import DEADLINE_SECONDS, SHIPPED, until
+from world import SHIPPED
 
-SECTIONS = 'sip.answer = "at-once"'
+SETTINGS = {"sip.answer": "at-once"}
 MAX_GAP_SECONDS = 0.5
 GRPC_OK = "0"
 GRPC_PERMISSION_DENIED = "7"
@@ -40,8 +42,8 @@ class Application:
         self.callers = self.stack.enter_context(Callers(world, gateway.region))
 
     def call_agent(self, number):
-        dialog = self.callers.dial_and_listen(self.gateway, number, "+4930333")
-        until("the caller hears its agent", lambda: self.callers.first_heard[dialog], WORKER_START_SECONDS)
+        call = self.callers.dial_and_listen(self.gateway, number, "+4930333")
+        until("the caller hears its agent", lambda: self.callers.first_heard[call], WORKER_START_SECONDS)
 
     def assert_same_agent(self):
         assert len(read_events(self.events_file, "started")) == 1, "the agent was replaced"
@@ -54,7 +56,7 @@ def worker_count(node):
 
 def dial_across(world, callers, pairs):
     """Makes calls that meet in pairs, at gateways of different regions, so that their audio passes between the nodes."""
-    numbers = [world.new_trunk()["trunk"]["name"] for _ in range(pairs)]
+    numbers = [new_trunk()["trunk"]["name"] for _ in range(pairs)]
     first = world.voters[0]
     trunk = first.insist("SIP/CreateSIPInboundTrunk", lambda: {"trunk": {"numbers": numbers}})
     first.apply([{"dispatch_rule": {"name": "pairs", "trunk_ids": [trunk["sip_trunk_id"]], "rule": {"dispatch_rule_callee": {}}}}])
@@ -68,7 +70,7 @@ def await_audio(carriers):
     """Waits until every caller hears something new."""
     now = time.monotonic()
     for callers in carriers:
-        until("all callers hear", lambda: all(callers.last_heard.get(dialog, 0) > now for dialog in callers.dialogs.values()))
+        until("all callers hear", lambda: all(callers.last_heard.get(call, 0) > now for call in callers.calls.values()))
 
 
 def rotate_vault(world, load):
@@ -150,7 +152,7 @@ def retire(world, application):
 
 
 def rotation_under_load(is_long):
-    with ManagedWorld(SHIPPED, spares={18: []}, sections=SECTIONS) as world, contextlib.ExitStack() as stack:
+    with ManagedWorld(SHIPPED, spares={18: []}, settings=SETTINGS) as world, contextlib.ExitStack() as stack:
         gateways = itertools.cycle(world.voters)
 
         def new_application():

@@ -5,7 +5,8 @@ import shutil
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from world import GATEWAY, SHIPPED, VOTER, VOTERS_IN_EU, World, until
+from kit.wait import until
+from world import GATEWAY, SHIPPED, VOTER, VOTERS_IN_EU, World
 
 # A few lines for each of a node's four links. A line for each failed attempt would make hundreds.
 MAX_LINES_DURING_CUT = 12

@@ -1,22 +1,20 @@
-"""Workers of livekit-agents in a world of tests/regions. Their agents play back what they hear.
-
-tests/regions and tests/agents must be on the module path, in this order.
-"""
+"""Workers of livekit-agents in a world of tests/regions. Their agents play back what they hear."""
 import asyncio
 import contextlib
 import json
-import os
-import signal
 import socket
-import subprocess
 import threading
 
-from workers import AGENT_NAME, Proxy, worker_environment
-from world import DEV_KEY, HTTP_PORT, ROOT, until
+from agents.workers import AGENT_NAME, Proxy, worker_environment
+from kit import ROOT, TOOLS
+from kit.api import DEV_KEY, new_trunk
+from kit.node import HTTP_PORT
+from kit.resources import program
+from kit.wait import until
 
 # A worker imports hundreds of modules and starts several processes.
 WORKER_START_SECONDS = 180
-PYTHON = ROOT / "target/tools/agents/bin/python"
+PYTHON = TOOLS / "agents/bin/python"
 
 
 @contextlib.contextmanager
@@ -49,24 +47,18 @@ def regional_address(world, region):
 def worker(world, region, events_file, key=DEV_KEY):
     """Runs a worker at the phones' host of a region. Its agents share its process group, and end with it."""
     assert PYTHON.exists(), f"{PYTHON} does not exist: run tests/setup"
-    with regional_address(world, region) as url:
-        with open(world.folder / f"worker-{region}.log", "w") as log, world.phone_hosts[region].inside():
-            # Real agents have machines of their own. Here each takes a sixth of a core, and must not starve the nodes.
-            command = ["nice", "-n", "15", PYTHON, "-B", ROOT / "tests/agents/agent.py", "start"]
-            environment = worker_environment(url, events_file) | {"LIVEKIT_API_KEY": key.name, "LIVEKIT_API_SECRET": key.secret}
-            process = subprocess.Popen(command, env=environment,
-                                       cwd=world.folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
-        try:
-            yield
-        finally:
-            with contextlib.suppress(ProcessLookupError):
-                os.killpg(process.pid, signal.SIGKILL)
-            process.wait()
+    # Real agents have machines of their own. Here each takes a sixth of a core, and must not starve the nodes.
+    command = ["nice", "-n", "15", PYTHON, "-B", ROOT / "tests/agents/agent.py", "start"]
+    with regional_address(world, region) as url, contextlib.ExitStack() as stack:
+        environment = worker_environment(url, events_file) | key.variables(url)
+        with world.phone_hosts[region].inside():
+            stack.enter_context(program(command, world.folder / f"worker-{region}.log", environment))
+        yield
 
 
 def route_to_agents(node, worker_count):
     """Returns a number whose callers each get a room with an agent, once all workers have registered."""
-    trunk = node.insist("SIP/CreateSIPInboundTrunk", node.world.new_trunk)
+    trunk = node.insist("SIP/CreateSIPInboundTrunk", new_trunk)
     node.apply([{"dispatch_rule": {
         "name": "agents",
         "trunk_ids": [trunk["sip_trunk_id"]],

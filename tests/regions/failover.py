@@ -1,9 +1,9 @@
 """Calls outlive their host and their region, and each of them ends once."""
-import signal
 import time
 
 from callers import WEBHOOKS, CallEnds, Callers
-from world import ALL_ROLES, GATEWAY, World, until
+from kit.wait import until
+from world import ALL_ROLES, GATEWAY, World
 
 LAYOUT = {11: ALL_ROLES, 21: GATEWAY, 31: GATEWAY, 32: GATEWAY}
 
@@ -30,7 +30,7 @@ def power_off(world, *nodes):
 def paused_host():
     """Calls whose peers accept move to the standby, and the others stay. The former owner ends none of them."""
     with (
-        World(LAYOUT, sections=WEBHOOKS) as world,
+        World(LAYOUT, settings=WEBHOOKS) as world,
         CallEnds(world) as ends,
         Callers(world, "ap") as moving,
         Callers(world, "ap") as staying,
@@ -42,10 +42,10 @@ def paused_host():
         staying.status = 488
         await_copies(standby, 4)
 
-        owner.process.send_signal(signal.SIGSTOP)
+        owner.pause()
         moving.gaps([owner], since=time.monotonic())
         await_failed_take_overs(standby, 2)
-        owner.process.send_signal(signal.SIGCONT)
+        owner.resume()
         until("the owner drops the calls that have moved", lambda: owner.metric('tandem_failover_copies{holder="owner"}') == 2)
         assert (moving.gateways(), staying.gateways()) == ({standby.ip}, {owner.ip})
 
@@ -57,7 +57,7 @@ def paused_host():
 def lost_region():
     """Another region continues the calls. Those whose peers do not answer end when their nodes are removed, not earlier."""
     with (
-        World(LAYOUT, sections=WEBHOOKS) as world,
+        World(LAYOUT, settings=WEBHOOKS) as world,
         CallEnds(world) as ends,
         Callers(world, "ap") as moving,
         Callers(world, "ap") as deaf,

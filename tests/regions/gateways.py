@@ -1,8 +1,9 @@
 """Gateways without the log, with an old one, and without a leader."""
 import shutil
 
-from phone import call, options
-from world import GATEWAY, VOTER, World, until
+from carrier import call, options
+from kit.wait import until
+from world import GATEWAY, VOTER, World
 
 
 def gateway_without_log():

@@ -5,7 +5,8 @@ import secrets
 import socket
 import threading
 
-from world import HTTP_PORT, token
+from kit.api import admin_token
+from kit.node import HTTP_PORT
 
 # Opcodes of WebSocket frames (RFC 6455 §5.2).
 BINARY = 2
@@ -39,7 +40,7 @@ class JobCounter:
             "Connection: Upgrade",
             "Sec-WebSocket-Version: 13",
             f"Sec-WebSocket-Key: {base64.b64encode(secrets.token_bytes(16)).decode()}",
-            f"Authorization: Bearer {token()}",
+            f"Authorization: Bearer {admin_token()}",
         ]
         self.socket.sendall("\r\n".join([*lines, "", ""]).encode())
         self.reader = self.socket.makefile("rb")

@@ -7,6 +7,7 @@ are in eu and us again.
 import contextlib
 import ctypes
 import fcntl
+import functools
 import itertools
 import mmap
 import os
@@ -17,6 +18,8 @@ import subprocess
 import sys
 import tempfile
 from pathlib import Path
+
+from kit.runner import skip
 
 REGIONS = {1: "eu", 2: "us", 3: "ap"}
 DISTANT_MS = {("eu", "us"): 90, ("ap", "us"): 160, ("ap", "eu"): 240}
@@ -45,8 +48,15 @@ def require_namespaces():
     try:
         Host(10).close()
     except (OSError, subprocess.CalledProcessError) as error:
-        print(f"SKIPPED: the regions need root, network namespaces, /dev/net/tun and iproute2: {error}")
-        sys.exit(1 if os.environ.get("CI") else 0)
+        skip(f"the regions need root, network namespaces, /dev/net/tun and iproute2: {error}")
+
+
+@functools.cache
+def wan_program():
+    """Compiles wan.c, and returns a descriptor of the program. Its file is removed at once, so nothing stays behind."""
+    with tempfile.TemporaryDirectory() as folder:
+        subprocess.run(["cc", "-O2", "-o", f"{folder}/wan", Path(__file__).with_name("wan.c")], check=True)
+        return os.open(f"{folder}/wan", os.O_RDONLY)
 
 
 def check_libc(result):
@@ -131,10 +141,7 @@ class Network:
     def __init__(self, hosts, round_trips):
         self.hosts = hosts
         self.round_trips = round_trips
-        # The program cannot be kept beside the nodes' data, because /dev/shm is often mounted with noexec.
         self.folder = tempfile.TemporaryDirectory()
-        program = Path(self.folder.name, "wan")
-        subprocess.run(["cc", "-O2", "-o", program, Path(__file__).with_name("wan.c")], check=True)
 
         table_type = Link * HOSTS * HOSTS
         table_file = Path(self.folder.name, "links")
@@ -149,8 +156,8 @@ class Network:
         self.heal()
 
         # The higher priority keeps the delays exact while the nodes are busy.
-        command = ["nice", "-n", "-10", program, table_file, *(f"{host.number}:{host.tun}" for host in hosts)]
-        self.process = subprocess.Popen(command, pass_fds=[host.tun for host in hosts])
+        command = ["nice", "-n", "-10", f"/proc/self/fd/{wan_program()}", table_file, *(f"{host.number}:{host.tun}" for host in hosts)]
+        self.process = subprocess.Popen(command, pass_fds=[wan_program(), *(host.tun for host in hosts)])
 
     def close(self):
         self.process.kill()

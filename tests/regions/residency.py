@@ -3,8 +3,10 @@ import json
 
 from carrier import Carrier
 from job_counter import JobCounter
-from phone import header
-from world import ALL_ROLES, GATEWAY, HTTP_PORT, World, until
+from kit.api import new_trunk
+from kit.node import HTTP_PORT
+from kit.wait import until
+from world import ALL_ROLES, GATEWAY, World
 
 LAYOUT = {11: ALL_ROLES, 12: GATEWAY, 21: GATEWAY, 31: GATEWAY}
 CALLER = "+4930123456"
@@ -15,7 +17,7 @@ DESK = {"rule": {"dispatch_rule_individual": {}}, "room_config": {"agents": [{"a
 
 def add_route(world, rule, **trunk_fields):
     """Creates an inbound trunk with a rule, and returns the trunk."""
-    trunk = world[11].insist("SIP/CreateSIPInboundTrunk", lambda: {"trunk": world.new_trunk()["trunk"] | trunk_fields})
+    trunk = world[11].insist("SIP/CreateSIPInboundTrunk", lambda: {"trunk": new_trunk()["trunk"] | trunk_fields})
     world[11].apply([{"dispatch_rule": {"name": trunk["name"], "trunk_ids": [trunk["sip_trunk_id"]], **rule}}])
     world.await_same_revision()
     return trunk
@@ -40,7 +42,7 @@ def nearest_worker():
 
         def call_three_times(trunk):
             for _ in range(3):
-                assert carrier.dial(gateway, trunk["name"], CALLER).status() == 200
+                assert carrier.dial(gateway, trunk["name"], CALLER).response.status == 200
 
         with JobCounter(world[11], "desk") as in_eu, JobCounter(world[21], "desk") as in_us:
             await_workers("eu", "us")
@@ -61,7 +63,7 @@ def nearest_worker():
 def bound_calls_stay():
     """No packet of an inbound or outbound call leaves its regions, and no other region stores anything about it."""
     # At the rate of the calls, the recordings cost less processor time.
-    world = World(LAYOUT, sections="[recordings]\nsample_rate = 8000")
+    world = World(LAYOUT, settings={"recordings.sample_rate": 8000})
     with world, Carrier(world, "eu") as carrier, Carrier(world, "us") as far_carrier:
         crossed = world.network.udp_packets_between_regions
         recorded = {"sip.recording": "true"}
@@ -69,7 +71,7 @@ def bound_calls_stay():
             rule = {"rule": {"dispatch_rule_direct": {"room_name": f"in-{room}"}}, "attributes": recorded}
             trunk = add_route(world, rule, regions=["eu"])
             for gateway in world[11], world[12]:
-                assert carrier.dial(gateway, trunk["name"], f"{CALLER}{gateway.number}").status() == 200
+                assert carrier.dial(gateway, trunk["name"], f"{CALLER}{gateway.number}").response.status == 200
         explained = parts(world[21], trunk_id=trunk["sip_trunk_id"])
         assert {region for regions in explained.values() for region in regions} == {"eu"}, explained
         assert_refused_without_trace(far_carrier, world[21], trunk["name"])
@@ -110,7 +112,7 @@ def bound_calls_stay():
 
         # The calls bring their regions to the gateway that continues them.
         world[11].kill()
-        until("the calls continue in eu", lambda: all(dialog.gateway == world[12].ip for dialog in carrier.dialogs.values()))
+        until("the calls continue in eu", lambda: all(call.gateway == world[12].ip for call in carrier.calls.values()))
         carrier.talk()
         assert crossed() == 0, f"{crossed()} UDP packets have left their region after the failover"
 
@@ -127,10 +129,10 @@ def recordings(node):
 
 
 def assert_refused_without_trace(carrier, gateway, number):
-    dialog = carrier.dial(gateway, number, CALLER)
-    assert dialog.status() == 503 and "outside-regions" in header(dialog.response, "Reason"), dialog.response
-    assert "Retry-After" not in dialog.response, "the carrier would send no other call to this gateway either"
-    trace = gateway.ask("Admin/TraceCall", {"call": header(dialog.response, "Call-ID")})
+    call = carrier.dial(gateway, number, CALLER)
+    assert call.response.status == 503 and "outside-regions" in call.response["Reason"], call.response
+    assert "Retry-After" not in call.response, "the carrier would send no other call to this gateway either"
+    trace = gateway.ask("Admin/TraceCall", {"call": call.response["Call-ID"]})
     assert trace.status == 404 and "bad_route" not in trace.text, trace
 
 

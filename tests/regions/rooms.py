@@ -1,5 +1,6 @@
 """Rooms in several regions: where they open, and what a broken link does to them."""
-from world import GATEWAY, VOTER, World, until
+from kit.wait import until
+from world import GATEWAY, VOTER, World
 
 
 def room_names(node):

@@ -1,7 +1,8 @@
 """A cluster that is too large for all nodes to probe each other."""
 import itertools
 
-from world import GATEWAY, VOTER, World, until
+from kit.wait import until
+from world import GATEWAY, VOTER, World
 
 GATEWAYS = dict.fromkeys([11, 12, 13, 21, 22, 23, 31, 32, 33], GATEWAY)
 DEAD = "a member is not running"

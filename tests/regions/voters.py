@@ -3,8 +3,9 @@ import json
 import shutil
 import time
 
-from phone import call
-from world import ALL_ROLES, VOTERS_IN_EU, World, until
+from carrier import call
+from kit.wait import until
+from world import ALL_ROLES, VOTERS_IN_EU, World
 
 # Several election timeouts of one data centre.
 ELECTION_SECONDS = 3
