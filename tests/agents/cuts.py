@@ -3,9 +3,10 @@ import asyncio
 import sys
 import time
 
+from kit.runner import run_main
 from phone import until
 from scenarios import MAX_REPLACEMENT_SECONDS
-from world import World, run_main
+from world import World
 
 CALL_COUNT = int(sys.argv[1]) if sys.argv[1:] else 20
 # For how many seconds the proxy refuses the workers after each cut.
@@ -15,7 +16,7 @@ PLAN = {"keys_only": True}
 
 
 async def begin_call(world, is_inbound):
-    call = await world.new_call()
+    call = world.new_call()
     await (call.call_in(PLAN) if is_inbound else call.call_out(PLAN))
     await call.phone.hear("greeting")
     return call
@@ -62,4 +63,4 @@ async def main():
         return not any(faults.values()) and seconds <= MAX_REPLACEMENT_SECONDS
 
 
-run_main(main())
+sys.exit(not run_main(main()))

@@ -8,7 +8,8 @@ import time
 import numpy as np
 from livekit import api, rtc
 
-from phone import AMPLITUDE, BLOCK_SAMPLES, FILTERS, MIN_HEARD_AMPLITUDE, RATE, WORDS, until
+from kit.rtp import RATE
+from phone import AMPLITUDE, BLOCK_SAMPLES, FILTERS, MIN_HEARD_AMPLITUDE, WORDS, until
 
 TESTS = []
 
@@ -34,7 +35,7 @@ class Client:
     async def join(cls, call, identity="agent", options=None):
         client = cls()
         token = api.AccessToken("devkey", "secret").with_identity(identity).with_grants(api.VideoGrants(room_join=True, room=call.room))
-        await client.room.connect(f"ws://127.0.0.1:{call.world.http_port}", token.to_jwt(), options or rtc.RoomOptions())
+        await client.room.connect(call.world.node.url.replace("http", "ws"), token.to_jwt(), options or rtc.RoomOptions())
         call.world.clients.append(client)
         return client
 
@@ -83,14 +84,14 @@ class Client:
 
 async def ringing_caller(world, rule=None, client_options=None, direction="sendrecv"):
     """Returns an inbound call that rings, a client without a track, and the task that ends with the answer."""
-    call = await world.new_call()
-    trunk = await world.twirp("livekit.SIP/CreateSIPInboundTrunk", {"trunk": {"numbers": [call.number]}})
+    call = world.new_call()
+    trunk = await world.twirp("SIP/CreateSIPInboundTrunk", {"trunk": {"numbers": [call.number]}})
     rule = {"trunk_ids": [trunk["sip_trunk_id"]], "rule": {"dispatch_rule_direct": {"room_name": call.room}}, **(rule or {})}
-    await world.twirp("livekit.SIP/CreateSIPDispatchRule", {"dispatch_rule": rule})
+    await world.twirp("SIP/CreateSIPDispatchRule", {"dispatch_rule": rule})
     client = await Client.join(call, options=client_options)
-    calling = asyncio.create_task(call.phone.call(call.number, direction=direction))
+    calling = asyncio.create_task(call.phone.dial(call.number, direction=direction))
     world.cleanup.callback(calling.cancel)
-    await call.phone.expect(180)
+    await call.phone.gets(180)
     return call, client, calling
 
 
@@ -103,11 +104,11 @@ async def answered_caller(world, rule=None):
 
 
 async def ringing_callee(world, trunk=None, attributes=None):
-    call = await world.new_call()
+    call = world.new_call()
     client = await Client.join(call)
     request = {"sip_call_to": call.number, "room_name": call.room, "participant_attributes": attributes}
     request["sip_trunk_id"] = await world.trunk_to(call.phone, **(trunk or {}))
-    await world.twirp("livekit.SIP/CreateSIPParticipant", request)
+    await world.twirp("SIP/CreateSIPParticipant", request)
     await call.phone.ring()
     await client.phone()
     return call, client
@@ -115,7 +116,7 @@ async def ringing_callee(world, trunk=None, attributes=None):
 
 async def record_of(call, client):
     call_id = (await client.phone()).attributes["sip.callID"]
-    return await call.world.twirp("tandem.admin.v1.Admin/GetCall", {"call_id": call_id})
+    return await call.world.twirp("Admin/GetCall", {"call_id": call_id})
 
 
 async def holds_reported(call, count):
@@ -135,7 +136,7 @@ def is_muted(participant):
 async def ringing_call_is_refused_with_status_and_headers(world):
     call, client, _ = await ringing_caller(world)
     assert await client.ask_phone("lk.sip.EndCall", status=603, headers={"X-Result": "blocked"}) == {}
-    assert (await call.phone.expect(603))["X-Result"] == "blocked"
+    assert (await call.phone.gets(603))["X-Result"] == "blocked"
     assert not call.phone.received(200)
 
 
@@ -174,18 +175,18 @@ async def cancel_has_requested_and_mapped_headers(world):
     call, client = await ringing_callee(world, {"attributes_to_headers": {"result": "X-Result"}}, {"result": "elsewhere"})
     reason = 'SIP;cause=200;text="Call completed elsewhere"'
     await client.ask_phone("lk.sip.EndCall", headers={"Reason": reason})
-    cancel = await call.phone.expect("CANCEL")
+    cancel = await call.phone.gets("CANCEL")
     assert cancel.headers("Reason") == [reason] and cancel["X-Result"] == "elsewhere"
 
 
 @test
 async def last_word_precedes_the_bye(world):
     async def remove(call, client):
-        await world.twirp("livekit.RoomService/RemoveParticipant", {"room": call.room, "identity": (await client.phone()).identity}, call.room)
+        await world.twirp("RoomService/RemoveParticipant", {"room": call.room, "identity": (await client.phone()).identity})
 
     async def leave_and_delete(call, client):
         await client.leave()
-        await world.twirp("livekit.RoomService/DeleteRoom", {"room": call.room})
+        await world.twirp("RoomService/DeleteRoom", {"room": call.room})
 
     async def end_call(_, client):
         await client.ask_phone("lk.sip.EndCall")
@@ -194,7 +195,7 @@ async def last_word_precedes_the_bye(world):
         call, client = await answered_caller(world)
         await client.say("greeting")
         await hang_up(call, client)
-        await call.phone.expect("BYE")
+        await call.phone.gets("BYE")
         assert call.phone.heard_ms("greeting") >= 980, f"{hang_up.__name__}: {call.phone.heard_ms('greeting')} of 1000 ms"
 
 
@@ -211,7 +212,7 @@ async def departing_callee_shows_its_status(world):
 
 @test
 async def reason_for_leaving_is_passed_on(world):
-    call = await world.new_call()
+    call = world.new_call()
     stays = await Client.join(call, "stays")
     leaves = await Client.join(call, "leaves")
     await until("they see each other", lambda: stays.room.remote_participants)
@@ -280,8 +281,8 @@ async def hold_by_the_application(world):
 async def callers_without_a_number_share_a_room(world):
     call, client = await answered_caller(world)
     for user in ("", "", "anonymous", "anonymous"):
-        other = await world.new_call()
-        await other.phone.call(call.number, caller=user)
+        other = world.new_call()
+        await other.phone.dial(call.number, caller=user)
     await until("all callers are in the room", lambda: len(client.room.remote_participants) == 5)
     assert not client.departed
 
@@ -293,12 +294,12 @@ async def phone_is_unsubscribed_from_one_track(world):
     await coach.publish()
     await coach.publication.wait_for_subscription()
     request = {"room": call.room, "identity": (await agent.phone()).identity, "track_sids": [coach.publication.sid]}
-    await world.twirp("livekit.RoomService/UpdateSubscriptions", {**request, "subscribe": False}, call.room)
+    await world.twirp("RoomService/UpdateSubscriptions", {**request, "subscribe": False})
     await asyncio.gather(coach.say("hello"), agent.say("greeting"))
     await call.phone.hear("greeting")
     await call.phone.hear_end("greeting")
     assert "hello" in agent.words and not call.phone.heard_ms("hello")
-    await world.twirp("livekit.RoomService/UpdateSubscriptions", {**request, "subscribe": True}, call.room)
+    await world.twirp("RoomService/UpdateSubscriptions", {**request, "subscribe": True})
     await coach.say("hello")
     await call.phone.hear("hello")
 
@@ -317,7 +318,7 @@ async def idle_client_sends_few_packets(world):
     async def packets(client):
         return next(stats.outbound_rtp.sent.packets_sent for stats in await client.track.get_stats() if stats.HasField("outbound_rtp"))
 
-    call = await world.new_call()
+    call = world.new_call()
     clients = [await Client.join(call, name) for name in ("with", "without")]
     for client, dtx in zip(clients, (True, False)):
         await client.publish(dtx=dtx)

@@ -40,7 +40,7 @@ async def hear_whole_greeting(phone, since=0):
 
 async def greeted_caller(world, plan=None):
     """Returns an inbound call whose greeting is over."""
-    call = await world.new_call()
+    call = world.new_call()
     await call.call_in(plan)
     await call.phone.hear("greeting")
     await call.phone.hear_end("greeting")
@@ -49,7 +49,7 @@ async def greeted_caller(world, plan=None):
 
 async def answered_callee(world, plan=None):
     """Returns an outbound call whose callee hears the greeting."""
-    call = await world.new_call()
+    call = world.new_call()
     await call.call_out(plan)
     await call.phone.hear("greeting")
     return call
@@ -60,21 +60,21 @@ async def answered_callee(world, plan=None):
 
 @test
 async def greeting_inbound(world):
-    call = await world.new_call()
+    call = world.new_call()
     await call.call_in()
     return await hear_whole_greeting(call.phone)
 
 
 @test
 async def greeting_inbound_with_round_trip_and_late_ack(world):
-    call = await world.new_call(round_trip=0.3)
+    call = world.new_call(round_trip=0.3)
     await call.call_in(ack_delay=LATE_ACK_SECONDS)
     return await hear_whole_greeting(call.phone)
 
 
 @test
 async def greeting_inbound_with_recording(world):
-    call = await world.new_call()
+    call = world.new_call()
     # The late ACK leaves the recorder as the only listener for a while.
     await call.call_in(ack_delay=LATE_ACK_SECONDS, egress={"room": RECORDING})
     await assert_recorded(call)
@@ -83,36 +83,36 @@ async def greeting_inbound_with_recording(world):
 
 @test
 async def greeting_outbound(world):
-    call = await world.new_call()
+    call = world.new_call()
     await call.call_out(ringing_seconds=RINGING_SECONDS)
     return await hear_whole_greeting(call.phone)
 
 
 @test
 async def greeting_outbound_with_early_media_and_round_trip(world):
-    call = await world.new_call(round_trip=0.3)
+    call = world.new_call(round_trip=0.3)
     await call.call_out(ringing_seconds=RINGING_SECONDS, has_early_media=True)
     return await hear_whole_greeting(call.phone)
 
 
 @test
 async def greeting_outbound_with_recording(world):
-    call = await world.new_call()
-    await world.twirp("livekit.RoomService/CreateRoom", {"name": call.room})
-    await world.twirp("livekit.Egress/StartRoomCompositeEgress", {"room_name": call.room, **RECORDING})
+    call = world.new_call()
+    await world.twirp("RoomService/CreateRoom", {"name": call.room})
+    await world.twirp("Egress/StartRoomCompositeEgress", {"room_name": call.room, **RECORDING})
     await call.call_out(ringing_seconds=RINGING_SECONDS)
     await assert_recorded(call)
     return await hear_whole_greeting(call.phone)
 
 
 async def assert_recorded(call):
-    recordings = await call.world.twirp("livekit.Egress/ListEgress", {"room_name": call.room, "active": True})
+    recordings = await call.world.twirp("Egress/ListEgress", {"room_name": call.room, "active": True})
     assert recordings["items"], "the room is not recorded"
 
 
 @test
 async def greeting_after_extension(world):
-    call = await world.new_call()
+    call = world.new_call()
     phone = call.phone
     await call.call_out({"extension": "w12w3#"})
     await until("the extension is dialled", lambda: phone.keys == "123#")
@@ -153,7 +153,7 @@ async def keys_in_both_directions(world):
 
 async def begin_transfer(world):
     """Returns a call whose caller has asked for a supervisor, and the supervisor's ringing phone."""
-    supervisor = await world.phone()
+    supervisor = world.phone()
     call = await greeted_caller(world, {"supervisor": await world.trunk_to(supervisor)})
     call.phone.say("transfer")
     await supervisor.ring()
@@ -186,7 +186,7 @@ async def warm_transfer(world):
     assert await until("the transfer ends", lambda: call.events("transfer")) == ["done"]
 
     async def agent_has_left():
-        room = await world.twirp("livekit.RoomService/ListParticipants", {"room": call.room}, call.room)
+        room = await world.twirp("RoomService/ListParticipants", {"room": call.room})
         return [participant["kind"] for participant in room["participants"]] == ["SIP", "SIP"]
 
     await world.poll("only the two phones are in the room", agent_has_left)
@@ -207,7 +207,7 @@ async def warm_transfer_to_busy_supervisor(world):
 @test
 async def warm_transfer_without_answer(world):
     call, supervisor = await begin_transfer(world)
-    await supervisor.expect("CANCEL")
+    await supervisor.gets("CANCEL")
     await expect_agent_back(call, supervisor)
 
 
@@ -237,7 +237,7 @@ async def hear_goodbye(world, method):
     await phone.hear_end("greeting")
     phone.say("goodbye")
     await phone.hear("goodbye")
-    await phone.expect("BYE", seconds=10)
+    await phone.gets("BYE", seconds=10)
     return phone
 
 
@@ -316,9 +316,9 @@ async def pause_of_the_node_starts_no_second_agent(world):
 @test
 async def agent_that_dialled_stays_through_a_crash_and_is_not_repeated(world):
     call = await greeted_caller(world)
-    supervisor = await world.phone()
+    supervisor = world.phone()
     request = {"sip_trunk_id": await world.trunk_to(supervisor), "sip_call_to": "+15550300", "room_name": call.room}
-    await world.twirp("livekit.SIP/CreateSIPParticipant", request)
+    await world.twirp("SIP/CreateSIPParticipant", request)
     await supervisor.ring()
     await supervisor.answer()
     await call.converse()

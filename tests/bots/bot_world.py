@@ -10,10 +10,13 @@ import wave
 
 import numpy as np
 
-from phone import LINEAR, PACKET_SAMPLES, RATE, Phone, until
-from world import ROOT, TANDEM, World, free_port
+from kit import ROOT, TOOLS
+from kit.node import DevNode
+from kit.resources import free_port, work_folder
+from kit.rtp import PACKET_SAMPLES, RATE
+from phone import LINEAR, WordPhone, until
+from world import World
 
-TOOLS = ROOT / "target/tools"
 PIPECAT_PYTHON = TOOLS / "pipecat-runner/bin/python"
 AUDIBLE = 500
 PAUSE_LEVEL = 100
@@ -45,11 +48,11 @@ def envelope(samples):
     return levels[levels > PAUSE_LEVEL]
 
 
-class SpeakingPhone(Phone):
+class SpeakingPhone(WordPhone):
     """A phone for real speech, because Pipecat's voice detection ignores tones."""
 
-    def __init__(self, gateway):
-        super().__init__(gateway, delay=0)
+    def __init__(self, gateway, delay):
+        super().__init__(gateway, delay)
         self.packets = []
         self.last_audible_at = None
 
@@ -67,10 +70,12 @@ class SpeakingPhone(Phone):
         """Returns the correlation of `samples` with the most similar part of all that was heard; 1 for an equal part."""
         wanted = envelope(audible_part(samples))
         heard = np.concatenate([np.zeros(len(wanted)), envelope(np.concatenate([np.zeros(PACKET_SAMPLES), *self.packets]))])
-        parts = np.lib.stride_tricks.sliding_window_view(heard, len(wanted))
-        parts = parts - parts.mean(axis=1, keepdims=True)
         wanted = wanted - wanted.mean()
-        return (parts @ wanted / (np.linalg.norm(parts, axis=1) * np.linalg.norm(wanted) + 1)).max()
+        # The phone sends no packet while this runs, so it uses sliding sums, and no matrix with a row for each part.
+        window = np.ones(len(wanted))
+        sums, squares = (np.correlate(values, window) for values in (heard, heard**2))
+        norms = np.sqrt((squares - sums**2 / len(wanted)).clip(min=0))
+        return (np.correlate(heard, wanted) / (norms * np.linalg.norm(wanted) + 1)).max()
 
     async def hear_speech(self, name, samples):
         """Waits until all of `samples` has been heard, from its first sound to its last."""
@@ -83,26 +88,26 @@ class SpeakingPhone(Phone):
 class BotWorld(World):
     """The node and the bot of examples/pipecat, started by the command in its README."""
 
+    phone_class = SpeakingPhone
+
     def __init__(self):
         super().__init__("sdk")
         self.bot_port = free_port()
 
-    async def start_nodes(self, _webhook_url):
+    async def start_nodes(self):
+        self.folder = self.cleanup.enter_context(work_folder())
+        # The example starts the process of this node.
+        self.node = DevNode(self.folder)
         certificate, proxy_port = await self.start_tls_proxy()
-        ports = ["--http-port", str(self.http_port), "--sip-port", str(self.sip_port), "--grpc-port", "0", "--webrtc-port", "0"]
-        self.spawn("example", [ROOT / "examples/pipecat/run", "--webhook-ca", certificate, *ports], os.environ | {
-            "TANDEM": TANDEM,
+        self.spawn("example", [ROOT / "examples/pipecat/run", "--webhook-ca", certificate, *self.node.options], os.environ | {
+            "TANDEM": self.node.binary,
             "PYTHON": str(PIPECAT_PYTHON),
             "PYTHONPATH": "",
             "TMPDIR": str(self.folder),
             "BOT_PORT": str(self.bot_port),
             "BOT_PROXY": f"127.0.0.1:{proxy_port}",
         })
-
-        async def is_bot_ready():
-            return "Uvicorn running" in self.log()
-
-        await self.poll("the bot is ready", is_bot_ready)
+        await self.poll("the bot is ready", lambda: "Uvicorn running" in self.log())
 
     async def start_tls_proxy(self):
         """The runner's TwiML always names `wss`, although the runner has no TLS. Returns the certificate's file and the port."""
@@ -130,17 +135,11 @@ class BotWorld(World):
         """Returns the output of the node and the bot."""
         return (self.folder / "example.log").read_text()
 
-    async def phone(self):
-        phone = SpeakingPhone((self.host, self.sip_port))
-        await asyncio.get_running_loop().create_datagram_endpoint(lambda: phone, local_addr=("127.0.0.1", 0))
-        self.phones.append(phone)
-        return phone
-
     async def number_with(self, attributes):
         """Returns a new number whose rule has these attributes."""
         number = f"+{next(self.numbers)}"
-        trunk = await self.twirp("livekit.SIP/CreateSIPInboundTrunk", {"trunk": {"numbers": [number]}})
-        await self.twirp("livekit.SIP/CreateSIPDispatchRule", {"dispatch_rule": {
+        trunk = await self.twirp("SIP/CreateSIPInboundTrunk", {"trunk": {"numbers": [number]}})
+        await self.twirp("SIP/CreateSIPDispatchRule", {"dispatch_rule": {
             "trunk_ids": [trunk["sip_trunk_id"]],
             "rule": {"dispatch_rule_individual": {"room_prefix": "call"}},
             "attributes": attributes,

@@ -7,9 +7,11 @@ from pathlib import Path
 import numpy as np
 from aiohttp import web
 
-from bot_world import TOOLS
-from phone import AMPLITUDE, LINEAR, RATE, WORDS, until
-from world import START_SECONDS, free_port
+from kit import TOOLS
+from kit.resources import free_port
+from kit.rtp import RATE
+from phone import AMPLITUDE, LINEAR, WORDS, until
+from world import START_SECONDS
 
 PIECE_MS = 50
 STORY_MS = 5000
@@ -62,14 +64,14 @@ async def start_bot(world, model):
     (folder / "node_modules").symlink_to(TOOLS / "openai/node_modules")
     script = shutil.copy(Path(__file__).with_name("openai_bot.mjs"), folder)
     world.spawn(folder.name, ["node", script], os.environ | {"PORT": str(bot_port), "MODEL_URL": f"ws://127.0.0.1:{model_port}"})
-    await until("the bot listens", lambda: "listening" in folder.with_suffix(".log").read_text(), START_SECONDS)
+    await until("the bot listens", lambda: "listening" in folder.with_suffix(".log").read_text(), seconds=START_SECONDS)
     return f"ws://127.0.0.1:{bot_port}"
 
 
 async def openai_knows_what_was_heard(world):
     model = Model()
-    phone = await world.phone()
-    await phone.call(await world.number_with({"tandem.stream.url": await start_bot(world, model)}))
+    phone = world.phone()
+    await phone.dial(await world.number_with({"tandem.stream.url": await start_bot(world, model)}))
     await until("the model hears the caller", lambda: model.received("input_audio_buffer.append"))
 
     await model.tell_story()

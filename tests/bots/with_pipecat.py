@@ -28,29 +28,29 @@ async def converse(world, phone):
     phone.press("5")
     await phone.hear_speech("the key", KEY_ANSWER)
     phone.press("#")
-    await phone.expect("BYE")
+    await phone.gets("BYE")
     await phone.hear_speech("the goodbye", GOODBYE)
     assert "| ERROR" not in world.log()[earlier_log:], "Pipecat has logged an error"
     return f"silent {interrupted_ms:.0f} ms after the caller began to speak"
 
 
 async def pipecat_by_stream_url(world):
-    phone = await world.phone()
-    await phone.call("100", caller="+15550112")
+    phone = world.phone()
+    await phone.dial("100", caller="+15550112")
     figure = await converse(world, phone)
     assert "A call from +15550112 to 100" in world.log()
     return figure
 
 
 async def pipecat_by_voice_url(world):
-    phone = await world.phone()
-    await phone.call(await world.number_with({"tandem.voice.url": f"http://127.0.0.1:{world.bot_port}/"}))
+    phone = world.phone()
+    await phone.dial(await world.number_with({"tandem.voice.url": f"http://127.0.0.1:{world.bot_port}/"}))
     return await converse(world, phone)
 
 
 async def pipecat_calls_out(world):
-    phone = await world.phone()
-    await world.twirp("livekit.SIP/CreateSIPParticipant", {
+    phone = world.phone()
+    await world.twirp("SIP/CreateSIPParticipant", {
         "sip_trunk_id": await world.trunk_to(phone),
         "sip_call_to": "+15550113",
         "room_name": "outbound",
@@ -64,15 +64,15 @@ async def pipecat_calls_out(world):
 
 
 async def pipecat_hangs_up_by_rest(world):
-    phone = await world.phone()
-    await phone.call("100")
-    calls = await world.twirp("tandem.admin.v1.Admin/ListCalls", {"which": "active"})
+    phone = world.phone()
+    await phone.dial("100")
+    calls = await world.twirp("Admin/ListCalls", {"which": "active"})
     serializer = await asyncio.create_subprocess_exec(
-        PIPECAT_PYTHON, "-B", Path(__file__).with_name("pipecat_hang_up.py"), f"http://{world.host}:{world.http_port}",
+        PIPECAT_PYTHON, "-B", Path(__file__).with_name("pipecat_hang_up.py"), world.node.url,
         calls["calls"][0]["call_id"], env={}, stderr=asyncio.subprocess.PIPE)
     _, log = await serializer.communicate()
     assert b"Successfully terminated Twilio call" in log, log.decode()
-    await phone.expect("BYE")
+    await phone.gets("BYE")
     return "ended"
 
 

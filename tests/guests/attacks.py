@@ -54,10 +54,10 @@ class Attack:
         return self.flood.__name__
 
     @contextlib.asynccontextmanager
-    async def running(self, ports, room, guest_count):
+    async def running(self, addresses, room, guest_count):
         """Lets the guests attack until the context ends. Fails if one of them cannot go on."""
         async with contextlib.AsyncExitStack() as cleanup:
-            guests = [await cleanup.enter_async_context(Guest(ports, room, number)) for number in range(guest_count)]
+            guests = [await cleanup.enter_async_context(Guest(addresses, room, number)) for number in range(guest_count)]
             if self.needs_connection:
                 received_kinds = self.published_kinds * (guest_count - 1)
                 await asyncio.gather(*(guest.connect(self.published_kinds, received_kinds) for guest in guests))
@@ -74,14 +74,14 @@ class Attack:
 
 
 class Guest(Client):
-    def __init__(self, ports, room, number):
-        super().__init__(ports, room, f"guest-{number}")
+    def __init__(self, addresses, room, number):
+        super().__init__(addresses, room, f"guest-{number}")
         self.number = number
         self.subscribed_sids = []
 
     def twin(self):
         """Returns another client with the same identity."""
-        return Guest(self.ports, self.room, self.number)
+        return Guest(self.addresses, self.room, self.number)
 
     async def turns(self):
         """Counts for ever, and lets the other guests work in between."""
@@ -148,7 +148,7 @@ async def stun_messages(guest):
     guest.transport.node_password = "wrong"
     forged = guest.transport.check()
     binding = bytes(stun.Message(stun.Method.BINDING, stun.Class.REQUEST))
-    with udp_socket(guest.ports.turn) as turn_socket:
+    with udp_socket(guest.addresses.turn) as turn_socket:
         async for _ in guest.turns():
             for datagram in (authentic, forged) * BURST:
                 guest.transport.send(datagram)
@@ -228,7 +228,7 @@ async def turn_allocations(guest):
             joined = await twin.response("join")
             with contextlib.ExitStack() as sockets:
                 for _ in range(turn.MAX_ALLOCATIONS + 1):
-                    await turn.allocate(sockets.enter_context(udp_socket(guest.ports.turn)), joined.ice_servers[0])
+                    await turn.allocate(sockets.enter_context(udp_socket(guest.addresses.turn)), joined.ice_servers[0])
 
 
 async def joins(guest):

@@ -11,7 +11,8 @@ from http import HTTPStatus
 import aiohttp
 from livekit.protocol import models, rtc
 
-from node import HOST, token, until
+from kit.api import join_token
+from target import until
 from transport import FINGERPRINT, Transport
 
 PROTOCOL_VERSION = 16
@@ -64,8 +65,8 @@ class Track:
 class Client:
     """A context manager for a participant with an ordinary token. At the end, it closes its sockets without a request to leave."""
 
-    def __init__(self, ports, room, identity):
-        self.ports = ports
+    def __init__(self, addresses, room, identity):
+        self.addresses = addresses
         self.room = room
         self.identity = identity
         self.cleanup = contextlib.AsyncExitStack()
@@ -75,7 +76,7 @@ class Client:
         self.reader = None
         # The latest response of each kind.
         self.responses = {}
-        self.transport = Transport(ports.webrtc)
+        self.transport = Transport(addresses.webrtc)
         self.cleanup.callback(self.transport.close)
         self.tracks = []
         self.received_kinds = []
@@ -100,10 +101,10 @@ class Client:
 
     async def try_join(self, parameter):
         """Opens the WebSocket. Returns `False` if the node refuses the request as too frequent or too large."""
-        bearer = token(self.identity, room=self.room, roomJoin=True, canUpdateOwnMetadata=True)
+        bearer = join_token(self.identity, self.room, canUpdateOwnMetadata=True)
         parameters = {"access_token": bearer, "join_request": parameter}
         try:
-            self.websocket = await self.http.ws_connect(f"ws://{HOST}:{self.ports.http}/rtc/v1", params=parameters, max_msg_size=0)
+            self.websocket = await self.http.ws_connect("ws://%s:%d/rtc/v1" % self.addresses.http, params=parameters, max_msg_size=0)
         except aiohttp.WSServerHandshakeError as error:
             assert error.status in (HTTPStatus.TOO_MANY_REQUESTS, HTTPStatus.BAD_REQUEST), error
             return False
@@ -135,7 +136,7 @@ class Client:
         sections = [["m=application 9 UDP/DTLS/SCTP webrtc-datachannel", "a=sctp-port:5000"]]
         sections += [track.section() for track in self.tracks]
         sections += [media_section(kind, "recvonly") for kind in self.received_kinds]
-        lines = ["v=0", f"o=- 1 1 IN IP4 {HOST}", "s=-", "t=0 0", f"a=ice-ufrag:{self.transport.ufrag}",
+        lines = ["v=0", "o=- 1 1 IN IP4 127.0.0.1", "s=-", "t=0 0", f"a=ice-ufrag:{self.transport.ufrag}",
                  f"a=ice-pwd:{self.transport.password}", f"a=fingerprint:sha-256 {FINGERPRINT}", "a=setup:active"]
         for mid, section in enumerate(sections):
             lines += [*section, f"a=mid:{mid}"]

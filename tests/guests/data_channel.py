@@ -5,7 +5,7 @@ from collections import deque
 
 import google_crc32c
 
-from node import until
+from target import until
 
 SCTP_PORT = 5000
 # Chunk types (RFC 9260 §3.2).

@@ -1,9 +1,6 @@
 """Checks that each attack meets its limit, and that guests keep no resource of the node. `run` describes the arguments."""
 import asyncio
 import contextlib
-import sys
-import time
-import traceback
 from functools import partial
 
 from aioice import stun
@@ -11,8 +8,10 @@ from aioice import stun
 import turn
 from attacks import ATTACKS, MAX_TRACKS
 from client import Client
-from node import run_main, running_node, until
+from kit.node import use_build
+from kit.runner import Runner, run_main
 from ordinary import conversation, missing_webhooks
+from target import running_node, until
 from transport import MAX_DATAGRAM_BYTES, STUN_BYTES, udp_socket
 
 # With more guests, a development build is too slow to read any one of them at the rate of its limit.
@@ -32,7 +31,7 @@ async def attack_meets_limit(attack, node, room):
             counted = await node.limits() - before
             return all(limit in counted for limit in attack.limits)
 
-        async with attack.running(node.ports, room, GUEST_COUNTS.get(attack.name, GUEST_COUNT)):
+        async with attack.running(node.addresses, room, GUEST_COUNTS.get(attack.name, GUEST_COUNT)):
             await asyncio.sleep(MIN_ATTACK_SECONDS)
             await until(f"the node counts {' and '.join(attack.limits)}", has_met_limits)
         await node.room_service("DeleteRoom", room)
@@ -42,7 +41,7 @@ async def attack_meets_limit(attack, node, room):
 
 
 async def tracks_are_limited(node, room):
-    async with Client(node.ports, room, "guest") as guest:
+    async with Client(node.addresses, room, "guest") as guest:
         await guest.connect(["audio"] * (MAX_TRACKS + 1))
         participant = await node.room_service("GetParticipant", room, identity=guest.identity)
         assert len(participant["tracks"]) == MAX_TRACKS, f"the guest has {len(participant['tracks'])} tracks"
@@ -54,12 +53,12 @@ async def turn_user(node, room):
     async def has_no_allocations():
         return await node.allocations() == 0
 
-    async with Client(node.ports, room, "guest") as guest, contextlib.AsyncExitStack() as sockets:
+    async with Client(node.addresses, room, "guest") as guest, contextlib.AsyncExitStack() as sockets:
         await guest.connect()
         joined = await guest.response("join")
 
         async def allocate():
-            return await turn.allocate(sockets.enter_context(udp_socket(node.ports.turn)), joined.ice_servers[0])
+            return await turn.allocate(sockets.enter_context(udp_socket(node.addresses.turn)), joined.ice_servers[0])
 
         for _ in range(turn.MAX_ALLOCATIONS):
             assert await allocate() == turn.GRANTED, "an allocation within the quota is refused"
@@ -77,7 +76,7 @@ async def turn_ends_with_removal(node, room):
 
 
 async def turn_ends_with_replacement(node, room):
-    async with Client(node.ports, room, "guest") as successor, turn_user(node, room):
+    async with Client(node.addresses, room, "guest") as successor, turn_user(node, room):
         await successor.join()
 
 
@@ -97,10 +96,10 @@ def waiting_datagrams(udp):
 @contextlib.asynccontextmanager
 async def listener_with_second_address(node, room):
     """Yields a client that receives audio and sends none, and another socket whose address it has nominated."""
-    async with conversation(node, room), Client(node.ports, room, "guest") as guest:
+    async with conversation(node, room), Client(node.addresses, room, "guest") as guest:
         await guest.connect(received_kinds=["audio"])
         await guest.subscribe()
-        with udp_socket(node.ports.webrtc) as second:
+        with udp_socket(node.addresses.webrtc) as second:
             second.send(guest.transport.check(nominates=True))
             yield guest, second
 
@@ -140,35 +139,23 @@ ATTACK_TESTS = {f"attack::{attack.name}": partial(attack_meets_limit, attack) fo
 TESTS = {test.__name__: test for test in PROMISES} | ATTACK_TESTS
 
 
-async def run_test(name):
-    """Runs a test, prints its result, and returns whether it has passed."""
-    begun = time.monotonic()
-    result = "ok"
+async def with_own_node(test):
     # Each test has a node of its own, because the metrics do not tell whose guests they count.
     async with running_node() as node:
-        try:
-            await TESTS[name](node, "lobby")
-        except Exception as error:
-            print(traceback.format_exc() + node.log_tail())
-            result = f"FAILED, {error}"
-    print(f"test {name} ... {result} ({time.monotonic() - begun:.1f} s)", flush=True)
-    return result == "ok"
+        await test(node, "lobby")
 
 
-async def main():
-    filters = sys.argv[1:]
-    names = [name for name in TESTS if not filters or any(text in name for text in filters)]
-    if not names:
-        print("No test matches. The tests are:", *TESTS, sep="\n")
-        return False
+async def main(runner):
+    def run(name):
+        return runner.run_async(name, with_own_node, TESTS[name])
+
     # An attack needs the processor for itself. The other tests mostly wait, so they run together.
-    attacks = [name for name in names if name in ATTACK_TESTS]
-    others = [name for name in names if name not in ATTACK_TESTS]
-    results = await asyncio.gather(*map(run_test, others))
-    failures = [name for name, has_passed in zip(others, results) if not has_passed]
-    failures += [name for name in attacks if not await run_test(name)]
-    print(f"guests: {len(names) - len(failures)} passed, {len(failures)} failed", *failures)
-    return not failures
+    await asyncio.gather(*(run(name) for name in runner.selected if name not in ATTACK_TESTS))
+    for name in runner.selected:
+        if name in ATTACK_TESTS:
+            await run(name)
 
 
-run_main(main)
+use_build("debug")
+with Runner("tests/guests/run", TESTS) as runner:
+    run_main(main(runner))

@@ -11,8 +11,10 @@ from concurrent.futures import ProcessPoolExecutor
 from dataclasses import dataclass
 
 from attacks import ATTACKS
-from node import run_main, running_node, until
+from kit.node import use_build
+from kit.runner import run_main
 from ordinary import EXPECTED_EVENTS, conversation, missing_webhooks
+from target import running_node, until
 
 ROOM_COUNT = 20
 GUEST_COUNT = 5
@@ -53,10 +55,10 @@ class Delays:
         return self.ascending[math.ceil(len(self.ascending) * percent / 100) - 1]
 
 
-def run_attack(attack, ports, seconds):
+def run_attack(attack, addresses, seconds):
     """Runs in the process of the guests."""
     async def run():
-        async with attack.running(ports, attack.name, GUEST_COUNT):
+        async with attack.running(addresses, attack.name, GUEST_COUNT):
             await asyncio.sleep(seconds)
 
     asyncio.run(run())
@@ -79,7 +81,7 @@ async def run_attacks(node, attacks, seconds):
     with ProcessPoolExecutor(1, multiprocessing.get_context("spawn"), os.nice, [GUEST_NICENESS]) as guests:
         for attack in attacks:
             def work():
-                return loop.run_in_executor(guests, run_attack, attack, node.ports, seconds / len(attacks))
+                return loop.run_in_executor(guests, run_attack, attack, node.addresses, seconds / len(attacks))
 
             phases.append(await observe(node, attack.name, work, attack.limits))
             # The node would go on reading the requests that wait in the sockets of these guests.
@@ -184,4 +186,5 @@ async def main():
 
 # The process of the guests imports this file, too.
 if __name__ == "__main__":
-    run_main(main)
+    use_build("release")
+    sys.exit(not run_main(main()))

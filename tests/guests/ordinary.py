@@ -7,7 +7,7 @@ import time
 from collections import Counter
 
 from client import RTP_HEADER, Client
-from node import until
+from target import until
 
 PACKET_SECONDS = 0.02
 # Opus at 32 kbit/s. The node forwards it without decoding.
@@ -21,8 +21,8 @@ EXPECTED_EVENTS = Counter(room_started=1, participant_joined=2, track_published=
 class Speaker(Client):
     """A client that sends stamped audio packets. The kernel stamps their arrival, so a busy test does not add to their delay."""
 
-    def __init__(self, ports, room, identity):
-        super().__init__(ports, room, identity)
+    def __init__(self, addresses, room, identity):
+        super().__init__(addresses, room, identity)
         self.transport.on_rtp = self.hear
         self.sent_stamps = []
         self.delay_by_stamp = {}
@@ -80,7 +80,7 @@ class Conversation:
 @contextlib.asynccontextmanager
 async def conversation(node, room):
     """Opens a room with two speakers that hear each other, and deletes it at the end."""
-    async with Speaker(node.ports, room, "ann") as ann, Speaker(node.ports, room, "ben") as ben:
+    async with Speaker(node.addresses, room, "ann") as ann, Speaker(node.addresses, room, "ben") as ben:
         talk = Conversation(ann, ben)
         await talk.start()
         yield talk
@@ -89,4 +89,5 @@ async def conversation(node, room):
 
 def missing_webhooks(node, room):
     """Returns the events of a finished conversation that have not arrived."""
-    return EXPECTED_EVENTS - node.events_by_room[room]
+    # Another thread may count an event meanwhile.
+    return EXPECTED_EVENTS - node.events_by_room[room].copy()

@@ -13,7 +13,7 @@ from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec
 from OpenSSL import SSL
 
-from node import HOST, until
+from target import until
 
 # Linux's option for the time at which a datagram has arrived. Python has no name for it.
 SO_TIMESTAMPNS = 35
@@ -48,11 +48,11 @@ CERTIFICATE = self_signed_certificate()
 FINGERPRINT = CERTIFICATE.fingerprint(hashes.SHA256()).hex(":").upper()
 
 
-def udp_socket(port):
+def udp_socket(address):
     """Returns a socket that exchanges datagrams with a port of the node, and never blocks."""
     udp = socket.socket(type=socket.SOCK_DGRAM)
     udp.setblocking(False)
-    udp.connect((HOST, port))
+    udp.connect(address)
     return udp
 
 
@@ -69,8 +69,8 @@ def dtls_client():
 class Transport:
     """One UDP socket to the node. `on_rtp` gets each encrypted packet and its time of arrival, and `on_sctp` each SCTP packet."""
 
-    def __init__(self, port):
-        self.socket = udp_socket(port)
+    def __init__(self, address):
+        self.socket = udp_socket(address)
         self.socket.setsockopt(socket.SOL_SOCKET, SO_TIMESTAMPNS, 1)
         self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
         self.ufrag = secrets.token_hex(4)

@@ -5,7 +5,7 @@ import socket
 
 from aioice import stun
 
-from node import DEADLINE_SECONDS
+from target import DEADLINE_SECONDS
 from transport import MAX_DATAGRAM_BYTES
 
 GRANTED = 0

@@ -1,5 +1,6 @@
 """Scores the speech of calls with agents; see `tests/audio/quality`."""
 import asyncio
+import contextlib
 import functools
 import os
 import sys
@@ -12,10 +13,13 @@ from statistics import mean, stdev
 import numpy as np
 from pesq import pesq
 
-from link import Damage, Link
-from node import HOST, Node, token
+from kit.api import join_token
+from kit.node import WEBRTC_PORT, Node
+from kit.resources import own_network, work_folder
+from kit.rtp import RATE
+from link import Damage, Link, Proxy
 from parties import AGENT_RATE, Agent, Caller, encode_pcmu
-from phone import RATE, until
+from phone import until
 from playout import play
 
 CALLS = int(os.environ.get("CALLS", 4))
@@ -59,12 +63,11 @@ class Call:
         self.damage = Damage(link, seed)
         self.agent = Agent()
 
-    async def begin(self, node, number):
-        node.proxy.joining = self.damage
-        await self.agent.join(node.url, token(number))
-        loop = asyncio.get_running_loop()
-        _, self.caller = await loop.create_datagram_endpoint(lambda: Caller(node.sip), local_addr=(HOST, 0))
-        await self.caller.call(number)
+    async def begin(self, node, proxy, number):
+        proxy.joining = self.damage
+        await self.agent.join(node.url, join_token("agent", number))
+        self.caller = Caller(node.sip_address)
+        await self.caller.dial(number)
         await until("the agent receives audio", lambda: self.agent.heard)
 
     async def talk(self, pcmu):
@@ -105,13 +108,27 @@ def keep(name, rate, audio):
             file.writeframes(audio.tobytes())
 
 
+@contextlib.asynccontextmanager
+async def node_behind_proxy(binary):
+    """Yields a node, and the proxy to which its WebRTC clients send. A call enters the room that is named like its number."""
+    proxy_ip = f"{own_network()}.1"
+    with work_folder() as folder:
+        node = Node(folder, {"sip.answer": "when-heard", "telemetry.log": "warn", "webrtc.advertised_ip": proxy_ip, "webrtc.tcp_port": 0})
+        node.binary = os.path.abspath(binary)
+        proxy = Proxy((node.ip, WEBRTC_PORT))
+        await proxy.listen((proxy_ip, WEBRTC_PORT))
+        with node:
+            node.route_by_callee()
+            yield node, proxy
+
+
 async def measure(build):
     """Returns the scores of all passes, by link and way."""
     calls = [Call(link, seed) for link in (CLEAN, LOSSY) for seed in range(CALLS)]
     pcmu = encode_pcmu(speech(RATE))
-    async with Node(os.environ[build]) as node:
+    async with node_behind_proxy(os.environ[build]) as (node, proxy):
         for index, call in enumerate(calls):
-            await call.begin(node, f"+1555200{index:04}")
+            await call.begin(node, proxy, f"+1555200{index:04}")
         await asyncio.gather(*(call.talk(pcmu) for call in calls))
         await asyncio.gather(*(call.end() for call in calls))
     scores = defaultdict(list)

@@ -6,7 +6,8 @@ from typing import NamedTuple
 import numpy as np
 from livekit import rtc
 
-from phone import LINEAR, PACKET_SAMPLES, PCMU, Phone
+from kit.rtp import PACKET_SAMPLES, PCMU
+from phone import LINEAR, WordPhone
 
 AGENT_RATE = 16000
 
@@ -23,15 +24,15 @@ def encode_pcmu(samples):
     return codes[np.searchsorted((levels[:-1] + levels[1:]) / 2, samples)].astype(np.uint8).tobytes()
 
 
-class Caller(Phone):
+class Caller(WordPhone):
     def __init__(self, gateway):
-        super().__init__(gateway, delay=0)
+        super().__init__(gateway)
         self.packets = []
 
-    def receive_rtp(self, packet):
-        if packet[1] & 0x7F == PCMU:
-            samples = LINEAR[np.frombuffer(packet[12:], np.uint8)]
-            self.packets.append(Packet(time.monotonic(), int.from_bytes(packet[4:8], "big"), samples))
+    def receive_rtp(self, payload_type, timestamp, payload):
+        if payload_type == PCMU:
+            samples = LINEAR[np.frombuffer(payload, np.uint8)]
+            self.packets.append(Packet(time.monotonic(), timestamp, samples))
 
     def play(self, pcmu):
         self.outbox.extend(pcmu[at:at + PACKET_SAMPLES] for at in range(0, len(pcmu), PACKET_SAMPLES))
