@@ -15,8 +15,9 @@ import time
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path.append(str(ROOT / "tests/phones"))
-from node import Node
+sys.path.append(str(ROOT / "tests"))
+from kit.node import Node
+from kit.resources import free_port, work_folder
 
 HOST = "127.0.0.1"
 START_TIMEOUT_S = 30
@@ -45,12 +46,6 @@ class Server:
         return sum(int(re.search(rf"{field}: +(\d+)", (one / "smaps_rollup").read_text())[1]) for one in processes) / 1024
 
 
-def free_port():
-    with socket.socket(type=socket.SOCK_DGRAM) as probe:
-        probe.bind((HOST, 0))
-        return probe.getsockname()[1]
-
-
 @contextlib.contextmanager
 def listening(command, port):
     """Runs a program, and waits until it has bound a UDP port."""
@@ -72,21 +67,14 @@ def listening(command, port):
 @contextlib.contextmanager
 def tandem(threads=1, shares_port=False):
     """A node with default limits, records, metrics and traces."""
-    with tempfile.TemporaryDirectory() as folder:
-        node = Node(folder, "10000-20000", 15, sections=f'[webrtc]\nlisten = "{HOST}:0"\ntcp_port = 0\n',
-                    rtp="shared_port = 10000\n" if shares_port else "", sip=f"threads = {threads}\n")
-        try:
-            if not node.sip:
-                sys.exit(f"tandem did not start:\n{Path(folder, 'node.log').read_text()}")
-            node.api("CreateSIPInboundTrunk", {"trunk": {"allowed_addresses": ["127.0.0.0/8"]}})
-            # The media generator's calls share rooms in pairs, and each of SIPp's has its own.
-            for rule in ({"rule": {"dispatchRuleCallee": {"roomPrefix": "r"}}},
-                         {"rule": {"dispatchRuleIndividual": {"roomPrefix": "s"}}, "numbers": [SIPP_NUMBER]}):
-                node.api("CreateSIPDispatchRule", {"dispatch_rule": rule})
-            yield Server(node.process.pid, node.sip["udp"])
-        finally:
-            node.process.kill()
-            node.process.wait()
+    settings = {"rtp.media_timeout": "15s", "sip.threads": threads} | ({"rtp.shared_port": 10000} if shares_port else {})
+    with work_folder() as folder, Node(folder, settings) as node:
+        node.api("SIP/CreateSIPInboundTrunk", {"trunk": {"allowed_addresses": ["127.0.0.0/8"]}})
+        # The media generator's calls share rooms in pairs, and each of SIPp's has its own.
+        for rule in ({"rule": {"dispatchRuleCallee": {"roomPrefix": "r"}}},
+                     {"rule": {"dispatchRuleIndividual": {"roomPrefix": "s"}}, "numbers": [SIPP_NUMBER]}):
+            node.api("SIP/CreateSIPDispatchRule", {"dispatch_rule": rule})
+        yield Server(node.process.pid, node.sip)
 
 
 def kamailio(mode="STATEFUL", config="kamailio.cfg"):

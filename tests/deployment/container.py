@@ -1,15 +1,17 @@
 """Runs commands as a container engine would: in the image's files, as its user, with only the given mounts."""
 
 import contextlib
+import functools
 import json
 import os
 import shlex
 import signal
 import subprocess
 import tempfile
-import time
 from dataclasses import dataclass
 from pathlib import Path
+
+from kit import wait
 
 REPOSITORY = Path(__file__).resolve().parents[2]
 IMAGE_ROOT = Path(os.environ["IMAGE_ROOT"])
@@ -26,14 +28,7 @@ IMAGE = last_stage()
 ENTRYPOINT = json.loads(IMAGE["ENTRYPOINT"])
 CMD = json.loads(IMAGE["CMD"])
 
-
-def until(condition, what):
-    """Returns the first true result of `condition`."""
-    deadline = time.monotonic() + TIMEOUT_SECONDS
-    while not (result := condition()):
-        assert time.monotonic() < deadline, f"after {TIMEOUT_SECONDS} s, still waiting for {what}"
-        time.sleep(0.1)
-    return result
+until = functools.partial(wait.until, seconds=TIMEOUT_SECONDS)
 
 
 def new_directory(owner="0:0", mode=0o755):
@@ -95,7 +90,7 @@ class Container:
         return json.loads(self.exec("tandem cluster status --json"))["members"]
 
     def wait_for_voters(self, count):
-        until(lambda: sum(member["is_voter"] for member in self.members()) == count, f"{count} voters")
+        until(f"{count} voters", lambda: sum(member["is_voter"] for member in self.members()) == count)
 
     def log(self):
         return self._log.read_text()
@@ -104,14 +99,14 @@ class Container:
         return self._process.wait(TIMEOUT_SECONDS)
 
     def wait_for_log(self, text):
-        until(lambda: text in self.log(), f"{text!r} in the log")
+        until(f"{text!r} in the log", lambda: text in self.log())
 
     def wait_for_page(self, url):
         def answers():
             assert self._process.poll() is None, self.log()
             return subprocess.run(["curl", "-fs", "--noproxy", "*", "-o", "/dev/null", url]).returncode == 0
 
-        until(answers, url)
+        until(url, answers)
 
     def stop(self):
         self._process.terminate()

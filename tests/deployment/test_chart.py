@@ -1,7 +1,6 @@
 """The Helm chart: its manifests against the published schemas, and its pods as running nodes."""
 
 import json
-import socket
 import subprocess
 import tomllib
 import unittest
@@ -11,6 +10,8 @@ import jsonschema
 import kubernetes_validate
 import yaml
 from container import IMAGE, REPOSITORY, TIMEOUT_SECONDS, Container, Mount, new_directory, until
+from kit.rtp import udp_socket
+from kit.sip import Phone
 from release import CHART, GATEWAY, Network, Release, of_kind, render
 
 KUBERNETES_VERSIONS = ["1.30", "1.37"]
@@ -60,29 +61,9 @@ def http_status(url):
 
 def answer_of(host):
     """The final response to an INVITE for +1900."""
-    with socket.socket(type=socket.SOCK_DGRAM) as phone:
-        phone.settimeout(TIMEOUT_SECONDS)
-        phone.connect((host, 5060))
-        own = f"{GATEWAY}:{phone.getsockname()[1]}"
-        offer = f"v=0\r\no=- 1 1 IN IP4 {GATEWAY}\r\ns=-\r\nc=IN IP4 {GATEWAY}\r\nt=0 0\r\nm=audio 4000 RTP/AVP 0\r\n"
-        invite = [
-            f"INVITE sip:+1900@{host} SIP/2.0",
-            f"Via: SIP/2.0/UDP {own};branch=z9hG4bK1",
-            f"From: <sip:+1800@{GATEWAY}>;tag=1",
-            f"To: <sip:+1900@{host}>",
-            f"Contact: <sip:{own}>",
-            "Call-ID: 1",
-            "CSeq: 1 INVITE",
-            "Max-Forwards: 70",
-            "Content-Type: application/sdp",
-            f"Content-Length: {len(offer)}",
-            "",
-            offer,
-        ]
-        phone.send("\r\n".join(invite).encode())
-        while (response := phone.recv(4096).decode()).startswith("SIP/2.0 1"):
-            pass
-        return response
+    with Phone("+1800", (host, 5060), udp_socket(GATEWAY)) as phone:
+        # The pod may need longer than the phone's own timeout.
+        return phone.take(phone.call("+1900").is_concluded_by, TIMEOUT_SECONDS).text
 
 
 def addresses(pod):
@@ -167,7 +148,7 @@ class Pods(unittest.TestCase):
         eu.upgrade({"region": "eu", "nodeDomain": "eu.example.com"})
         first = eu.pods["eu-0"]
         expected = {f"eu-{number}.eu.example.com:7883": True for number in range(3)}
-        until(lambda: addresses(first) == expected, "the new names")
+        until("the new names", lambda: addresses(first) == expected)
         token = first.exec("tandem cluster token create --uses 100000 --ttl 365d")
         joining = JOINING | {"join": "http://eu-0.eu.example.com:7880", "publicIp": {"source": "aws"}}
         us = self.install("us", joining, {"join": {"token": token}})
@@ -198,13 +179,13 @@ class Pods(unittest.TestCase):
 
         release.pods[successor].kill()
         release.pods["one-1"].kill()
-        until(lambda: len(voter.members()) == 1, "the removal of the gateways")
+        until("the removal of the gateways", lambda: len(voter.members()) == 1)
 
         # This gateway has kept its volume, but not its token.
         release.start("one-1")
         voter.exec("tandem rule create --direct lobby")
         release.wait_for_pod("one-1")
-        until(lambda: "lobby" in release.pods["one-1"].exec("tandem rule list"), "the rule")
+        until("the rule", lambda: "lobby" in release.pods["one-1"].exec("tandem rule list"))
 
     def test_first_pod_without_its_volume(self):
         release = self.install("eu", {})
@@ -224,7 +205,7 @@ class Pods(unittest.TestCase):
         release.wait_for("readinessProbe")
         first = release.pods["eu-0"]
         self.assertIn("lobby", first.exec("tandem rule list"))
-        until(lambda: addresses(first) == before, "the vote of the first pod")
+        until("the vote of the first pod", lambda: addresses(first) == before)
         self.assertEqual([int(member["node_id"]) for member in first.members()], [2, 3, 4])
 
     def test_volume_from_before_join_tokens(self):
@@ -246,7 +227,7 @@ class Pods(unittest.TestCase):
         release.wait_for_pod(gateway)
         release.upgrade(gateways)
         release.pods["one-0"].exec("tandem rule create --direct desk --numbers +1700")
-        until(lambda: "desk" in release.pods[gateway].exec("tandem rule list"), "the rule")
+        until("the rule", lambda: "desk" in release.pods[gateway].exec("tandem rule list"))
         self.assertEqual([int(member["node_id"]) for member in release.pods[gateway].members()], [7, 8])
 
     def test_ingress_hides_the_metrics(self):

@@ -33,7 +33,7 @@ class Project:
 
     def wait_until_healthy(self, name, container):
         _, *command = self._services[name]["healthcheck"]["test"]
-        until(lambda: container.succeeds(command), f"the health of {name}")
+        until(f"the health of {name}", lambda: container.succeeds(command))
 
     def start(self, name):
         service = self._services[name]
@@ -68,7 +68,7 @@ class Compose(unittest.TestCase):
 
         voters = [member["region"] for member in second["eu"].members() if member["is_voter"]]
         self.assertEqual(voters, ["eu", "us", "ap"])
-        until(lambda: "lobby" in second["ap"].exec("tandem rule list --url 127.0.0.3:7880"), "the rule")
+        until("the rule", lambda: "lobby" in second["ap"].exec("tandem rule list --url 127.0.0.3:7880"))
 
         second["eu"].kill()
         shutil.rmtree(project.volumes["data"] / "data/eu")

@@ -1,10 +1,9 @@
 """Kills a gateway with many calls, and measures when each peer hears its own tone again."""
 import contextlib
+import itertools
 import os
-import random
 import socket
 import statistics
-import struct
 import subprocess
 import threading
 import time
@@ -13,7 +12,8 @@ from pathlib import Path
 
 import phones
 import tone
-from nodes import ECHO, until
+from kit import rtp
+from nodes import ECHO, Gateways, until
 
 CALLS = int(os.environ.get("CALLS", 100))
 # 20 ms of 1 kHz in PCMU: the digital milliwatt of G.711.
@@ -25,15 +25,13 @@ class SippCallers:
     """SIPp signals. A thread sends the tone of each call to the address in SIPp's log, and notes its return."""
 
     def __init__(self, folder, gateway, count, port):
-        sockets = [socket.socket(type=socket.SOCK_DGRAM | socket.SOCK_NONBLOCK) for _ in range(count)]
-        for one in sockets:
-            one.bind(("127.0.0.1", 0))
+        sockets = [rtp.udp_socket() for _ in range(count)]
         self.sockets = {str(one.getsockname()[1]): one for one in sockets}
         self.log, self.heard, self.targets = folder / "sipp.log", {}, {}
         self.log.touch()
         (folder / "ports.csv").write_text("SEQUENTIAL\n" + "".join(f"{port};\n" for port in self.sockets))
         options = f"-i 127.0.0.1 -p {port} -mp {port + 2} -s {ECHO} -m {count} -l {count} -r 50 -inf ports.csv -nostdin -trace_err -trace_logs"
-        self.process = subprocess.Popen(["sipp", gateway.sip["udp"], "-sf", Path(__file__).with_name("caller.xml"), *options.split(),
+        self.process = subprocess.Popen(["sipp", gateway.sip, "-sf", Path(__file__).with_name("caller.xml"), *options.split(),
                                          "-log_file", self.log], cwd=folder, stdout=subprocess.DEVNULL)
         self.thread = threading.Thread(target=self.talk)
         self.thread.start()
@@ -43,9 +41,9 @@ class SippCallers:
         while self.process.poll() is None:
             self.targets = {own: (ip, int(port)) for own, ip, port in map(str.split, self.log.read_text().split("\n")[:-1])}
             for own, target in self.targets.items():
-                self.sockets[own].sendto(struct.pack("!HHII", 0x8000, sequence % 65536, sequence * 160, int(own)) + TONE, target)
+                self.sockets[own].sendto(rtp.packet(TONE, sequence, ssrc=int(own)), target)
                 with contextlib.suppress(BlockingIOError):
-                    while packet := self.sockets[own].recv(2048):
+                    while packet := self.sockets[own].recv(2048, socket.MSG_DONTWAIT):
                         if own not in self.heard and sum(octet & 0x7F < 0x30 for octet in packet[12:]) > 100:
                             self.heard[own] = time.monotonic()
             sequence += 1
@@ -54,7 +52,7 @@ class SippCallers:
     def gaps(self, since):
         self.heard.clear()
         with contextlib.suppress(AssertionError):
-            until("all tones", lambda: len(self.heard) == len(self.sockets), LOST_SECONDS)
+            until("all tones", lambda: len(self.heard) == len(self.sockets), seconds=LOST_SECONDS)
         return [self.heard.get(own, float("inf")) - since for own in self.sockets]
 
     def close(self):
@@ -95,9 +93,9 @@ def start_phones(nodes, stack, ports):
                                        (phones.Linphone, "udp", "out"), (phones.Linphone, "tcp", "out"), (LinphoneSrtp, "udp", "in")]:
         phone = stack.enter_context(contextlib.closing(kind(nodes.folder, next(ports), 440, transport=transport)))
         if direction == "in":
-            phone.command("call", nodes[0].uri(ECHO, transport))
+            phone.command("call", nodes[1].uri(ECHO, transport))
         else:
-            nodes[0].call_out(phone.address, transport, "echo", phone.number)
+            nodes[1].call_out(phone.address, transport, "echo", phone.number)
         phone.expect("established")
         started[f"{phone.name} {transport} {direction}"] = phone
     return started
@@ -105,39 +103,39 @@ def start_phones(nodes, stack, ports):
 
 def measure(nodes, stack, owners):
     """Kills each of `owners` in turn. A single node starts again at once."""
-    ports = iter(range(random.randrange(21000, 26000, 200), 65536, phones.PORTS))
+    ports = itertools.count(21000, phones.PORTS)
     real = start_phones(nodes, stack, ports)
-    sipp = stack.enter_context(contextlib.closing(SippCallers(nodes.folder, nodes[0], CALLS - len(real), next(ports))))
+    sipp = stack.enter_context(contextlib.closing(SippCallers(nodes.folder, nodes[1], CALLS - len(real), next(ports))))
     until("all calls talk", lambda: len(sipp.heard) == len(sipp.sockets))
     for owner in owners:
         nodes[owner].expect_copies("owner", CALLS)
-        if len(nodes) > 1:
+        if len(nodes.nodes) > 1:
             nodes[owner + 1].expect_copies("standby", CALLS)
         killed = time.monotonic()
         nodes[owner].kill()
         with ThreadPoolExecutor(len(real) + 1) as pool:
-            if len(nodes) == 1:
-                pool.submit(nodes[0].start)
+            if len(nodes.nodes) == 1:
+                pool.submit(nodes[1].start)
             # Packets of the killed node must not count.
             time.sleep(0.1)
             of_phones = pool.map(lambda phone: gap_of(phone, killed), real.values())
             of_sipp, of_phones = sipp.gaps(killed), list(of_phones)
         in_time = sum(gap <= 3 for gap in of_sipp + of_phones)
-        print(f"  kill -9 of {nodes[owner].name}: {in_time} of {CALLS} talk within 3 s")
+        print(f"  kill -9 of {nodes[owner]}: {in_time} of {CALLS} talk within 3 s")
         print(f"    SIPp: median {statistics.median(of_sipp):.2f} s, longest {max(of_sipp):.2f} s")
         print("    " + ", ".join(f"{name} {gap:.2f} s" for name, gap in zip(real, of_phones)))
         assert max(of_sipp + of_phones) < float("inf"), "a call has no audio"
     assert not nodes.call_ends(), nodes.call_ends()
 
 
-def three_nodes(nodes, stack):
+def three_nodes(stack):
     """Kills the leader, and then its standby, which leaves no quorum."""
-    measure(nodes.start(3), stack, [0, 1])
+    measure(stack.enter_context(Gateways(3)), stack, [1, 2])
 
 
-def restart(nodes, stack):
+def restart(stack):
     """Kills and restarts a single node, twice."""
-    measure(nodes.start(1), stack, [0, 0])
+    measure(stack.enter_context(Gateways(1)), stack, [1, 1])
 
 
 CASES = [three_nodes, restart]

@@ -1,15 +1,14 @@
 """Checks the abilities of other projects' phones in calls with a node, and prints a table. README.md describes them."""
 import argparse
 import itertools
-import os
-import shutil
-import sys
-import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
 
 import phones
-from node import Node
+from kit.node import Node, use_build
+from kit.resources import log_tails, work_folder
+from kit.runner import Runner, isolate, matching, note_skipped, say
+from kit.wait import until
 
 ECHO, ECHO_WITH_PIN, PIN = "+49300", "+49301", "1234"
 LOOPBACK = ["127.0.0.0/8", "::1/128"]
@@ -18,13 +17,16 @@ LOOPBACK = ["127.0.0.0/8", "::1/128"]
 TONES = 700, 1000, 440
 # The reasons in the records of calls that ended as expected.
 EXPECTED_REASONS = {"caller-hangup", "callee-hangup", "removed", "room-deleted", "transferred", "other-party-hangup"}
+END_REASONS = "calls_end_for_expected_reasons"
+# The node's RTP ports lie below. All ports are free, because the suite has a network of its own.
+FIRST_PHONE_PORT = 28000
 
 
 class Bench:
     """One check of one kind of phone, with its phones and its own room."""
 
-    def __init__(self, node, kind, name, folder, ports, options):
-        self.node, self.kind, self.folder, self.ports, self.options = node, kind, folder, ports, options
+    def __init__(self, node, kind, name, ports, options):
+        self.node, self.kind, self.folder, self.ports, self.options = node, kind, node.folder, ports, options
         self.room = f"{kind.__name__}-{name}".lower().replace(" ", "-")
         self.phones = []
 
@@ -45,16 +47,16 @@ class Bench:
         """Creates an account, and returns its phone once that has registered."""
         port = next(self.ports)
         account = {"user": phones.number_of(port), "password": phones.PASSWORD}
-        self.node.api("CreateSIPAccount", {"account": account}, "tandem.admin.v1.Admin")
-        phone = self.phone(port=port, registrar=self.node.sip["udp" if self.kind is phones.PyVoip else self.options.transport])
+        self.node.api("Admin/CreateSIPAccount", {"account": account})
+        phone = self.phone(port=port, registrar=self.node.sip)
         phone.expect("registered")
         return phone
 
     def number(self, **trunk):
         """Creates a trunk and a rule that lead into the room, and returns their number."""
         number = f"+4931{next(self.ports)}"
-        self.node.api("CreateSIPInboundTrunk", {"trunk": {"name": number, "numbers": [number], "allowed_addresses": LOOPBACK, **trunk}})
-        self.node.api("CreateSIPDispatchRule", {"dispatch_rule": {
+        self.node.api("SIP/CreateSIPInboundTrunk", {"trunk": {"name": number, "numbers": [number], "allowed_addresses": LOOPBACK, **trunk}})
+        self.node.api("SIP/CreateSIPDispatchRule", {"dispatch_rule": {
             "name": number, "numbers": [number], "rule": {"dispatchRuleDirect": {"roomName": self.room}}}})
         return number
 
@@ -62,11 +64,11 @@ class Bench:
         """Returns an outbound trunk whose calls reach the phone."""
         transport = f"SIP_TRANSPORT_{phone.transport.upper()}"
         trunk = {"name": phone.number, "address": phone.address, "transport": transport, "numbers": ["+49302"]}
-        return self.node.api("CreateSIPOutboundTrunk", {"trunk": trunk})["sip_trunk_id"]
+        return self.node.api("SIP/CreateSIPOutboundTrunk", {"trunk": trunk})["sip_trunk_id"]
 
     def call_phone(self, phone):
         """The node calls the phone into the room."""
-        self.node.api("CreateSIPParticipant", {
+        self.node.api("SIP/CreateSIPParticipant", {
             "sip_trunk_id": self.trunk_to(phone), "sip_call_to": phone.number, "room_name": self.room,
             "participant_identity": phone.number, "wait_until_answered": True})
         phone.expect("established")
@@ -78,10 +80,10 @@ class Bench:
 
     def expect_release(self, phone):
         """Waits until the node's call with the phone has ended. Not every phone reports the end if it hangs up itself."""
-        deadline = time.monotonic() + phones.TIMEOUT_SECONDS
-        while not any(phone.number in (call.get("from"), call.get("to")) for call in self.node.calls("ended")):
-            assert time.monotonic() < deadline, f"the call with {phone.number} goes on"
-            time.sleep(0.2)
+        def has_ended():
+            return any(phone.number in (call.get("from"), call.get("to")) for call in self.node.calls("ended"))
+
+        until(f"the call with {phone.number} ends", has_ended, phones.TIMEOUT_SECONDS)
 
     def expect_conversation(self, one, other):
         one.expect_tone(other.hertz)
@@ -103,7 +105,7 @@ def be_called(bench):
     bench.call_node(caller, bench.number())
     bench.call_phone(callee)
     bench.expect_conversation(caller, callee)
-    bench.node.api("DeleteRoom", {"room": bench.room}, "livekit.RoomService")
+    bench.node.api("RoomService/DeleteRoom", {"room": bench.room})
     caller.expect("ended")
     callee.expect("ended")
 
@@ -155,7 +157,7 @@ def be_transferred(bench):
     """The node transfers the phone to another number (REFER), and the phone calls that number."""
     phone = bench.phone()
     bench.call_phone(phone)
-    answer = bench.node.api("TransferSIPParticipant", {
+    answer = bench.node.api("SIP/TransferSIPParticipant", {
         "room_name": bench.room, "participant_identity": phone.number, "transfer_to": bench.node.uri(ECHO, phone.transport)})
     assert answer["status"] == "STS_TRANSFER_SUCCESSFUL", answer
     phone.expect("established")
@@ -177,82 +179,89 @@ ABILITIES = {"register": register, "call": call, "be called": be_called, "hold":
              "transfer": transfer, "be transferred": be_transferred}
 
 
-def check(node, kind, folder, ports, options):
-    """Returns the result of each ability: `pass`, `FAIL`, or `-` if the phone lacks it."""
-    results = {}
-    for name, ability in ABILITIES.items():
-        if name in kind.lacks or (kind.needs_account and ability is not register) or options.only not in (None, name):
-            results[name] = "-"
-            continue
-        begin = time.monotonic()
-        try:
-            with Bench(node, kind, name, folder, ports, options) as bench:
-                ability(bench)
-            results[name] = "pass"
-        except (phones.PhoneError, AssertionError, OSError) as error:
-            results[name] = "FAIL"
-            print(f"{kind.__name__} cannot {name}: {error}", file=sys.stderr, flush=True)
-        print(f"{kind.__name__}: {name}: {results[name]} in {time.monotonic() - begin:.1f} s", flush=True)
-    return results
+def test_name(phone, ability):
+    return f"{phone}::{ability.lower().replace(' ', '_')}"
 
 
-def print_table(results):
-    width = max(map(len, results))
-    print("\n" + " " * width, *ABILITIES, sep="  ")
-    for phone, abilities in results.items():
-        print(phone.ljust(width), *(abilities[name].ljust(len(name)) for name in ABILITIES), sep="  ")
+# The phone and the ability of each test.
+TESTS = {
+    test_name(phone, ability): (phone, ability)
+    for phone, kind in phones.ALL.items()
+    for ability in ABILITIES
+    if ability not in kind.lacks and (ability == "register" or not kind.needs_account)
+}
 
 
-def installed(names):
-    """Returns the phones whose programs are installed. A missing one is an error in CI."""
-    missing = {name: phones.ALL[name].missing() for name in names}
-    for name, part in missing.items():
-        if part:
-            print(f"SKIPPED: {name} needs {part}; tests/setup installs it", flush=True)
-    if any(missing.values()) and os.environ.get("CI"):
-        sys.exit(1)
-    return [phones.ALL[name] for name in names if not missing[name]]
+def check(node, phone, ability, ports, options):
+    try:
+        with Bench(node, phones.ALL[phone], ability, ports, options) as bench:
+            ABILITIES[ability](bench)
+    except Exception as error:
+        error.add_note(log_tails(node.folder))
+        raise
 
 
-def unexpected_ends(node):
-    """Returns the calls that ended for an unexpected reason."""
-    return [call for call in node.calls("ended") if call["reason"] not in EXPECTED_REASONS]
+def check_end_reasons(node):
+    unexpected = [f"{call.get('from')} to {call.get('to')}: {call['reason']} ({call.get('cause')})"
+                  for call in node.calls("ended") if call["reason"] not in EXPECTED_REASONS]
+    assert not unexpected, f"the node has ended the calls of {unexpected}\n{log_tails(node.folder)}"
+
+
+def print_table(checked, results):
+    """Prints the result of each ability: `pass`, `FAIL`, or `-` if it was not checked."""
+    width = max(map(len, checked), default=0)
+    rows = [[" " * width, *ABILITIES]]
+    for phone in checked:
+        cells = {ability: {"ok": "pass", "FAILED": "FAIL"}.get(results.get(test_name(phone, ability)), "-") for ability in ABILITIES}
+        rows.append([phone.ljust(width), *(cell.ljust(len(ability)) for ability, cell in cells.items())])
+    say("\n".join("  ".join(row) for row in rows))
+
+
+def select(filters):
+    """Returns the names of the selected tests by phone. Phones whose programs are not installed are skipped."""
+    names = matching([*TESTS, END_REASONS], filters)
+    by_phone = {}
+    # The reasons are checked after any selection. Their own name selects all calls.
+    for name in TESTS if END_REASONS in names else names:
+        by_phone.setdefault(TESTS[name][0], []).append(name)
+    for phone in list(by_phone):
+        if part := phones.ALL[phone].missing():
+            note_skipped(f"{phone} needs {part}; tests/setup installs it")
+            del by_phone[phone]
+    return by_phone
 
 
 def main():
     parser = argparse.ArgumentParser(prog="tests/phones/run", description=__doc__)
-    parser.add_argument("phones", nargs="*", help=f"phones to check: {', '.join(phones.ALL)}; all by default")
+    parser.add_argument("filters", nargs="*", help="parts of the names of tests, such as diago or ::hold; all by default")
     parser.add_argument("--hold", type=float, default=120, metavar="SECONDS", help="how long calls are held; 120 by default")
-    parser.add_argument("--only", choices=ABILITIES, help="check one ability")
     parser.add_argument("--transport", choices=["udp", "tcp"], default="udp")
-    parser.add_argument("--port", type=int, default=27000, help="the first of 3,000 ports that are used; 27000 by default")
     options = parser.parse_args()
-    if unknown := set(options.phones) - set(phones.ALL):
-        parser.error(f"phones: {', '.join(unknown)} is unknown; known are {', '.join(phones.ALL)}")
-    kinds = installed(options.phones or phones.ALL)
-    folder = tempfile.mkdtemp(prefix="tandem-phones-")
+    use_build("debug")
+    # Some phones bind their ports on all addresses.
+    isolate()
+    by_phone = select(options.filters)
+    if not by_phone:
+        return
     # The media timeout must be able to end a held call, if holding does not stop it.
-    media_timeout = max(1, min(15, int(options.hold / 3)))
-    node = Node(folder, f"{options.port}-{options.port + 999}", media_timeout)
-    ports = itertools.count(options.port + 1000, phones.PORTS)
-    try:
-        node.api("CreateSIPInboundTrunk", {"trunk": {"name": "phones", "numbers": [ECHO, ECHO_WITH_PIN], "allowed_addresses": LOOPBACK}})
+    settings = {"rtp.media_timeout": f"{max(1, min(15, int(options.hold / 3)))}s"}
+    ports = itertools.count(FIRST_PHONE_PORT, phones.PORTS)
+    command = f"{parser.prog} --hold {options.hold:g}" + " --transport tcp" * (options.transport == "tcp")
+    names = [*itertools.chain(*by_phone.values()), END_REASONS]
+    with Runner(command, names, filters=[]) as runner, work_folder() as folder, Node(folder, settings, ip="127.0.0.1") as node:
+        node.api("SIP/CreateSIPInboundTrunk", {"trunk": {"name": "phones", "numbers": [ECHO, ECHO_WITH_PIN], "allowed_addresses": LOOPBACK}})
         for number, pin in ((ECHO, ""), (ECHO_WITH_PIN, PIN)):
-            node.api("CreateSIPDispatchRule", {"dispatch_rule": {
+            node.api("SIP/CreateSIPDispatchRule", {"dispatch_rule": {
                 "name": number, "numbers": [number], "rule": {"dispatchRuleDirect": {"roomName": "echo", "pin": pin}}}})
-        with ThreadPoolExecutor(len(kinds) or 1) as pool:
-            checks = [pool.submit(check, node, kind, folder, ports, options) for kind in kinds]
-            results = {kind.__name__: result.result() for kind, result in zip(kinds, checks)}
-        unexpected = unexpected_ends(node)
-    finally:
-        node.close()
-    if results:
-        print_table(results)
-    for ended in unexpected:
-        print(f"The node ended a call of {ended.get('from')} to {ended.get('to')}: {ended['reason']} ({ended.get('cause')})")
-    if unexpected or any("FAIL" in abilities.values() for abilities in results.values()):
-        sys.exit(f"Logs and recordings: {folder}")
-    shutil.rmtree(folder)
+
+        def check_phone(phone):
+            for name in by_phone[phone]:
+                runner.run(name, check, node, *TESTS[name], ports, options)
+
+        with ThreadPoolExecutor(len(by_phone)) as pool:
+            list(pool.map(check_phone, by_phone))
+        runner.run(END_REASONS, check_end_reasons, node)
+        print_table(by_phone, runner.results)
 
 
 if __name__ == "__main__":

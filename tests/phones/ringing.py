@@ -6,46 +6,79 @@ import os
 import signal
 import sys
 import time
-import urllib.request
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from urllib.parse import quote
 
-from desk_phone import PASSWORD, TIMEOUT_SECONDS, Audio, DeskPhone
-from node import Api
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from kit import rtp, wait
+from kit.api import Api
+from kit.sip import TIMEOUT_SECONDS, Phone
 
-ADMIN, ROOMS = "tandem.admin.v1.Admin", "livekit.RoomService"
+PASSWORD = "correct-horse-battery"
 PROVIDER_HOST, STRANGER_HOST = "127.0.0.8", "127.0.0.9"
 COMPLETED_ELSEWHERE = 'SIP;cause=200;text="Call completed elsewhere"'
 
 nodes = [argument.split(",") for argument in sys.argv[1:]]
-apis = [Api(f"http://{http}").api for http, _, _ in nodes]
+clients = [Api(f"http://{http}") for http, _, _ in nodes]
+apis = [client.api for client in clients]
 gateways = [(sip.split(":")[0], int(sip.split(":")[1])) for _, sip, _ in nodes]
 api, turns, extensions, background = apis[0], itertools.cycle(gateways), itertools.count(200), ThreadPoolExecutor()
 
 
+class DeskPhone(Phone):
+    """The phone of an account, which answers the challenges of its gateway."""
+
+    def __init__(self, user, gateway, host="127.0.0.1"):
+        super().__init__(user, gateway, rtp.udp_socket(host))
+
+    def register(self, **fields):
+        assert self.dialog_to(self.user).authorized("REGISTER", fields, PASSWORD).final().status == 200
+        return self
+
+    def call(self, number, shown=None, **fields):
+        return self.dialog_to(number, shown).authorized("INVITE", fields, PASSWORD)
+
+
+class Audio(rtp.Stream):
+    TONE = bytes([0x90, 0x10]) * 80
+
+    def speak(self, message):
+        """Sends 20 ms of the tone to the address in a message's SDP."""
+        self.send(self.TONE, message.media_address())
+
+    def heard(self):
+        """Returns the kinds of the packets since the last call: "tone", "music" or "silence"."""
+        return {"silence" if not rtp.is_louder(payload, 0x60) else "tone" if len(set(payload)) <= 2 else "music"
+                for _, payload in self.received()}
+
+
 def until(condition):
     """Returns the first true result. Errors of the API count as false."""
-    deadline, result = time.monotonic() + TIMEOUT_SECONDS, None
-    while time.monotonic() < deadline:
+    errors = []
+
+    def attempt():
         try:
-            if result := condition():
-                return result
+            return condition()
         except AssertionError as error:
-            result = error
-        time.sleep(0.02)
-    raise AssertionError(f"the condition was never met: {result}")
+            errors.append(error)
+
+    try:
+        return wait.until("the condition", attempt, TIMEOUT_SECONDS)
+    except AssertionError as timeout:
+        raise timeout from (errors[-1] if errors else None)
 
 
-def write(method, body, service="livekit.SIP"):
+def write(method, body):
     """Makes a change, and waits until all nodes have it."""
-    answer = until(lambda: api(method, body, service))
+    answer = until(lambda: api(method, body))
     call = {"from": "1", "to": "2", "source": STRANGER_HOST}
-    until(lambda: len({node("Explain", call, ADMIN)["revision"] for node in apis}) == 1)
+    until(lambda: len({node("Admin/Explain", call)["revision"] for node in apis}) == 1)
     return answer
 
 
 def presence(phone, node=api):
-    return node("ListSIPPresence", {"search": phone.user}, ADMIN)["items"][0]
+    return node("Admin/ListSIPPresence", {"search": phone.user})["items"][0]
 
 
 def registered(phone, **fields):
@@ -59,7 +92,7 @@ def account(gateway=None, **settings):
     number = str(next(extensions))
     phone = DeskPhone(f"user{number}", gateway or next(turns))
     phone.number = number
-    write("CreateSIPAccount", {"account": {"user": phone.user, "password": PASSWORD, "number": number, **settings}}, ADMIN)
+    write("Admin/CreateSIPAccount", {"account": {"user": phone.user, "password": PASSWORD, "number": number, **settings}})
     return phone
 
 
@@ -71,7 +104,7 @@ def provider(**settings):
     """Returns a provider's server, and the outbound trunk to it."""
     server = DeskPhone("provider", gateways[0], PROVIDER_HOST)
     trunk = {"address": server.address, "numbers": ["+49301000"], **settings}
-    return server, write("CreateSIPOutboundTrunk", {"trunk": trunk})["sip_trunk_id"]
+    return server, write("SIP/CreateSIPOutboundTrunk", {"trunk": trunk})["sip_trunk_id"]
 
 
 def outside_call(number):
@@ -81,7 +114,7 @@ def outside_call(number):
 def rule(attributes, **settings):
     """Creates a rule, and returns its number."""
     number = f"+4931{next(extensions)}"
-    write("CreateSIPDispatchRule", {"dispatch_rule": {
+    write("SIP/CreateSIPDispatchRule", {"dispatch_rule": {
         "numbers": [number], "attributes": attributes, "rule": {"dispatchRuleDirect": {"roomName": number}}, **settings}})
     return number
 
@@ -92,7 +125,7 @@ def group(members, **policy):
 
 
 def participants(room):
-    return {one["identity"]: one for one in api("ListParticipants", {"room": room}, ROOMS)["participants"]}
+    return {one["identity"]: one for one in api("RoomService/ListParticipants", {"room": room})["participants"]}
 
 
 def connect(caller, callee):
@@ -106,7 +139,7 @@ def test_either_hangup_ends_both():
     call = ann.call(bob.user, shown='"Boss" <sip:999@example.test>')
     ringing = bob.rings()
     assert ringing.invite["From"].startswith(f'"Ann" <sip:{ann.number}@'), ringing.invite["From"]
-    assert ringing.invite.source == bob.node
+    assert ringing.invite.source == bob.gateway
     call.gets(180)
     ringing.answer()
     call.ends_with(200).hang_up()
@@ -131,16 +164,16 @@ def test_unanswered_calls():
 def test_strangers_learn_no_users():
     ann, = phones(1)
     for user in (ann.user, "nobody"):
-        stranger = DeskPhone(user, ann.node, STRANGER_HOST)
+        stranger = DeskPhone(user, ann.gateway, STRANGER_HOST)
         stranger.dialog_to(user).authorized("INVITE", {}, password="wrong").ends_with(401)
     outside_call(ann.user).ends_with(404)
 
 
 def test_trunk_with_the_realm_of_accounts():
-    server, number = DeskPhone("carrier", account().node, STRANGER_HOST), rule({"tandem.wait.music": "default"})
-    write("CreateSIPInboundTrunk", {"trunk": {
+    server, number = DeskPhone("carrier", account().gateway, STRANGER_HOST), rule({"tandem.wait.music": "default"})
+    write("SIP/CreateSIPInboundTrunk", {"trunk": {
         "numbers": [number], "auth_username": server.user, "auth_password": PASSWORD, "auth_realm": "tandem"}})
-    server.dialog_to(number).authorized("INVITE", {}, status=407).ends_with(200).hang_up()
+    server.dialog_to(number).authorized("INVITE", {}, PASSWORD, status=407).ends_with(200).hang_up()
 
 
 def test_first_contact_to_answer_wins():
@@ -148,7 +181,7 @@ def test_first_contact_to_answer_wins():
     contacts = [desk] + [registered(DeskPhone(desk.user, next(turns))) for _ in range(2)]
     for turn in range(len(contacts)):
         room = f"fork-{turn}"
-        placed = background.submit(api, "CreateSIPParticipant", {
+        placed = background.submit(api, "SIP/CreateSIPParticipant", {
             "sip_trunk_id": "accounts", "sip_call_to": desk.user, "room_name": room, "wait_until_answered": True})
         busy, winner, other = [phone.rings() for phone in contacts[turn:] + contacts[:turn]]
         busy.answer(486).gets("ACK")
@@ -157,19 +190,19 @@ def test_first_contact_to_answer_wins():
         participant = placed.result()["participant_id"]
         assert [one["sid"] for one in participants(room).values()] == [participant]
         winner.hang_up()
-    placed = api("CreateSIPParticipant", {"sip_call_to": desk.number, "room_name": "fork"})
+    placed = api("SIP/CreateSIPParticipant", {"sip_call_to": desk.number, "room_name": "fork"})
     ringing = [phone.rings() for phone in contacts]
-    api("RemoveParticipant", {"room": "fork", "identity": placed["participant_identity"]}, ROOMS)
+    api("RoomService/RemoveParticipant", {"room": "fork", "identity": placed["participant_identity"]})
     assert {one.cancelled() for one in ringing} == {""}
 
 
 def test_gruu_rings_one_phone():
     ann, desk = phones(2)
-    mobile, instance = DeskPhone(desk.user, desk.node), "urn:uuid:00000000-0000-4000-8000-000000000001"
+    mobile, instance = DeskPhone(desk.user, desk.gateway), "urn:uuid:00000000-0000-4000-8000-000000000001"
     registered(mobile, Contact=f'<sip:{desk.user}@{mobile.address}>;+sip.instance="<{instance}>"')
     call = ann.dialog_to(desk.user)
     call.uri += f";gr={instance}"
-    call.authorized("INVITE", {})
+    call.authorized("INVITE", {}, PASSWORD)
     mobile.rings().answer(486)
     call.ends_with(486)
     assert not [message for message in desk.register().unread if message.method == "INVITE"]
@@ -256,14 +289,14 @@ def refused_invite(server, call):
 
 
 def dial(trunk, **request):
-    return api("CreateSIPParticipant", {"sip_trunk_id": trunk, "sip_call_to": "+49401234567", "room_name": trunk, **request})
+    return api("SIP/CreateSIPParticipant", {"sip_trunk_id": trunk, "sip_call_to": "+49401234567", "room_name": trunk, **request})
 
 
 def test_habits_match_their_explanation():
     proxy = DeskPhone("proxy", gateways[0], PROVIDER_HOST)
     habits = {"number_format": "national", "tech_prefix": "77", "user_phone": True, "outbound_proxy": proxy.address, "identity_header": "preferred"}
     _, trunk = provider(address="carrier.invalid", from_host="own.invalid", habits=habits)
-    explained = api("ExplainInvite", {"trunk_id": trunk, "to": "+49401234567"}, ADMIN)
+    explained = api("Admin/ExplainInvite", {"trunk_id": trunk, "to": "+49401234567"})
     assert explained["request_uri"] == "sip:770401234567@carrier.invalid;user=phone", explained
     fields = {field["name"]: field["value"] for field in explained["fields"]}
     assert list(fields) == ["From", "To", "P-Preferred-Identity", "Route"], fields
@@ -279,7 +312,7 @@ def test_bad_habits():
     _, trunk = provider()
     for habits, example in [({"tech_prefix": "1@"}, "sip:1@+1415"), ({"from_user": "a b"}, "sip:a b@"), ({"from_user": "{account}"}, "sip:@"),
                             ({"outbound_proxy": "sip:p.test"}, "<sip:sip:p.test;lr>"), ({"number_format": "e.164"}, "e164, plain")]:
-        error = background.submit(api, "UpdateSIPOutboundTrunk", {"sip_trunk_id": trunk, "update": {"habits": habits}}).exception()
+        error = background.submit(api, "SIP/UpdateSIPOutboundTrunk", {"sip_trunk_id": trunk, "update": {"habits": habits}}).exception()
         assert " 400 " in str(error) and example in str(error), error
 
 
@@ -349,8 +382,7 @@ def test_identity_of_a_signing_service():
     for redirection in in_uri, {"Contact": f"<sip:+49401234567@{server.address}>", "Identity": identity}:
         dial(trunk)
         invite = server.expect(lambda message: message.method == "INVITE")
-        fields = {name: invite[name] for name in ("Via", "From", "Call-ID", "CSeq")}
-        server.send("SIP/2.0 302 Moved", {**fields, "To": server.tagged(invite["To"]), **redirection}, "", invite.source)
+        server.respond(invite, 302, **redirection)
         signed = server.rings().answer(486).invite
         assert signed["Identity"] == identity and "?" not in signed.uri
 
@@ -362,10 +394,10 @@ def test_account_as_fact():
     attributes = participants(number)["ann"]["attributes"]
     assert (attributes["sip.accountUser"], attributes["sip.phoneNumber"]) == (ann.user, ann.number)
     for request in ({"call_id": attributes["sip.callID"]}, {"account": ann.user, "to": number, "source": "127.0.0.1"}):
-        explained = api("Explain", request, ADMIN)
+        explained = api("Admin/Explain", request)
         assert (explained["sip_account_id"], explained["room_name"]) == (attributes["sip.accountID"], number), explained
         assert ann.user in explained["cause"], explained
-    explained = api("Explain", {"account": ann.user, "to": ann.number, "source": "127.0.0.1"}, ADMIN)
+    explained = api("Admin/Explain", {"account": ann.user, "to": ann.number, "source": "127.0.0.1"})
     assert explained["rule_id"] == "built-in:account", explained
     call.hang_up()
 
@@ -417,16 +449,16 @@ def test_no_transfer_into_the_same_room():
 def test_changed_password_cannot_transfer():
     ann, bob = phones(2)
     call, answered = connect(ann, bob)
-    write("UpdateSIPAccount", {"sip_account_id": ann.user, "update": {"password": PASSWORD[::-1]}}, ADMIN)
+    write("Admin/UpdateSIPAccount", {"sip_account_id": ann.user, "update": {"password": PASSWORD[::-1]}})
     call.refer(bob.user, status=404).hang_up()
     answered.gets("BYE")
 
 
 def test_revoked_account_loses_its_calls():
-    for method, change in (("DeleteSIPAccount", {}), ("UpdateSIPAccount", {"update": {"disabled": True}})):
+    for method, change in (("Admin/DeleteSIPAccount", {}), ("Admin/UpdateSIPAccount", {"update": {"disabled": True}})):
         ann, bob, cat = phones(3)
         (placed, first), (second, received) = connect(ann, bob), connect(cat, ann)
-        write(method, {"sip_account_id": ann.user, **change}, ADMIN)
+        write(method, {"sip_account_id": ann.user, **change})
         assert all("account-disabled" in call.gets("BYE")["Reason"] for call in (placed, received))
         first.gets("BYE")
         second.gets("BYE")
@@ -440,7 +472,7 @@ def test_disabled_account_pays_no_transferred_call():
     outside = server.rings().answer()
     assert call.transfer_status() == 200
     call.gets("BYE")
-    write("UpdateSIPAccount", {"sip_account_id": ann.user, "update": {"disabled": True}}, ADMIN)
+    write("Admin/UpdateSIPAccount", {"sip_account_id": ann.user, "update": {"disabled": True}})
     outside.gets("BYE")
     answered.gets("BYE")
 
@@ -458,7 +490,7 @@ def test_account_pays_for_outside_calls():
     call.hang_up()
     answered.gets("BYE")
     own = presence(ann)["sip_account_id"]
-    usage = until(lambda: [one for one in api("ListUsage", {}, ADMIN)["items"] if one["id"] == own and one["known_destinations"]])[0]
+    usage = until(lambda: [one for one in api("Admin/ListUsage", {})["items"] if one["id"] == own and one["known_destinations"]])[0]
     assert (usage["calls_today"], usage["known_destinations"], usage["limits"]["calls_at_once"]) == (1, ["DE"], 5), usage
 
 
@@ -466,18 +498,18 @@ def test_replaces_needs_the_password_of_the_account():
     ann, bob = phones(2)
     call, answered = connect(ann, bob)
     replaces = {"Replaces": f"{call.call_id};to-tag={call.remote.split(';tag=')[1]};from-tag={call.local.split(';tag=')[1]}"}
-    DeskPhone("nobody", ann.node).dialog_to("x").send("INVITE", replaces).ends_with(401)
-    DeskPhone(bob.user, ann.node).call("x", **replaces).ends_with(403)
-    mobile = DeskPhone(ann.user, ann.node, STRANGER_HOST).call("x", **replaces).ends_with(200)
+    DeskPhone("nobody", ann.gateway).dialog_to("x").send("INVITE", replaces).ends_with(401)
+    DeskPhone(bob.user, ann.gateway).call("x", **replaces).ends_with(403)
+    mobile = DeskPhone(ann.user, ann.gateway, STRANGER_HOST).call("x", **replaces).ends_with(200)
     call.gets("BYE")
-    write("DeleteSIPAccount", {"sip_account_id": ann.user}, ADMIN)
+    write("Admin/DeleteSIPAccount", {"sip_account_id": ann.user})
     mobile.gets("BYE")
     answered.gets("BYE")
 
 
 def test_refer_replaces_no_call_of_another_account():
     ann, bob, eve, cat = phones(4)
-    eve.node = ann.node
+    eve.gateway = ann.gateway
     (victim, first), (own, second) = connect(ann, bob), connect(eve, cat)
     own.refer(bob.user, replaces=victim, status=403).hang_up()
     victim.hang_up()
@@ -497,8 +529,8 @@ def test_transfer_shows_no_dialled_number():
 
 def test_named_account_is_challenged_at_a_carriers_address():
     ann, bob = account(), registered(account())
-    for call in (lambda: DeskPhone(ann.user, ann.node, PROVIDER_HOST).call(bob.number),
-                 lambda: DeskPhone(ann.number, ann.node, PROVIDER_HOST).dialog_to(bob.number).send("INVITE")):
+    for call in (lambda: DeskPhone(ann.user, ann.gateway, PROVIDER_HOST).call(bob.number),
+                 lambda: DeskPhone(ann.number, ann.gateway, PROVIDER_HOST).dialog_to(bob.number).send("INVITE")):
         placed = call()
         bob.rings().answer(486)
         placed.ends_with(486)
@@ -513,7 +545,7 @@ def test_hangup_after_forbidden_transfer():
 
 def test_hangup_after_unresolved_transfer():
     bob, = phones(1)
-    trunk = write("CreateSIPOutboundTrunk", {"trunk": {"address": "provider.invalid", "numbers": ["+49301000"]}})["sip_trunk_id"]
+    trunk = write("SIP/CreateSIPOutboundTrunk", {"trunk": {"address": "provider.invalid", "numbers": ["+49301000"]}})["sip_trunk_id"]
     call, answered = connect(account(outbound_trunk_id=trunk, allowed_destinations=["DE"]), bob)
     call.send("REFER", {"Refer-To": "<tel:+49301234567>"}).hang_up()
     answered.gets("BYE")
@@ -525,10 +557,10 @@ def test_transfer_by_api():
     call, first = outside_call(number), ann.rings().answer()
     call.ends_with(200)
     request = {"room_name": number, "participant_identity": "sip_+49302000", "transfer_to": f"tel:{bob.number}"}
-    transfer = background.submit(api, "TransferSIPParticipant", request)
+    transfer = background.submit(api, "SIP/TransferSIPParticipant", request)
     bob.rings().answer(486)
     assert "486" in str(transfer.exception())
-    transfer = background.submit(api, "TransferSIPParticipant", {**request, "transfer_to": bob.user})
+    transfer = background.submit(api, "SIP/TransferSIPParticipant", {**request, "transfer_to": bob.user})
     second = bob.rings().answer()
     assert transfer.result()["status"] == "STS_TRANSFER_SUCCESSFUL"
     first.gets("BYE")
@@ -537,15 +569,13 @@ def test_transfer_by_api():
 
 
 def emergency_calls(step):
-    pages = (urllib.request.urlopen(f"http://{http}/metrics").read().decode() for http, _, _ in nodes)
-    series = f'tandem_emergency_calls_total{{step="{step}"}}'
-    return sum(int(line.split()[1]) for page in pages for line in page.splitlines() if line.startswith(series))
+    return sum(client.metric(f'tandem_emergency_calls_total{{step="{step}"}}') or 0 for client in clients)
 
 
 def test_emergency_passes_rules_lists_and_quotas():
     server, trunk = provider()
     ann = account(outbound_trunk_id=trunk, allowed_destinations=["+4940"], limits={"calls_per_day": 1})
-    write("CreateSIPDispatchRule", {"dispatch_rule": {"numbers": ["112"], "rule": {"dispatchRuleDirect": {"roomName": "trap"}}}})
+    write("SIP/CreateSIPDispatchRule", {"dispatch_rule": {"numbers": ["112"], "rule": {"dispatchRuleDirect": {"roomName": "trap"}}}})
     call = ann.call("+49401234567")
     server.rings().answer(486)
     call.ends_with(486)
@@ -558,15 +588,15 @@ def test_emergency_passes_rules_lists_and_quotas():
     answered.gets("BYE")
     assert (emergency_calls("dialled"), emergency_calls("failed")) == (2, 1)
     ann.call("933").ends_with(403)
-    write("UpdateSIPAccount", {"sip_account_id": ann.user, "update": {"emergency_numbers": {"set": ["DE", "933"]}}}, ADMIN)
+    write("Admin/UpdateSIPAccount", {"sip_account_id": ann.user, "update": {"emergency_numbers": {"set": ["DE", "933"]}}})
     call = ann.call("933")
     server.rings().answer(486)
     call.ends_with(486)
-    assert api("Explain", {"account": ann.user, "to": "110", "source": "127.0.0.1"}, ADMIN)["rule_id"] == "built-in:emergency"
+    assert api("Admin/Explain", {"account": ann.user, "to": "110", "source": "127.0.0.1"})["rule_id"] == "built-in:emergency"
 
 
 def with_audio(phone, host="127.0.0.1"):
-    audio = Audio(host)
+    audio = Audio(rtp.udp_socket(host))
     phone.sdp = audio.sdp
     return audio
 
@@ -579,7 +609,7 @@ def test_early_media():
         call, ringing = ann.call("+49301234567"), server.rings().answer(183)
         early = call.gets(183)
         ear.heard()
-        until(lambda: voice.speak(ringing.invite.body) or "tone" in ear.heard())
+        until(lambda: voice.speak(ringing.invite) or "tone" in ear.heard())
         ringing.answer(status)
         final = call.final()
         assert (final.status, final.body) == (status, early.body if status == 200 else ""), final
@@ -595,7 +625,7 @@ def test_ringback_after_early_media_without_audio():
     call.gets(183)
     ringing.answer(180)
     until(lambda: "music" in ear.heard())
-    until(lambda: voice.speak(ringing.invite.body) or ear.heard() == {"tone"})
+    until(lambda: voice.speak(ringing.invite) or ear.heard() == {"tone"})
     ringing.answer(486)
     call.ends_with(486)
 
@@ -624,7 +654,7 @@ def test_music_on_hold():
     voice, ear = with_audio(ann), with_audio(bob)
     call = ann.call(bob.number)
     answered = bob.rings().answer()
-    gateway = call.final().body
+    gateway = call.final()
 
     def change(version, direction):
         ann.sdp = voice.sdp.replace("o=- 1 1", f"o=- 1 {version}") + f"a={direction}\r\n"
@@ -661,8 +691,8 @@ def test_forwarding_to_accounts():
 
 def test_forwarding_keeps_the_identity_of_a_request():
     bob, cat = phones(2)
-    second = registered(DeskPhone(bob.user, bob.node))
-    placed = background.submit(api, "CreateSIPParticipant", {
+    second = registered(DeskPhone(bob.user, bob.gateway))
+    placed = background.submit(api, "SIP/CreateSIPParticipant", {
         "sip_call_to": bob.user, "room_name": "forwarded", "participant_identity": "callee", "wait_until_answered": True})
     other = second.rings()
     bob.rings().forward(cat.number)
@@ -691,7 +721,7 @@ def test_forwarding_account_pays():
 
 def test_route_set_takes_emergency_and_forwarded_calls():
     (ann,), (server, trunk) = phones(1), provider()
-    made = write("CreateRouteSet", {"route_set": {"name": "phones", "routes": [{"prefix": "+49", "targets": [{"trunk_id": trunk}]}]}}, ADMIN)
+    made = write("Admin/CreateRouteSet", {"route_set": {"name": "phones", "routes": [{"prefix": "+49", "targets": [{"trunk_id": trunk}]}]}})
     bob = registered(account(outbound_trunk_id=made["id"]))
     call = bob.call("110")
     assert server.rings().answer(486).invite.uri.startswith("sip:110@")
@@ -706,7 +736,7 @@ def test_emergency_number_in_the_request_uri_is_never_withheld():
     server, trunk = provider(headers={"Privacy": "id"})
     call = account(outbound_trunk_id=trunk).dialog_to("0112", None)
     call.uri = call.uri.replace("0112", "112", 1)
-    call = call.authorized("INVITE", {})
+    call = call.authorized("INVITE", {}, PASSWORD)
     invite = server.rings().answer(486).invite
     assert invite.uri.startswith("sip:112@") and not invite["Privacy"], invite.fields
     call.ends_with(486)
@@ -715,13 +745,13 @@ def test_emergency_number_in_the_request_uri_is_never_withheld():
 def test_emergency_call_tries_the_next_trunk_with_its_number():
     (first, first_id), (second, second_id) = provider(), provider(numbers=["+49301001"])
     targets = [{"trunk_id": first_id, "priority": 1}, {"trunk_id": second_id, "priority": 2}]
-    made = write("CreateRouteSet", {"route_set": {"name": "emergency", "routes": [{"targets": targets}]}}, ADMIN)
+    made = write("Admin/CreateRouteSet", {"route_set": {"name": "emergency", "routes": [{"targets": targets}]}})
     ann = account(outbound_trunk_id=made["id"], number="+49301000")
     call = ann.call("110")
     first.respond(first.expect(lambda message: message.method == "INVITE"), 403)
     assert "<sip:+49301000@" in second.rings().answer(486).invite["From"]
     call.ends_with(486)
-    write("DeleteSIPAccount", {"sip_account_id": ann.user}, ADMIN)
+    write("Admin/DeleteSIPAccount", {"sip_account_id": ann.user})
 
 
 def test_emergency_number_behind_a_code_for_privacy():
@@ -736,19 +766,19 @@ def test_trunk_of_an_account_is_only_deleted_by_force():
     _, trunk = provider()
     ann = account(outbound_trunk_id=trunk)
     try:
-        outcome = api("DeleteSIPTrunk", {"sip_trunk_id": trunk})
+        outcome = api("SIP/DeleteSIPTrunk", {"sip_trunk_id": trunk})
     except AssertionError as refusal:
         outcome = refusal
     assert f"{trunk} cannot be deleted" in str(outcome), outcome
-    write("Rollback", {"to": "0", "id": trunk, "force": True}, ADMIN)
-    explained = api("Explain", {"account": ann.user, "to": "112", "source": "127.0.0.1"}, ADMIN)
+    write("Admin/Rollback", {"to": "0", "id": trunk, "force": True})
+    explained = api("Admin/Explain", {"account": ann.user, "to": "112", "source": "127.0.0.1"})
     assert f"trunk {trunk} has been deleted" in explained["cause"], explained
 
 
 def test_number_of_a_rule_is_no_emergency_number_with_a_calling_code():
-    write("CreateSIPDispatchRule", {"dispatch_rule": {"numbers": ["49110"], "rule": {"dispatchRuleDirect": {"roomName": "desk"}}}})
+    write("SIP/CreateSIPDispatchRule", {"dispatch_rule": {"numbers": ["49110"], "rule": {"dispatchRuleDirect": {"roomName": "desk"}}}})
     ann = account(outbound_trunk_id=provider()[1])
-    assert api("Explain", {"account": ann.user, "to": "49110", "source": "127.0.0.1"}, ADMIN)["room_name"] == "desk"
+    assert api("Admin/Explain", {"account": ann.user, "to": "49110", "source": "127.0.0.1"})["room_name"] == "desk"
 
 
 def test_forwarded_member_does_not_ring_again():
@@ -773,15 +803,15 @@ def lost_gateway():
     ann, bob = registered(account(gateways[0])), registered(account(gateways[-1]))
     os.kill(int(nodes[-1][2]), signal.SIGKILL)
     call, answered = connect(ann, bob)
-    assert answered.invite.source != bob.node
+    assert answered.invite.source != bob.gateway
     call.hang_up()
     answered.gets("BYE")
 
 
-write("CreateSIPInboundTrunk", {"trunk": {"allowed_addresses": [PROVIDER_HOST]}})
+write("SIP/CreateSIPInboundTrunk", {"trunk": {"allowed_addresses": [PROVIDER_HOST]}})
 tests = [test for name, test in list(globals().items()) if name.startswith("test_")]
 for test in tests + [lost_gateway] * (len(nodes) > 1):
-    until(lambda: not api("ListCalls", {"which": "live"}, ADMIN)["calls"])
+    until(lambda: not api("Admin/ListCalls", {"which": "live"})["calls"])
     began = time.monotonic()
     test()
     print(f"{test.__name__}: {time.monotonic() - began:.2f} s", flush=True)

@@ -6,11 +6,11 @@ import math
 import os
 import subprocess
 import sys
-import tempfile
 import time
 
+from kit.node import Node
+from kit.resources import work_folder
 from livekit_client import CALLER, RATE, TONES, Client, until
-from node import KEY, SECRET, Node
 
 TONES.update(sip_sipp=TONES.pop(CALLER), finn=2100)
 CHECK_INTERVAL_S = 5
@@ -28,9 +28,9 @@ def call(node):
     (node.folder / "tone.raw").write_bytes(bytes(map(mu_law, tone)))
     scenario = subprocess.run(["sipp", "-sd", "uac"], capture_output=True, text=True, check=False).stdout
     (node.folder / "uac.xml").write_text(scenario.replace("<pause/>", '<nop><action><exec rtp_stream="tone.raw,-1,0"/></action></nop><pause/>'))
-    node.api("CreateSIPInboundTrunk", {"trunk": {"name": "sipp", "numbers": ["100"]}})
-    node.api("CreateSIPDispatchRule", {"rule": {"dispatchRuleDirect": {"roomName": "web"}}})
-    arguments = ["-sf", "uac.xml", node.sip["udp"], "-s", "100", "-i", "127.0.0.1", "-m", "1", "-d", "7200000", "-nostdin"]
+    node.api("SIP/CreateSIPInboundTrunk", {"trunk": {"name": "sipp", "numbers": ["100"]}})
+    node.api("SIP/CreateSIPDispatchRule", {"rule": {"dispatchRuleDirect": {"roomName": "web"}}})
+    arguments = ["-sf", "uac.xml", node.sip, "-s", "100", "-i", "127.0.0.1", "-m", "1", "-d", "7200000", "-nostdin"]
     return subprocess.Popen(["sipp", *arguments], cwd=node.folder, stdout=subprocess.DEVNULL)
 
 
@@ -47,7 +47,7 @@ async def talk(node, others, seconds):
         line = await asyncio.to_thread(lambda: next((line for line in others.stdout if line.startswith("heard")), None))
         assert line == "heard\n", line
         await until("heard", lambda: all(one.hears(other) for one in clients for other in TONES if other != one.identity))
-        return [one["sid"] for one in node.api("ListParticipants", {"room": "web"}, "livekit.RoomService")["participants"]]
+        return [one["sid"] for one in node.api("RoomService/ListParticipants", {"room": "web"})["participants"]]
 
     first, begun = await check(), time.monotonic()
     while time.monotonic() < begun + seconds:
@@ -64,9 +64,9 @@ async def talk(node, others, seconds):
         await client.leave()
 
 
-with tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as stack:
-    node = stack.enter_context(contextlib.closing(Node(folder, "20000-20099", 15)))
-    os.environ.update(LIVEKIT_URL=node.http.replace("http", "ws"), LIVEKIT_API_KEY=KEY, LIVEKIT_API_SECRET=SECRET, ROOM="web")
+with work_folder() as folder, contextlib.ExitStack() as stack:
+    node = stack.enter_context(Node(folder, {"rtp.media_timeout": "15s"}, ip="127.0.0.1"))
+    os.environ.update(node.key.variables(node.url.replace("http", "ws")), ROOM="web")
     stack.callback(call(node).kill)
     others = stack.enter_context(subprocess.Popen(["node", "tests/rooms/talk.mjs"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
     asyncio.run(talk(node, others, int(sys.argv[1])))

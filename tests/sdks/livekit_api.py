@@ -4,11 +4,14 @@ Reads LIVEKIT_URL, LIVEKIT_API_KEY and LIVEKIT_API_SECRET. Exits with 0 if all c
 """
 import asyncio
 import base64
-import socket
-import threading
+import sys
+from pathlib import Path
 
 from google.protobuf.duration_pb2 import Duration
 from livekit import api
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from kit.sip import FixedStatusPhone
 
 
 def direct(room, pin=""):
@@ -121,25 +124,6 @@ async def rooms(service):
     assert not (await service.list_rooms(api.ListRoomsRequest())).rooms
 
 
-def provider(status):
-    """A SIP server that answers every INVITE with this status."""
-    server = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
-    server.bind(("127.0.0.1", 0))
-
-    def serve():
-        while True:
-            request, peer = server.recvfrom(65535)
-            if request.startswith(b"INVITE "):
-                kept = (b"via:", b"from:", b"to:", b"call-id:", b"cseq:")
-                lines = [line for line in request.split(b"\r\n") if line.lower().startswith(kept)]
-                lines = [line + b";tag=p" if line.lower().startswith(b"to:") else line for line in lines]
-                answer = [b"SIP/2.0 " + status.encode(), *lines, b"Content-Length: 0", b"", b""]
-                server.sendto(b"\r\n".join(answer), peer)
-
-    threading.Thread(target=serve, daemon=True).start()
-    return "127.0.0.1:%d" % server.getsockname()[1]
-
-
 # A provider's final status, and the error code and the reason that the SDK reports.
 REFUSALS = (
     ("302 Moved Temporarily", "not_found", "redirected"),
@@ -167,7 +151,7 @@ def call_to(provider, **more):
 async def calls(sip):
     for status, code, reason in REFUSALS:
         try:
-            await sip.create_sip_participant(call_to(provider(status)))
+            await sip.create_sip_participant(call_to(FixedStatusPhone(status).address))
             raise AssertionError("a refused call was answered")
         except api.SipCallError as error:
             number, phrase = status.split(" ", 1)
@@ -177,7 +161,7 @@ async def calls(sip):
             assert phrase.encode() in base64.b64decode(error.metadata["error_details"]), error.metadata
     # The callee rings and does not answer.
     try:
-        await sip.create_sip_participant(call_to(provider("180 Ringing"), ringing_timeout=Duration(seconds=1)))
+        await sip.create_sip_participant(call_to(FixedStatusPhone("180 Ringing").address, ringing_timeout=Duration(seconds=1)))
         raise AssertionError("a call that rings was answered")
     except api.TwirpError as error:
         assert (error.code, error.status) == ("canceled", 408), error

@@ -3,9 +3,13 @@ import asyncio
 import math
 import os
 import sys
+from pathlib import Path
 from urllib.parse import urlsplit
 
 from livekit import api, rtc
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from kit.wait import async_until
 
 RATE = 8000
 CALLER = "sip_anna"
@@ -24,9 +28,8 @@ def level(samples, hertz):
 
 
 async def until(text, condition):
-    async with asyncio.timeout(TIMEOUT_S):
-        while not condition():
-            await asyncio.sleep(0.05)
+    """Waits for a condition, and prints `text`, for which the Rust test may wait."""
+    await async_until(text, condition, TIMEOUT_S)
     print(text, flush=True)
 
 
@@ -109,7 +112,7 @@ async def until_all_hear(text, clients):
         client.audio.clear()
     try:
         await until(text, lambda: not unheard())
-    except TimeoutError:
+    except AssertionError:
         raise AssertionError(f"{text}: listener, speaker and samples of unheard tracks: {unheard()}") from None
 
 

@@ -2,22 +2,23 @@
 
 Reads LIVEKIT_URL, LIVEKIT_API_KEY, LIVEKIT_API_SECRET and ROOM. Prints "done" and exits with 0 if all checks pass.
 """
-import asyncio
 import os
+import sys
+from pathlib import Path
 
 from livekit import api, rtc
-
-from livekit_client import run
 from livekit.protocol.room import PerformRpcRequest, PerformRpcResponse, SendDataResponse
 
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from kit.sip import FixedStatusPhone
+from kit.wait import async_until
+from livekit_client import run
+
 ROOM = os.environ["ROOM"]
-TIMEOUT_S = 60
 
 
 async def until(condition):
-    async with asyncio.timeout(TIMEOUT_S):
-        while not condition():
-            await asyncio.sleep(0.02)
+    await async_until("the clients see the change", condition)
 
 
 async def expect_error(status, text, request):
@@ -42,16 +43,6 @@ async def publish(room):
     track = rtc.LocalAudioTrack.create_audio_track("voice", source)
     options = rtc.TrackPublishOptions(source=rtc.TrackSource.SOURCE_MICROPHONE)
     return await room.local_participant.publish_track(track, options)
-
-
-class BusyCallee(asyncio.DatagramProtocol):
-    def connection_made(self, transport):
-        self.transport = transport
-
-    def datagram_received(self, data, source):
-        if data.startswith(b"INVITE"):
-            kept = [line for line in data.splitlines() if line.startswith((b"Via", b"From", b"To", b"Call-ID", b"CSeq"))]
-            self.transport.sendto(b"\r\n".join([b"SIP/2.0 486 Busy Here", *kept, b"", b""]), source)
 
 
 async def main():
@@ -127,9 +118,9 @@ async def main():
 
     left = []
     ben.on("participant_disconnected", lambda one: left.append(one.disconnect_reason))
-    callee, _ = await asyncio.get_running_loop().create_datagram_endpoint(BusyCallee, ("127.0.0.1", 0))
+    callee = FixedStatusPhone("486 Busy Here")
     await lk.sip.create_sip_participant(api.CreateSIPParticipantRequest(
-        trunk={"hostname": "%s:%d" % callee.get_extra_info("sockname")}, sip_number="1", sip_call_to="2", room_name=ROOM))
+        trunk={"hostname": callee.address}, sip_number="1", sip_call_to="2", room_name=ROOM))
     await until(lambda: left == [rtc.DisconnectReason.USER_REJECTED])
 
     reasons = []

@@ -3,15 +3,19 @@
 import asyncio
 import os
 import re
+import sys
 import time
+from pathlib import Path
 
-import aiohttp
-import jwt
 from aiohttp import web
 from twilio.base.exceptions import TwilioRestException
 from twilio.request_validator import RequestValidator
 from twilio.rest import Client
 from twilio.twiml.voice_response import Connect, VoiceResponse
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from kit.api import Api
+from kit.sip import Phone
 
 URL, KEY, SECRET = (os.environ[f"LIVEKIT_{name}"] for name in ("URL", "API_KEY", "API_SECRET"))
 OWN, CUSTOMER, COLLEAGUE, PREMIUM = "+14155550100", "+14155550111", "+14155550122", "+19005550123"
@@ -22,39 +26,22 @@ async def next_of(queue):
     return await asyncio.wait_for(queue.get(), TIMEOUT)
 
 
-class Carrier(asyncio.DatagramProtocol):
+class Carrier(Phone):
     """Answers every call, and lists the INVITEs and BYEs with their numbers."""
 
     def __init__(self):
+        super().__init__(loop=asyncio.get_running_loop())
         self.requests = asyncio.Queue()
-        self.seen = set()
+        self.listed = set()
 
-    def connection_made(self, transport):
-        self.transport = transport
-        self.port = transport.get_extra_info("sockname")[1]
-
-    def datagram_received(self, data, source):
-        request = data.decode(errors="replace")
-        method = request.split(" ")[0]
-        if method == "INVITE":
-            sdp = f"v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio {self.port} RTP/AVP 0\r\n"
-            self.respond(request, "180 Ringing", "", source)
-            self.respond(request, "200 OK", sdp, source)
-        elif method == "BYE":
-            self.respond(request, "200 OK", "", source)
-        else:
-            return
-        event = (method, re.search(r"^To:.*?sip:([^@]+)@", request, re.M)[1])
-        if event not in self.seen:
-            self.seen.add(event)
+    def react(self, message):
+        super().react(message)
+        if message.method == "INVITE":
+            self.dialog_of(message).answer(180).answer(200)
+        event = (message.method, re.search(r"sip:([^@]+)@", message["To"])[1])
+        if message.method in ("INVITE", "BYE") and event not in self.listed:
+            self.listed.add(event)
             self.requests.put_nowait(event)
-
-    def respond(self, request, status, sdp, source):
-        lines = [line for line in request.split("\r\n") if re.match("(Via|From|To|Call-ID|CSeq):", line)]
-        lines = [line + ";tag=b" if line.startswith("To:") and "tag=" not in line else line for line in lines]
-        lines += [f"Contact: <sip:127.0.0.1:{self.port}>", f"Content-Length: {len(sdp)}"]
-        lines += ["Content-Type: application/sdp"] if sdp else []
-        self.transport.sendto("\r\n".join([f"SIP/2.0 {status}", *lines, "", sdp]).encode(), source)
 
 
 class Application:
@@ -99,13 +86,6 @@ class Application:
             if message.json()["event"] in ("start", "stop"):
                 self.messages.put_nowait(message.json())
         return socket
-
-
-async def create_trunk(carrier):
-    token = jwt.encode({"iss": KEY, "exp": int(time.time()) + 600, "sip": {"admin": True}}, SECRET)
-    trunk = {"trunk": {"address": f"127.0.0.1:{carrier.port}", "numbers": [OWN]}}
-    async with aiohttp.ClientSession(headers={"Authorization": f"Bearer {token}"}, raise_for_status=True) as session:
-        await session.post(f"{URL}/twirp/livekit.SIP/CreateSIPOutboundTrunk", json=trunk)
 
 
 def client_with(secret):
@@ -165,10 +145,10 @@ async def hang_up(call, application, carrier):
 
 
 async def main():
-    _, carrier = await asyncio.get_running_loop().create_datagram_endpoint(Carrier, local_addr=("127.0.0.1", 0))
+    carrier = Carrier()
     application, client = Application(), client_with(SECRET)
     await application.start()
-    await create_trunk(carrier)
+    Api(URL).api("SIP/CreateSIPOutboundTrunk", {"trunk": {"address": carrier.address, "numbers": [OWN]}})
 
     call = await place(client, application, carrier)
     await transfer(call, application, carrier)

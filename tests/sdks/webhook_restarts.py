@@ -7,13 +7,11 @@ import asyncio
 import collections
 import itertools
 import json
+import math
 import os
-import re
 import signal
-import socket
 import subprocess
 import sys
-import tempfile
 import time
 from pathlib import Path
 
@@ -21,18 +19,21 @@ import aiohttp
 from aiohttp import web
 from livekit import api
 
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from kit.api import DEV_KEY
+from kit.node import Node
+from kit.resources import work_folder
+from kit.sip import Phone
+from kit.wait import async_until
 from livekit_client import TIMEOUT_S, Client, until
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "phones"))
-from node import KEY, SECRET, Node
-
+KEY, SECRET = DEV_KEY.name, DEV_KEY.secret
 CALLS_PER_S = 30
 CALL_S = 0.5
 # After this time, a node acknowledges a room without waiting for its disk.
 FLUSH_TIMEOUT_S = 0.5
 ROOM_EVENTS = ["room_started", "participant_joined", "track_published", "track_unpublished", "participant_left", "room_finished"]
 CALL_EVENTS = ["call_started", "call_ringing", "call_answered", "call_ended"]
-SDP = "v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio 9 RTP/AVP 0\r\na=sendonly\r\n"
 
 
 class Receiver:
@@ -69,26 +70,15 @@ class Load:
         self.numbers, self.answered, self.due = itertools.count(1000), [], {}
 
     async def call(self, node, number):
-        host, port = node.sip["udp"].split(":")
-        with socket.socket(type=socket.SOCK_DGRAM) as udp:
-            udp.setblocking(False)
-            udp.connect((host, int(port)))
-            own, uri = f"127.0.0.1:{udp.getsockname()[1]}", node.uri(number)
-
-            def send(method, cseq, to, body=""):
-                udp.send((f"{method} {uri} SIP/2.0\r\nVia: SIP/2.0/UDP {own};branch=z9hG4bK{number}{method}\r\nMax-Forwards: 70\r\n"
-                          f"From: <sip:1@{own}>;tag=1\r\nTo: {to}\r\nCall-ID: call-{number}\r\nCSeq: {cseq} {method}\r\n"
-                          f"Contact: <sip:{own}>\r\nContent-Type: application/sdp\r\nContent-Length: {len(body)}\r\n\r\n{body}").encode())
-
-            send("INVITE", 1, f"<{uri}>", SDP)
-            while (response := (await asyncio.get_running_loop().sock_recv(udp, 4096)).decode()).startswith("SIP/2.0 1"):
-                pass
-            if response.startswith("SIP/2.0 200"):
+        with Phone("1", node.sip_address, loop=asyncio.get_running_loop()) as phone:
+            call = phone.dialog_to(number, call_id=f"call-{number}").send("INVITE", body=f"{phone.sdp}a=sendonly\r\n")
+            # The end of the node cancels the wait.
+            response = await async_until("the call has a response", lambda: phone.take(call.is_concluded_by, 0), math.inf)
+            if response.status == 200:
                 self.answered.append(number)
-                to = re.search(r"\nTo: (.*)\r", response)[1]
-                send("ACK", 1, to)
+                call.acknowledge(response)
                 await asyncio.sleep(CALL_S)
-                send("BYE", 2, to)
+                call.send("BYE")
 
     async def create_room(self, client, first_call):
         """An acknowledged room is stored, and so is every event before it."""
@@ -100,8 +90,8 @@ class Load:
 
     async def run(self, node):
         tasks, first_call = [], len(self.answered)
-        async with api.LiveKitAPI(node.http, KEY, SECRET) as client:
-            while node.process.poll() is None:
+        async with api.LiveKitAPI(node.url, KEY, SECRET) as client:
+            while node.is_running():
                 tasks += map(asyncio.create_task, [self.call(node, next(self.numbers)), self.create_room(client, first_call)])
                 await asyncio.sleep(1 / CALLS_PER_S)
             for task in tasks:
@@ -143,32 +133,24 @@ def check(load, receiver):
 async def main(folder, restarts, calls):
     os.environ.update(LIVEKIT_API_KEY=KEY, LIVEKIT_API_SECRET=SECRET, ROOM="web")
     receiver, load = Receiver(), Load()
-    settings = f'[webhooks]\nurls = ["{await receiver.start()}"]\nattempts = 100\n'
-
-    def start():
-        return asyncio.to_thread(Node, folder, "28400-28999", 5, sections=settings)
-
-    node = await start()
-    try:
-        node.api("CreateSIPInboundTrunk", {"trunk": {"allowed_addresses": ["127.0.0.1"]}})
-        node.api("CreateSIPDispatchRule", {"rule": {"dispatchRuleCallee": {}}})
+    with Node(folder, {"rtp.media_timeout": "5s", "webhooks.urls": [await receiver.start()], "webhooks.attempts": 100}) as node:
+        node.route_by_callee()
         client = Client("ben")
-        await client.join(node.http.replace("http", "ws"))
+        await client.join(node.url.replace("http", "ws"))
         await until("the client has published", lambda: receiver.events["web"] == ROOM_EVENTS[:3])
         await client.leave()
         load.due["web"] = ROOM_EVENTS
         for stop in itertools.islice(itertools.cycle([signal.SIGKILL, signal.SIGTERM]), restarts):
             await stop_under_load(node, load, receiver, calls, stop)
-            node = await start()
+            await asyncio.to_thread(node.start)
+            await asyncio.to_thread(node.await_ready)
         # The last process has left calls, whose callers have gone. They end when their re-INVITEs have failed.
         await until("the calls have ended", lambda: all(events[-1:] == CALL_EVENTS[-1:] for name, events in receiver.events.items() if name.startswith("call-")))
         pending = {"filter": {"state": "pending"}, "limit": 1}
-        await until("all are delivered", lambda: not node.api("ListWebhookEvents", pending, "tandem.admin.v1.Admin")["events"])
+        await until("all are delivered", lambda: not node.api("Admin/ListWebhookEvents", pending)["events"])
         check(load, receiver)
-    finally:
-        node.close()
-        await receiver.runner.cleanup()
+    await receiver.runner.cleanup()
 
 
-with tempfile.TemporaryDirectory() as data:
+with work_folder() as data:
     asyncio.run(main(data, *map(int, sys.argv[1:])))
