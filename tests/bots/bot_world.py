@@ -43,9 +43,10 @@ def envelope(samples):
     """Returns the level at every 5 ms. It spans 20 ms, more than a period of the voice, so that a small shift hardly changes it."""
     block = RATE // 200
     levels = np.abs(samples[:len(samples) - len(samples) % block]).reshape(-1, block).mean(axis=1)
-    levels = np.convolve(levels, np.ones(4) / 4, "valid")
-    # Pauses are left out, because a jitter buffer shortens and lengthens them.
-    return levels[levels > PAUSE_LEVEL]
+    # Pauses are left out, because a jitter buffer shortens and lengthens them, and the bot's late audio causes new ones.
+    # That comes first: the average would spread each pause over its neighbours, and shift all later levels.
+    levels = levels[levels > PAUSE_LEVEL]
+    return np.convolve(levels, np.ones(4) / 4, "same") if len(levels) else levels
 
 
 class SpeakingPhone(WordPhone):
