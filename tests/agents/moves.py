@@ -43,13 +43,14 @@ class ClusterWorld(World):
         await asyncio.to_thread(node.stop, how)
 
     async def heal(self):
-        """Starts the nodes that have ended, and waits until each is ready and has a standby."""
+        """Starts the nodes that have ended, and waits until each is ready, can write, and has a standby."""
         for node in self.nodes:
             if not node.is_running():
                 await asyncio.to_thread(node.start)
 
         def is_protected():
-            return all(node.get("/readyz") and node.metric('tandem_failover_protected{place="standby"}') for node in self.nodes)
+            series = 'tandem_failover_protected{place="standby"}'
+            return all(node.get("/readyz") and node.get("/writez") and node.metric(series) for node in self.nodes)
 
         await self.poll("all nodes are ready", lambda: asyncio.to_thread(is_protected))
 
