@@ -98,6 +98,8 @@ def two_nodes(stack):
     before = first.api("RoomService/UpdateParticipant", {**participant, "name": "Ann", "attributes": {"tier": "gold"}})
     first.call_out(callee.address, "tls", "meeting", "+4930123456", max_call_duration="8s")
     callee.reply()
+    # A call that rings has a copy too, so only the ACK shows that the gateway has the answer.
+    callee.expect(lambda message: message.method == "ACK")
     second.expect_copies("standby", 6)
     ended.hang_up()
     second.expect_copies("standby", 5)
