@@ -10,7 +10,7 @@ use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 use crate::report::Report;
 use crate::shell::{self, command};
 
-const BUILD: &str = "cargo build --workspace --profile test --lib --bins --tests --examples --bench * --keep-going \
+const BUILD: &str = "cargo build --workspace --lib --bins --tests --examples --bench * --keep-going \
                      --message-format json-render-diagnostics";
 const FOLDER: &str = "target/debug";
 /// The folders in which Cargo keeps the files of each unit of compilation, under names with the unit's hash.
