@@ -20,6 +20,7 @@ from world import World
 PIPECAT_PYTHON = TOOLS / "pipecat-runner/bin/python"
 AUDIBLE = 500
 PAUSE_LEVEL = 100
+SILENCE_LEVEL = 10
 # The codes of µ-law, from the lowest sample to the highest.
 BY_LEVEL = np.argsort(LINEAR).astype(np.uint8)
 
@@ -43,10 +44,11 @@ def envelope(samples):
     """Returns the level at every 5 ms. It spans 20 ms, more than a period of the voice, so that a small shift hardly changes it."""
     block = RATE // 200
     levels = np.abs(samples[:len(samples) - len(samples) % block]).reshape(-1, block).mean(axis=1)
-    # Pauses are left out, because a jitter buffer shortens and lengthens them, and the bot's late audio causes new ones.
-    # That comes first: the average would spread each pause over its neighbours, and shift all later levels.
-    levels = levels[levels > PAUSE_LEVEL]
-    return np.convolve(levels, np.ones(4) / 4, "same") if len(levels) else levels
+    # Late audio puts silent packets into a word. The average would spread them over their neighbours, and shift all later levels.
+    levels = np.append(levels[levels > SILENCE_LEVEL], np.zeros(4))
+    levels = np.convolve(levels, np.ones(4) / 4, "valid")
+    # Pauses are left out, because a jitter buffer shortens and lengthens them.
+    return levels[levels > PAUSE_LEVEL]
 
 
 class SpeakingPhone(WordPhone):
