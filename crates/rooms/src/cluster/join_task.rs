@@ -186,7 +186,18 @@ impl JoinTask {
         let mut last = std::mem::take(&mut self.unconfirmed);
         while let Ok(change) = self.link.changes.try_recv() {
             match change {
-                Change::Attributes(pairs) => last.extend(pairs),
+                Change::Attributes(pairs) => {
+                    // Changes share a request, unless one would hide another. The room must see that a callee has joined
+                    // its bridge before it has left it.
+                    let is_waiting = |name: &String| last.iter().any(|(other, _)| other == name);
+                    if pairs.iter().any(|(name, _)| is_waiting(name))
+                        && let Some(stream) = stream
+                    {
+                        let earlier = std::mem::take(&mut last);
+                        self.send_change(stream, Change::Attributes(earlier)).await;
+                    }
+                    last.extend(pairs);
+                }
                 Change::Depart(reason) => self.departure = reason,
                 Change::Key(_) | Change::Packet(_) | Change::Agents(..) => {}
             }

@@ -9,7 +9,8 @@ use tandem_test_kit::wait_until;
 
 use crate::rooms_of;
 use crate::support::{
-    Node, ToneParticipant, hear_each_other, join, known, nodes, room, room_owned_by, set_alive,
+    Membership, Node, ToneParticipant, hear_each_other, join, known, nodes, room, room_owned_by,
+    set_alive,
 };
 
 /// A caller whose call has the same id at every gateway.
@@ -73,6 +74,35 @@ fn younger_room_merges_into_the_older_one() {
         drop((one, other));
         wait_until("the room ends", || rooms_of(&nodes) == [0, 0, 0]);
     }
+}
+
+#[test]
+fn callee_that_hangs_up_at_once_ends_its_bridge() {
+    let nodes = nodes(2);
+    let name = room_owned_by(&nodes[0], "bridged");
+    let caller = ToneParticipant::call_with(&nodes[0], Codec::Pcmu, 440.0, |leg, sink| {
+        let mut join = join(&name, "caller", Some(leg), sink);
+        join.attributes.insert(BRIDGE_ATTRIBUTE.into(), "b".into());
+        join
+    });
+    let caller = caller.joined();
+    let mut callee =
+        ToneParticipant::call(&nodes[1], &name, "callee", Codec::Pcmu, 1000.0).joined();
+    let Some(Membership::Remote(participant)) = &mut callee.membership else {
+        panic!("the room is on the other node");
+    };
+
+    // The first change keeps the task busy, so that the others still wait when the call ends.
+    participant.set_attributes(&[("sip.callStatus", "active")]);
+    participant.set_attributes(&[(BRIDGE_ATTRIBUTE, "b")]);
+    participant.set_attributes(&[(BRIDGE_ATTRIBUTE, "")]);
+    drop(callee);
+
+    wait_until("the caller is hung up", || {
+        caller
+            .sink
+            .has(|event| event == RoomEvent::Removed(RemovalReason::BridgeEnded))
+    });
 }
 
 #[test]
