@@ -213,23 +213,38 @@ fn run_ci(report: &Report) -> bool {
         return false;
     }
 
+    run_tests(report);
+    true
+}
+
+/// The order keeps two cores busy, and yet leaves nodes and other programs the time to keep their timers.
+fn run_tests(report: &Report) {
+    let rust = Step::new("rust", &format!("env SIM_SCHEDULES=24 {RUST_TESTS}"))
+        .with_arguments(&["-E", NOT_TIDY]);
+    thread::scope(|scope| {
+        scope.spawn(|| check_files(report));
+        report.run(&rust);
+    });
+    report.run(&step("peers"));
+    // These mostly wait for calls.
+    report.run_side_by_side(&[
+        &[suite("phones")],
+        &["bots", "guests", "sipp", "tutorials"].map(suite),
+    ]);
+    // Each of these needs more than one core at times. `packages` links the binary again, so it comes last.
+    report.run_each(&["agents", "regions", "lifecycle", "packages"].map(suite));
+}
+
+/// The checks that make no calls.
+fn check_files(report: &Report) {
     let workflows = "actionlint .github/workflows/ci.yml .github/workflows/nightly.yml .github/workflows/release.yml";
     report.run_each(&[Step::new("workflows", workflows), book()]);
-    check_dependencies(report);
     report.run_each(&["proto", "compatibility", "references"].map(suite));
+    check_dependencies(report);
     report.run(&Step::new(
         "doc tests",
         "cargo test --workspace --doc --quiet",
     ));
-    let rust = Step::new("rust", &format!("env SIM_SCHEDULES=24 {RUST_TESTS}"))
-        .with_arguments(&["-E", NOT_TIDY]);
-    report.run_each(&[rust, step("peers")]);
-    report.run_side_by_side(&[
-        &["phones", "sipp", "tutorials"].map(suite),
-        &["agents", "bots", "guests"].map(suite),
-    ]);
-    report.run_each(&["regions", "lifecycle", "packages"].map(suite));
-    true
 }
 
 /// Format, tidy, the build and its lints. Returns whether all have passed.
