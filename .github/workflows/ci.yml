@@ -22,6 +22,11 @@ jobs:
       options: --privileged --init
     steps:
       - uses: actions/checkout@v4
+      # Debian's Go and Node.js are too old for the clients.
+      - uses: actions/setup-go@v5
+        with: {go-version-file: examples/grpc/go/go.mod, cache: false}
+      - uses: actions/setup-node@v4
+        with: {node-version: 20.20.2}
       # An entry cannot be changed, so the key names all that decides its content. A stale one still saves most of the work.
       - uses: actions/cache@v4
         with:

@@ -20,4 +20,9 @@ jobs:
       CI: "true"
     steps:
       - uses: actions/checkout@v4
+      # Debian's Go and Node.js are too old for the clients.
+      - uses: actions/setup-go@v5
+        with: {go-version-file: examples/grpc/go/go.mod, cache: false}
+      - uses: actions/setup-node@v4
+        with: {node-version: 20.20.2}
       - run: cargo xtask nightly

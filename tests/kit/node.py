@@ -53,6 +53,9 @@ class Node(Api):
     starts the node, waits until it is ready, and kills it at the end.
     """
 
+    # A node that drains its calls takes longer than other steps.
+    stop_seconds = 1.5 * DEADLINE_SECONDS
+
     def __init__(self, folder, settings=None, number=1, ip=None):
         self.folder = Path(folder)
         self.number = number
@@ -148,8 +151,7 @@ class Node(Api):
     def stop(self, how=signal.SIGTERM):
         """Sends a signal, and waits until the node has ended."""
         self.process.send_signal(how)
-        # A node that drains its calls takes longer than other steps.
-        self.process.wait(1.5 * DEADLINE_SECONDS)
+        self.process.wait(self.stop_seconds)
 
     def kill(self):
         if self.process:

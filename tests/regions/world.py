@@ -28,6 +28,9 @@ def prepare(profile):
 class RegionalNode(Host, Node):
     """A node on a host of its own."""
 
+    # Other nodes take its calls, so it has none to drain.
+    stop_seconds = DEADLINE_SECONDS
+
     def __init__(self, world, number, roles):
         Host.__init__(self, number)
         self.world = world

@@ -1,7 +1,6 @@
 //! The one build for all tests and lints, and the cache of its dependencies.
 //!
-//! Clippy is the compiler of this workspace's crates (see `shell::command`), so the lints need no pass of their own. All builds
-//! name the whole workspace. Cargo then always chooses the same features, and compiles each dependency once.
+//! All builds name the whole workspace. Cargo then always chooses the same features, and compiles each dependency once.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -10,11 +9,16 @@ use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 use crate::report::Report;
 use crate::shell::{self, command};
 
-const BUILD: &str = "cargo build --workspace --lib --bins --tests --examples --bench * --keep-going \
+/// Clippy is a whole compiler. Used as such, it spares a second pass over the workspace and all its dependencies. It optimises
+/// less than rustc, so it builds only tests.
+pub(crate) const CARGO: &str = "env RUSTC_WORKSPACE_WRAPPER=clippy-driver cargo";
+
+const BUILD: &str = "build --workspace --lib --bins --tests --examples --bench * --keep-going \
                      --message-format json-render-diagnostics";
 const FOLDER: &str = "target/debug";
-/// The folders in which Cargo keeps the files of each unit of compilation, under names with the unit's hash.
-const UNIT_FOLDERS: [&str; 3] = [".fingerprint", "build", "deps"];
+/// The folders in which Cargo keeps the files of each unit of compilation, under names with the unit's hash. The
+/// fingerprints come last, so that Cargo does not trust the files of an interrupted restore.
+const UNIT_FOLDERS: [&str; 3] = ["build", "deps", ".fingerprint"];
 const HASH_LEN: usize = 16;
 
 /// Gives a new clone the compiled dependencies of the last build. Cargo compiles those again that do not fit.
@@ -31,7 +35,7 @@ pub(crate) fn build_and_lint(report: &Report) -> bool {
     report.record("build and lints", || {
         let mut dependencies = BTreeSet::new();
         let mut has_warning = false;
-        let is_built = shell::run_reading(command(BUILD), |line| {
+        let is_built = shell::run_reading(command(&format!("{CARGO} {BUILD}")), |line| {
             if line.starts_with('{') {
                 dependencies.extend(dependency_hashes(line).map(str::to_owned));
             } else if !is_progress(line) {

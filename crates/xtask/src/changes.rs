@@ -1,6 +1,7 @@
 //! Finds the tests that a change can affect.
 
 use std::collections::BTreeSet;
+use std::fmt;
 
 use crate::shell::{self, command};
 
@@ -15,23 +16,22 @@ const WORKSPACE_FILES: [&str; 6] = [
 ];
 
 /// The files that differ from a revision, whether they are committed or not.
-pub(crate) struct Changes(BTreeSet<String>);
+pub(crate) struct Changes {
+    base: String,
+    paths: BTreeSet<String>,
+}
 
 impl Changes {
-    /// Without a revision, the changes that the upstream branch lacks; without such a branch, the uncommitted ones.
+    /// Without a revision, the changes that the main branch lacks.
     ///
     /// # Errors
     /// Git's message, if it does not know the revision.
     pub(crate) fn since(revision: Option<&str>) -> Result<Self, String> {
-        let base = match revision {
-            Some(revision) => revision.to_owned(),
-            None => {
-                git("merge-base HEAD @{upstream}").map_or("HEAD".to_owned(), |lines| lines.concat())
-            }
-        };
+        let base = revision.map_or_else(fork_point, str::to_owned);
         let changed = git(&format!("diff --name-only --no-renames {base} --"))?;
         let added = git("ls-files --others --exclude-standard")?;
-        Ok(Self(changed.into_iter().chain(added).collect()))
+        let paths = changed.into_iter().chain(added).collect();
+        Ok(Self { base, paths })
     }
 
     /// Whether the path of a changed file begins with one of these.
@@ -42,7 +42,7 @@ impl Changes {
 
     /// Whether a page has changed whose path begins with one of these.
     pub(crate) fn touch_pages(&self, prefixes: &[&str]) -> bool {
-        let mut pages = self.0.iter().filter(|path| is_page(path));
+        let mut pages = self.paths.iter().filter(|path| is_page(path));
         pages.any(|path| prefixes.iter().any(|prefix| path.starts_with(prefix)))
     }
 
@@ -72,12 +72,31 @@ impl Changes {
     }
 
     fn code(&self) -> impl Iterator<Item = &String> {
-        self.0.iter().filter(|path| !is_page(path))
+        self.paths.iter().filter(|path| !is_page(path))
     }
 }
 
+impl fmt::Display for Changes {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            formatter,
+            "files that differ from {}: {}",
+            self.base,
+            self.paths.len()
+        )
+    }
+}
+
+/// The commit at which this branch has left the main branch.
+fn fork_point() -> String {
+    ["origin/HEAD", "origin/main", "main"]
+        .iter()
+        .find_map(|branch| git(&format!("merge-base HEAD {branch}")).ok()?.pop())
+        .unwrap_or_else(|| "HEAD".to_owned())
+}
+
 fn is_page(path: &str) -> bool {
-    path.starts_with("docs/") || path.ends_with(".md")
+    path.ends_with(".md") || (path.starts_with("docs/") && !path.ends_with(".mjs"))
 }
 
 /// The package that a file belongs to, or whose tests check it.
@@ -120,7 +139,10 @@ mod tests {
     use super::*;
 
     fn filters(paths: &[&str]) -> [String; 2] {
-        let changes = Changes(paths.iter().map(ToString::to_string).collect());
+        let changes = Changes {
+            base: String::new(),
+            paths: paths.iter().map(ToString::to_string).collect(),
+        };
         [changes.own_tests(), changes.dependent_tests()].map(Option::unwrap_or_default)
     }
 

@@ -2,18 +2,14 @@
 
 use std::thread;
 
-use crate::build::{build_and_lint, restore_dependencies};
+use crate::build::{CARGO, build_and_lint, restore_dependencies};
 use crate::changes::Changes;
 use crate::report::Report;
 use crate::shell::{self, command};
 use crate::step::Step;
 use crate::tasks::suite;
 
-/// The profiles are in `.config/nextest.toml`.
-const RUST_TESTS: &str = "cargo nextest run --workspace --profile rust";
-const PEER_TESTS: &str = "cargo nextest run --workspace --profile peers --run-ignored only";
-
-/// The tests that read guides. Their names say so.
+/// The tests that read pages, by their names.
 const GUIDE_TESTS: &str = "test(/documented_|guide_|every_page_|reference_is_current/)";
 /// The step `tidy` has run these already.
 const NOT_TIDY: &str = "not package(=tandem-tests)";
@@ -34,7 +30,12 @@ const SUITE_SOURCES: &[(&str, &[&str])] = &[
     ("guests", &["tests/guests/", "tests/kit/"]),
     (
         "lifecycle",
-        &["tests/lifecycle/", "tests/regions/", "tests/kit/"],
+        &[
+            "tests/lifecycle/",
+            "tests/agents/workers.py",
+            "tests/regions/",
+            "tests/kit/",
+        ],
     ),
     (
         "packages",
@@ -49,6 +50,7 @@ const SUITE_SOURCES: &[(&str, &[&str])] = &[
             "tests/kit/",
             "examples/",
             "web/",
+            "docs/verify-webhook.mjs",
             "cluster/observability/",
         ],
     ),
@@ -58,7 +60,13 @@ const SUITE_SOURCES: &[(&str, &[&str])] = &[
     ("sipp", &["tests/sipp/", "tests/kit/", "loadtest/sipp/"]),
     (
         "tutorials",
-        &["tests/book/", "tests/kit/", "cluster/local", "examples/"],
+        &[
+            "tests/book/",
+            "tests/failover/caller.xml",
+            "tests/kit/",
+            "cluster/local",
+            "examples/",
+        ],
     ),
 ];
 
@@ -103,6 +111,7 @@ pub(crate) fn check(arguments: &[&str]) -> bool {
             return false;
         }
     };
+    println!("== {changes}");
     let report = Report::new();
     if lint(&report) {
         let mut steps = affected_steps(&changes).into_iter();
@@ -129,6 +138,8 @@ fn affected_steps(changes: &Changes) -> Vec<Step> {
     steps.extend(own.as_ref().map(|own| selected("changed crates", own)));
     if let Some(dependent) = changes.dependent_tests() {
         let own = own.as_deref().unwrap_or("none()");
+        // The fuzz targets include modules of crates on which they do not depend.
+        let dependent = format!("{dependent} + package(=tandem-fuzz)");
         steps.push(selected(
             "dependent crates",
             &format!("({dependent}) - ({own}) & {NOT_TIDY}"),
@@ -175,6 +186,9 @@ pub(crate) fn nightly(_: &[&str]) -> bool {
             ),
             Step::new("fuzzers", "tests/fuzz/run 60"),
             Step::new("more seeds", "tests/cluster/simulation"),
+            // Only a release build has jemalloc.
+            Step::new("release build", "cluster/packages/build"),
+            Step::new("release packages", "tests/packages target/packages"),
         ]);
         test_newest_sdks(&report);
     }
@@ -188,6 +202,7 @@ fn test_newest_sdks(report: &Report) {
         if newest.run(&Step::new("set-up", "env NEWEST=1 tests/setup")) {
             newest.run_each(&["compatibility", "peers", "agents", "bots"].map(step));
         }
+        println!("== to repeat a test with these releases, first run: NEWEST=1 cargo xtask setup");
         newest.finish()
     });
     report.run(&Step::new("locked SDKs", "tests/setup"));
@@ -219,8 +234,7 @@ fn run_ci(report: &Report) -> bool {
 
 /// The order keeps two cores busy, and yet leaves nodes and other programs the time to keep their timers.
 fn run_tests(report: &Report) {
-    let rust = Step::new("rust", &format!("env SIM_SCHEDULES=24 {RUST_TESTS}"))
-        .with_arguments(&["-E", NOT_TIDY]);
+    let rust = rust_tests("rust").with_arguments(&["-E", NOT_TIDY]);
     thread::scope(|scope| {
         scope.spawn(|| check_files(report));
         report.run(&rust);
@@ -243,7 +257,7 @@ fn check_files(report: &Report) {
     check_dependencies(report);
     report.run(&Step::new(
         "doc tests",
-        "cargo test --workspace --doc --quiet",
+        &format!("{CARGO} test --workspace --doc --quiet"),
     ));
 }
 
@@ -291,13 +305,21 @@ fn book() -> Step {
 }
 
 fn rust_tests(name: &'static str) -> Step {
-    Step::new(name, RUST_TESTS)
+    nextest(name, "rust")
+}
+
+/// The profiles are in `.config/nextest.toml`.
+fn nextest(name: &'static str, profile: &str) -> Step {
+    Step::new(
+        name,
+        &format!("{CARGO} nextest run --workspace --profile {profile}"),
+    )
 }
 
 /// The step that does the same as `cargo xtask test NAME`.
 fn step(name: &'static str) -> Step {
     match name {
-        "peers" => Step::new(name, PEER_TESTS),
+        "peers" => nextest(name, "peers").with_arguments(&["--run-ignored", "only"]),
         _ => suite(name),
     }
 }

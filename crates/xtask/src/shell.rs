@@ -33,9 +33,6 @@ pub(crate) fn command(line: &str) -> Command {
     let path = env::join_paths(tools.into_iter().chain(env::split_paths(&path)));
     command.env("PATH", path.expect("no folder has a colon"));
 
-    // Clippy is a whole compiler. Used as such, it spares a second pass over the workspace and all its dependencies.
-    command.env("RUSTC_WORKSPACE_WRAPPER", "clippy-driver");
-
     // `cargo run` has described this package in the environment. The build script of ring watches these variables, so
     // ring and all that depends on it would be compiled again at each change between xtask and plain cargo.
     for (name, _) in env::vars_os() {
@@ -61,6 +58,8 @@ pub(crate) fn run(command: &mut Command) -> bool {
 /// Runs a command, passes each line of both its outputs to `read`, and returns whether it has succeeded.
 pub(crate) fn run_reading(mut command: Command, mut read: impl FnMut(&str)) -> bool {
     let (output, input) = io::pipe().expect("a pipe");
+    // Escape codes would hide warnings and results from `read`.
+    command.env("CARGO_TERM_COLOR", "never");
     command.stdin(Stdio::null());
     command.stdout(input.try_clone().expect("a pipe"));
     command.stderr(input);

@@ -40,7 +40,7 @@ const GROUPS: &[Group] = &[
             Task::function(
                 "nightly",
                 checks::nightly,
-                "`ci`, then cargo doc, the fuzzers, more seeds and the newest SDKs",
+                "`ci`, then cargo doc, the fuzzers, more seeds, release packages and the newest SDKs",
             ),
             Task::script(
                 "package",

@@ -35,8 +35,8 @@ use tempfile::TempDir;
 use tokio::runtime::RngSeed;
 use tokio::time::{Instant, sleep};
 
-/// The default number of schedules. CI runs 24, which would take a fifth of the time of all Rust tests.
-const SCHEDULES: u64 = 6;
+/// The default number of schedules. They take a fifth of the time of all Rust tests.
+const SCHEDULES: u64 = 24;
 
 /// Number of threads for the schedules, each with its own runtime, because a restart waits for the real disk.
 const THREADS: usize = 4;

@@ -16,7 +16,7 @@ fn dial_over(line: &Line, mut trunk: Value, callee: &str) -> Message {
 }
 
 #[test]
-fn whatsapp() {
+fn documented_whatsapp_trunks() {
     let line = Line::new(&[]);
     let [inbound, outbound] = json_blocks("whatsapp.md").try_into().expect("two trunks");
     line.node.sip_api("CreateSIPInboundTrunk", &inbound);
@@ -27,7 +27,7 @@ fn whatsapp() {
 }
 
 #[test]
-fn openai() {
+fn documented_openai_trunk() {
     let line = Line::new(&[]);
     let trunk = json_blocks("openai.md").remove(0);
     let invite = dial_over(&line, trunk, "proj_Ab12Cd34");
