@@ -6,7 +6,7 @@
 """
 from kit.cluster import Cluster
 from kit.node import HTTP_PORT, Node, use_build
-from kit.wait import until
+from kit.wait import DEADLINE_SECONDS, until
 from network import DISTANT_MS, REGIONS, Host, Network, require_namespaces, wan_program
 
 VOTER = ["voter"]
