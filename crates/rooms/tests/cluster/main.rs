@@ -273,13 +273,20 @@ fn every_node_answers_client_requests() {
 fn abandoned_joins_leave_nothing() {
     let nodes = nodes(2);
     let name = room_owned_by(&nodes[1], "given-up");
+    // The room would otherwise end with the first caller that gets in and leaves, and open again at the callers' node.
+    let _host = ToneParticipant::call(&nodes[1], &name, "host", Codec::Pcmu, 1000.0).joined();
     for _ in 0..40 {
         let phone = ToneParticipant::call(&nodes[0], &name, "a", Codec::Pcmu, 440.0);
         drop(phone);
     }
     let last = ToneParticipant::call(&nodes[0], &name, "z", Codec::Pcmu, 440.0).joined();
-    wait_until("only the last caller remains", || {
-        nodes[1].cluster.here().list_participants(&name).len() == 1
+    wait_until("only the last caller remains with the host", || {
+        let participants = nodes[1].cluster.here().list_participants(&name);
+        let identities: Vec<_> = participants
+            .iter()
+            .map(|participant| &*participant.identity)
+            .collect();
+        identities == ["host", "z"]
     });
     drop(last);
     wait_until("all relay sessions end", || {
