@@ -13,6 +13,7 @@ mod merge;
 mod ring;
 mod to_wire;
 
+use futures::FutureExt as _;
 use futures::StreamExt as _;
 use futures::stream::{BoxStream, unfold};
 use tandem_api_base::auth::{Caller, Grant};
@@ -105,7 +106,12 @@ impl Subscription {
             ending = self.reader.ending() => Err(resumable(ending)),
             response = self.merge.next(self.reader.heartbeat()) => Ok(response),
         };
+        // A shutdown between the two branches would make this node report itself as unreachable.
+        let ending = self.reader.ending().now_or_never();
         self.reader.end_wait();
+        if let Some(ending) = ending {
+            return Err(resumable(ending));
+        }
         let mut response = response?;
         for event in &mut response.events {
             event.call = event.call.take().map(|call| as_seen_by(&self.caller, call));
