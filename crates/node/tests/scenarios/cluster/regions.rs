@@ -42,8 +42,10 @@ fn explain_placement_by_country() {
     let explained = cluster.tandem(2, &["region", "explain", "--country", "DE"]);
     assert!(explained.contains("not responding"), "{explained}");
     cluster.kill(2);
-    let (_, answer) = chosen(&cluster, 0, "DE", None);
-    assert_eq!(answer["reason"], "gateways-away");
+    let answer = until("the reason is that the gateways are away", || {
+        let (_, answer) = chosen(&cluster, 0, "DE", None);
+        (answer["reason"] == "gateways-away").then_some(answer)
+    });
     assert_eq!(
         answer["text"],
         "no gateway is available for the call to DE: region-1: 1 not responding; region-2: 1 not responding"
