@@ -234,8 +234,7 @@ fn run_ci(report: &Report) -> bool {
 
 /// The order keeps two cores busy, and yet leaves nodes and other programs the time to keep their timers.
 fn run_tests(report: &Report) {
-    // These tests are never repeated, and some have races that only a saturated machine shows. So fewer of them run at once.
-    let rust = rust_tests("rust").with_arguments(&["--test-threads", "2", "-E", NOT_TIDY]);
+    let rust = rust_tests("rust").with_arguments(&["-E", NOT_TIDY]);
     thread::scope(|scope| {
         scope.spawn(|| check_files(report));
         report.run(&rust);
