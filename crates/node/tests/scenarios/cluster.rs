@@ -18,7 +18,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
-use tandem_test_kit::{Net, Phone, TIMEOUT, Turn, node_log, talk_until, until};
+use tandem_test_kit::{Net, Phone, TIMEOUT, Turn, node_log, talk_until, until, wait_until};
 
 use crate::outbound::Provider;
 use crate::support::{TANDEM, post, send_request, twirp_write};
@@ -76,6 +76,13 @@ impl Cluster {
             until("a node joins", || {
                 let joined = cluster.try_tandem(0, &["cluster", "join", &cluster.url(node)]);
                 joined.status.success().then_some(())
+            });
+        }
+        // Any node may become the leader, and refuses newer fields until it knows the release of every member.
+        for node in 0..3 {
+            wait_until("all nodes have heard one another", || {
+                let members = cluster.status(node).unwrap_or_default()["members"].take();
+                (0..3).all(|member| members[member]["load"].is_object())
             });
         }
         cluster

@@ -282,11 +282,7 @@ pub(crate) fn write_with_retry(
 /// [`write_with_retry`] for Twirp methods, which must succeed.
 pub(crate) fn twirp_write(http: SocketAddr, path: &str, body: &Value) -> Value {
     let authorization = format!("Bearer {}", token());
-    // A node reports its release shortly after it has joined. Until then, newer fields are refused.
-    let (status, answer) = until("all nodes have reported their release", || {
-        let written = write_with_retry(http, "POST", path, &authorization, body);
-        (written.1["meta"]["reason"] != "upgrade-needed").then_some(written)
-    });
+    let (status, answer) = write_with_retry(http, "POST", path, &authorization, body);
     assert_eq!(status, 200, "{path}: {answer}");
     answer
 }

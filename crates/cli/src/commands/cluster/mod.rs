@@ -316,7 +316,7 @@ fn join(args: &JoinArgs, out: &mut dyn Write) -> Result<(), Fault> {
     show(&args.common.output, status.json(), out, |_| text)
 }
 
-/// Waits until a member lags at most [`CAUGHT_UP`] entries behind the leader.
+/// Waits until a member lags at most [`CAUGHT_UP`] entries behind the leader, and has reported its release.
 fn wait_until_caught_up(cluster: &Connection, id: u64) -> Result<(), Fault> {
     let deadline = Instant::now() + CATCH_UP;
     loop {
@@ -326,8 +326,10 @@ fn wait_until_caught_up(cluster: &Connection, id: u64) -> Result<(), Fault> {
         if let Some(finding) = member.and_then(finding) {
             return Err(Fault::Input(finding.trim_end().to_owned()));
         }
+        // Until its first heartbeat a member counts as an old release, and the leader refuses changes with newer fields.
+        let has_reported = member.is_some_and(|member| member.load.is_some());
         let lag = member.and_then(|member| member.lag);
-        if lag.is_some_and(|lag| lag <= CAUGHT_UP) {
+        if has_reported && lag.is_some_and(|lag| lag <= CAUGHT_UP) {
             return Ok(());
         }
         if Instant::now() > deadline {
