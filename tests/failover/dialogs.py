@@ -111,7 +111,7 @@ def two_nodes(stack):
     callee.reply(407, {"Proxy-Authenticate": 'Digest realm="peer", nonce="1"'})
     assert 'username="tandem"' in callee.reply()
     holding.reply(491)
-    assert "a=recvonly" in holding.reply()
+    assert "a=sendrecv" in holding.reply()
     gone.reply(481)
     refusing.reply(488)
     assert "node-lost" in refusing.reply(method="BYE")

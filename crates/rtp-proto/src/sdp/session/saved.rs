@@ -50,7 +50,9 @@ impl Session {
         let audio = Audio {
             formats,
             cryptos,
-            direction: stream.direction,
+            // An offer says what its sender wants, and the answer keeps a hold (RFC 6337 §5.3). After `recvonly`,
+            // FreeSWITCH never sends `sendrecv` again.
+            direction: self.own_direction(),
             level_extension: None,
         };
         Some(SavedSession {
@@ -110,7 +112,7 @@ impl SavedSession {
         Some((session, stream))
     }
 
-    /// Returns the session and its pending offer, which moves the stream to `local` (RFC 3264 §8.3.1). Direction, payload
+    /// Returns the session and its pending offer, which moves the stream to `local` (RFC 3264 §8.3.1). Payload
     /// types and our key stay, so the stream needs a new SSRC (RFC 3711 §9.1). `None` if the description is invalid.
     ///
     /// WebRTC media restarts ICE and DTLS, with the certificate that has `fingerprint` (RFC 8842 §3.1).

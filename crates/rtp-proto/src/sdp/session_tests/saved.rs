@@ -20,8 +20,14 @@ fn resumed_session_only_moves_the_stream() {
         .collect();
     assert_eq!(
         changed,
-        ["c=IN IP4 198.51.100.1", "m=audio 6000 RTP/SAVP 8 97"]
+        [
+            "c=IN IP4 198.51.100.1",
+            "m=audio 6000 RTP/SAVP 8 97",
+            "a=recvonly"
+        ]
     );
+    // The hold is the peer's, and so is its end (RFC 6337 §5.3).
+    assert!(offer.contains("a=sendrecv"), "{offer}");
     assert!(offer.contains("m=audio 7000 RTP/SAVP 8 "), "{offer}");
     assert_eq!(second.take_answer(peer.as_bytes()), Ok(agreed));
 }
