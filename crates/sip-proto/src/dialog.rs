@@ -293,7 +293,7 @@ impl Dialog {
         if flow.transport == self.flow.transport && flow.peer.ip() == self.flow.peer.ip() {
             // Keep the TLS name that we called, even if the peer opened this connection.
             let name = self.flow.name;
-            self.flow = Flow { name, ..flow };
+            self.set_flow(Flow { name, ..flow });
         }
     }
 
@@ -310,7 +310,11 @@ impl Dialog {
     }
 
     /// Sends further requests over this flow, which the caller knows to lead to the peer.
-    pub fn set_flow(&mut self, flow: Flow) {
+    pub fn set_flow(&mut self, mut flow: Flow) {
+        // Contact must name the node that has the dialog. The one that only has the peer's connection may be about to stop.
+        if flow.relay().is_some() && flow.transport == self.flow.transport {
+            flow.advertised = self.flow.advertised;
+        }
         self.flow = flow;
     }
 

@@ -159,3 +159,15 @@ fn only_unreachable_flow_fails() {
     assert!(matches!(rig.events()[..], [Event::ClientFailed { tx, .. }] if tx == gone));
     assert_eq!(rig.endpoint.held(), (0, 1));
 }
+
+#[test]
+fn contact_never_names_the_node_that_relays() {
+    let message = Message::parse(invite().bytes(), &Limits::default()).expect("an INVITE");
+    let mut dialog = Dialog::uas(&message, "b1", tcp(7)).expect("a dialog");
+    let mut relayed = tcp(9).through(2);
+    relayed.advertised = address("203.0.113.2:5060");
+    dialog.follow_connection(relayed);
+    let (_, flow) = dialog.request(Method::Invite, &[]);
+    assert_eq!(flow.relay(), Some(2));
+    assert_eq!(flow.advertised, tcp(7).advertised);
+}
