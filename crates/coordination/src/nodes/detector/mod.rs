@@ -32,7 +32,8 @@ pub(super) use roster::{Roster, Seat};
 
 /// How often [`Detector::tick`] must be called.
 pub(super) const TICK: Duration = Duration::from_millis(50);
-/// The most time that one tick counts, so that a pause of this node, however long, makes no member silent.
+/// A longer time between two ticks shows that this node was paused, or starved of processor time. The answers of that time
+/// may still be unread, so it counts against no member.
 const MAX_STEP: Duration = Duration::from_millis(100);
 /// How long the report of a new member may take to come through the neighbours. Then the member is asked itself.
 const INTRODUCTION_TIMEOUT: Duration = Duration::from_secs(3);
@@ -181,9 +182,12 @@ impl Detector {
     /// Lets time pass, and takes this node's present heartbeat.
     pub(super) fn tick(&mut self, own: &Pulse, links: &Links, now: Instant) {
         let last = self.ticked_at.replace(now).unwrap_or(now);
-        let step = now.saturating_duration_since(last).min(MAX_STEP);
+        let step = now.saturating_duration_since(last);
         for probe in self.probes.values_mut() {
-            probe.advance(step);
+            probe.advance_pause(step.min(MAX_STEP));
+            if step <= MAX_STEP {
+                probe.advance_wait(step);
+            }
         }
         for (node, since) in self.overdue(links) {
             self.handle_silence(node, since);

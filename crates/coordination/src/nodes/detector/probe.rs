@@ -154,8 +154,11 @@ impl Probe {
         self.answers >= 3 && !self.is_doubted
     }
 
-    pub(super) fn advance(&mut self, step: Duration) {
+    pub(super) fn advance_pause(&mut self, step: Duration) {
         self.pause = self.pause.map(|pause| pause.saturating_sub(step));
+    }
+
+    pub(super) fn advance_wait(&mut self, step: Duration) {
         if let Some(wait) = &mut self.wait {
             wait.elapsed += step;
         }

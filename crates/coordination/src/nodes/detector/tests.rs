@@ -231,6 +231,25 @@ fn own_pause_makes_no_member_silent() {
 }
 
 #[test]
+fn starved_node_makes_no_member_silent() {
+    let mut now = Instant::now();
+    let mut detector = pair(now);
+    let mut tick_every = |step: Duration| {
+        for _ in 0..100 {
+            now += step;
+            detector.tick(&pulse(), &Links::default(), now);
+            detector.take_requests(now);
+        }
+        state(&detector, 2)
+    };
+    assert_eq!(tick_every(SECOND / 4), None);
+    assert!(matches!(
+        tick_every(SECOND / 20),
+        Some(NodeState::Silent { .. })
+    ));
+}
+
+#[test]
 fn only_death_and_restart_end_an_incarnation() {
     let now = Instant::now();
     let mut detector = pair(now);
