@@ -27,6 +27,12 @@ macro_rules! reasons {
                 Self::ALL.iter().copied().find(|reason| reason.code() == code)
             }
 
+            /// Whether the node has only concluded this end from the peer's silence. Another node may have seen the true one.
+            #[must_use]
+            pub fn is_inferred(self) -> bool {
+                matches!(self, Self::MediaTimeout | Self::SessionExpired)
+            }
+
             /// The cause, in one sentence.
             #[must_use]
             pub fn cause(self) -> &'static str {

@@ -72,22 +72,20 @@ impl NewCalls {
         known.retain(|call| {
             call.origin != UNCOUNTED_ORIGIN && Knowledge::of(&call.record) > Knowledge::Outline
         });
-        // As in `replaces`.
-        let delete = format!(
-            "DELETE FROM {} WHERE started_ns = $1 AND call_id = $2 AND ($3 = CAST(1 AS BIGINT) OR {}) RETURNING {}",
-            self.table.name(),
-            Knowledge::IS_OUTLINE,
-            StoredCall::COLUMNS,
-        );
-        let parameters = |call: &&StoredCall| {
-            let mut values = key_values(&key(call));
-            values.push((Knowledge::of(&call.record) == Knowledge::Whole).into());
-            values
-        };
-        let replaced =
-            sql.query_each(&delete, &known.iter().map(parameters).collect::<Vec<_>>())?;
-        for earlier in replaced.iter().filter_map(StoredCall::read) {
-            figures.remove_call(self.table, &earlier);
+        for knowledge in [Knowledge::Lost, Knowledge::Inferred, Knowledge::Whole] {
+            let delete = format!(
+                "DELETE FROM {} WHERE started_ns = $1 AND call_id = $2 AND {} RETURNING {}",
+                self.table.name(),
+                knowledge.replaced_rows(),
+                StoredCall::COLUMNS,
+            );
+            let later = known.iter();
+            let later = later.filter(|call| Knowledge::of(&call.record) == knowledge);
+            let keys: Vec<_> = later.map(|call| key_values(&key(call))).collect();
+            let replaced = sql.query_each(&delete, &keys)?;
+            for earlier in replaced.iter().filter_map(StoredCall::read) {
+                figures.remove_call(self.table, &earlier);
+            }
         }
         self.insert(sql, known, figures)?;
         Ok(())
@@ -131,9 +129,10 @@ impl NewCalls {
     }
 }
 
-/// A whole record also replaces another whole one, because it may have a late notice.
+/// As [`Knowledge::replaced_rows`].
 fn replaces(later: &StoredCall, earlier: &StoredCall) -> bool {
     let knowledge = Knowledge::of(&later.record);
-    let knows_more = knowledge == Knowledge::Whole || knowledge > Knowledge::of(&earlier.record);
+    let former = Knowledge::of(&earlier.record);
+    let knows_more = knowledge > former || (knowledge == former && knowledge > Knowledge::Lost);
     knows_more && later.origin != UNCOUNTED_ORIGIN
 }

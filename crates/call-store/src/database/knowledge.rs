@@ -10,6 +10,8 @@ pub(super) enum Knowledge {
     Outline,
     /// The gateway was lost, and nobody saw the end.
     Lost,
+    /// The peer has fallen silent at the writer, which may have been replaced.
+    Inferred,
     Whole,
 }
 
@@ -18,6 +20,16 @@ impl Knowledge {
     pub(super) const IS_OUTLINE: &str =
         "(reason = 'node-lost' AND from_number = '' AND to_number = '')";
 
+    /// Selects the rows that a record with this knowledge replaces. That may be an equal one, because of a late notice.
+    pub(super) fn replaced_rows(self) -> &'static str {
+        match self {
+            Self::Outline => "1 = 0",
+            Self::Lost => Self::IS_OUTLINE,
+            Self::Inferred => "reason IN ('node-lost', 'media-timeout', 'session-expired')",
+            Self::Whole => "1 = 1",
+        }
+    }
+
     pub(super) fn of(record: &CallRecord) -> Self {
         let has_parties = [&record.parties.from, &record.parties.to]
             .iter()
@@ -25,6 +37,7 @@ impl Knowledge {
         match record.reason {
             Some(ReasonCode::NodeLost) if has_parties => Self::Lost,
             Some(ReasonCode::NodeLost) => Self::Outline,
+            Some(reason) if reason.is_inferred() => Self::Inferred,
             Some(_) | None => Self::Whole,
         }
     }

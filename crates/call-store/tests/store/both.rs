@@ -45,6 +45,7 @@ with_both_databases!(
     figures_of_a_trunk,
     abandoned_call_gets_an_estimated_end,
     outline_gives_way_to_the_open_call,
+    guess_never_replaces_a_true_end,
     record_of_other_regions_is_not_kept,
     erasure,
     index_of_recordings,
@@ -462,6 +463,27 @@ async fn outline_gives_way_to_the_open_call(node: Node) {
     };
     assert_eq!(node.list(Table::Calls, &with_parties).await, [1]);
     assert_eq!(node.figures("all", "").await.sums().attempts(), 1);
+}
+
+async fn guess_never_replaces_a_true_end(node: Node) {
+    let guesses = ReasonCode::ALL.iter().filter(|reason| reason.is_inferred());
+    for (number, guess) in (1..).zip(guesses) {
+        // The second guess follows the true end, and the first one is replaced by it.
+        for reason in [*guess, ReasonCode::CallerHangup, *guess] {
+            let mut record = call(number);
+            record.reason = Some(reason);
+            node.end(&record);
+            node.all().await;
+        }
+    }
+    let true_ends = CallQuery {
+        reason: Some(ReasonCode::CallerHangup),
+        ..CallQuery::default()
+    };
+    let all = node.all().await;
+    assert_eq!(node.list(Table::Calls, &true_ends).await, all);
+    let attempts = node.figures("all", "").await.sums().attempts();
+    assert_eq!(usize::try_from(attempts), Ok(all.len()));
 }
 
 async fn record_of_other_regions_is_not_kept(node: Node) {
