@@ -2,7 +2,7 @@ use std::sync::Arc;
 
 use tandem_sip_proto::{Failure, Flow, Message, Transmit};
 
-use crate::inbox::{Inbox, Input, RelayedTransmit, TransportEvent};
+use crate::inbox::{Inbox, Input, MAX_QUEUED_REPLIES, RelayedTransmit, TransportEvent};
 use crate::routing::Routing;
 
 /// Sends commands to the transaction user of one SIP thread, and finds the senders of the other threads.
@@ -47,6 +47,18 @@ impl<M> CommandSender<M> {
         self.inbox()
             .post(command, Input::Command)
             .map_err(QueueFull)
+    }
+
+    /// Queues something that a call waits for, and that nobody could send again: the outcome of a look-up or a callback, or an
+    /// event of its room. It has a much higher bound than [`Self::post`]. Ignored once the thread has ended.
+    pub fn reply(&self, command: M) {
+        let inbox = self.inbox();
+        let is_queued = inbox
+            .post_within(MAX_QUEUED_REPLIES, command, Input::Command)
+            .is_ok();
+        if !is_queued && !inbox.is_closed() {
+            tracing::error!("a SIP thread is stuck, and a call has missed an event");
+        }
     }
 
     /// Whether the thread has ended, so that it takes no more commands.

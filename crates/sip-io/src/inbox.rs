@@ -10,6 +10,8 @@ use crate::waker::Waker;
 
 /// The most inputs that may wait for one SIP thread.
 pub const MAX_QUEUED_COMMANDS: usize = 65_536;
+/// The same for replies. A call waits for only a few at a time, so they fit also when commands have filled their part.
+pub(crate) const MAX_QUEUED_REPLIES: usize = 16 * MAX_QUEUED_COMMANDS;
 /// Datagrams and events of sockets are dropped while this many inputs wait, so that a flood leaves room for commands.
 const MAX_QUEUED_MESSAGES: usize = 16_384;
 /// Datagrams are also dropped while the waiting messages have this many octets.
@@ -81,8 +83,18 @@ impl<M> Inbox<M> {
 
     /// Queues an input and wakes the thread. Returns the value if the queue is full or closed.
     pub(crate) fn post<V>(&self, value: V, as_input: fn(V) -> Input<M>) -> Result<(), V> {
+        self.post_within(MAX_QUEUED_COMMANDS, value, as_input)
+    }
+
+    /// [`Self::post`] with another bound.
+    pub(crate) fn post_within<V>(
+        &self,
+        bound: usize,
+        value: V,
+        as_input: fn(V) -> Input<M>,
+    ) -> Result<(), V> {
         match self.lock().as_mut() {
-            Some(inputs) if inputs.len() < MAX_QUEUED_COMMANDS => inputs.push_back(as_input(value)),
+            Some(inputs) if inputs.len() < bound => inputs.push_back(as_input(value)),
             Some(_) | None => return Err(value),
         }
         self.waker.wake();
@@ -151,6 +163,14 @@ mod tests {
     use tandem_sip_proto::{Limits, Transport};
 
     use super::*;
+
+    #[test]
+    fn commands_leave_room_for_replies() {
+        let inbox = Inbox::new().expect("an eventfd");
+        while inbox.post((), Input::Command).is_ok() {}
+        let reply = inbox.post_within(MAX_QUEUED_REPLIES, (), Input::Command);
+        assert_eq!(reply, Ok(()));
+    }
 
     #[test]
     fn flood_leaves_room_for_connections_and_commands() {
