@@ -13,6 +13,7 @@ pub mod audit;
 pub mod auth;
 pub mod blocking;
 pub mod call;
+pub mod call_changes;
 pub mod commands;
 pub mod context;
 pub mod endpoints;

@@ -2,7 +2,8 @@
 
 use tandem_model::RoomName;
 use tandem_rooms::{
-    BackendError, Cluster, NodeUnreachable, ParticipantInfo, RoomInfo, UnknownParticipant,
+    BackendError, ChangedCalls, Cluster, NodeUnreachable, ParticipantInfo, RoomInfo,
+    UnknownParticipant,
 };
 
 use crate::context::Context;
@@ -41,15 +42,13 @@ pub async fn remove_caller(
     rooms: &Cluster,
     room: &RoomName,
     identity: &str,
-) -> Result<(), ApiError> {
-    match rooms.backend() {
-        Some(backend) => Ok(backend.remove_participant(room, identity).await?),
-        None => rooms
-            .remove_participant(room, identity)
-            .await
-            .map(drop)
-            .map_err(room_unreachable),
+) -> Result<ChangedCalls, ApiError> {
+    if let Some(backend) = rooms.backend() {
+        backend.remove_participant(room, identity).await?;
+        return Ok(ChangedCalls::default());
     }
+    let removed = rooms.remove_participant(room, identity).await;
+    Ok(removed.map_err(room_unreachable)?.unwrap_or_default())
 }
 
 /// Finds a participant on any node, or on the external server.

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use tandem_api_base::auth::Grant;
+use tandem_api_base::call_changes::CallChanges;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::other_nodes::unknown_call;
 use tandem_api_base::hidden_numbers::for_role_of;
@@ -28,6 +29,7 @@ const ROOM_PREFIX: &str = "call-";
 pub(crate) struct Calls {
     plane: ControlPlane,
     rooms: Cluster,
+    call_changes: CallChanges,
     gateway: Arc<LocalGateway>,
     service: CallService,
     key_limits: LimitsByKey,
@@ -38,6 +40,7 @@ impl Calls {
         Self {
             plane: handles.plane.clone(),
             rooms: handles.rooms.clone(),
+            call_changes: CallChanges::new(handles),
             gateway: handles.coordination.gateway().clone(),
             service: CallService::new(handles),
             key_limits: handles.key_limits.clone(),
@@ -84,17 +87,15 @@ impl Calls {
             // The call may go on at another node, which has taken it over.
             _ if record.state == CallState::Ended => return Err(not_found()),
             Update::Cancel if record.state == CallState::Active => {}
-            Update::Cancel | Update::Complete => self.hang_up(&mut record)?,
+            Update::Cancel | Update::Complete => self.hang_up(&mut record).await?,
             Update::Replace(verbs) => self.replace_verbs(context, &record.id, verbs).await?,
         }
         Ok(CallResource::of(&record, context.caller.key()))
     }
 
-    /// Changes `record` as the gateway is about to, so that the response shows the end.
-    fn hang_up(&self, record: &mut CallRecord) -> Result<(), ApiError> {
-        self.gateway
-            .hang_up(&record.id)
-            .map_err(|busy| ApiError::new(Code::Unavailable, busy.to_string()))?;
+    /// Changes `record` as the gateway does, so that the response shows the end.
+    async fn hang_up(&self, record: &mut CallRecord) -> Result<(), ApiError> {
+        self.call_changes.hang_up(&record.id).await?;
         record.state = CallState::Ended;
         record.reason = Some(ReasonCode::Removed);
         record.times.ended = Some(tandem_telemetry::now());

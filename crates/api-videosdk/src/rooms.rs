@@ -3,6 +3,7 @@
 use rand::Rng as _;
 use serde::{Deserialize, Serialize};
 use tandem_api_base::auth::Grant;
+use tandem_api_base::call_changes::CallChanges;
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::from_wire::room_name;
 use tandem_api_base::rooms::{check_own_rooms, list_rooms, room_unreachable};
@@ -29,12 +30,14 @@ const IGNORED: [&str; 4] = ["geoFence", "webhook", "autoStartConfig", "multiComp
 /// The handlers of `rooms`.
 pub(crate) struct Rooms {
     rooms: Cluster,
+    call_changes: CallChanges,
 }
 
 impl Rooms {
     pub(super) fn new(handles: &Handles) -> Self {
         Self {
             rooms: handles.rooms.clone(),
+            call_changes: CallChanges::new(handles),
         }
     }
 
@@ -108,11 +111,9 @@ impl Rooms {
         let name = room_name("roomId", &body.parse()?.room_id)?;
         let mut room = self.find(&request.context, name.as_str()).await?;
         // The room may have ended by itself during this request, which counts as success too.
-        let _ = self
-            .rooms
-            .delete_room(&name)
-            .await
-            .map_err(room_unreachable)?;
+        let deleted = self.rooms.delete_room(&name).await;
+        let calls = deleted.map_err(room_unreachable)?.unwrap_or_default();
+        self.call_changes.flush(calls).await?;
         room.disabled = true;
         Ok(room.into())
     }

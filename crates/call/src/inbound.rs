@@ -154,6 +154,20 @@ impl InboundCall {
         }
     }
 
+    /// Whether an answered call that is in no room is on its way there, and needs no PIN any more.
+    #[must_use]
+    pub fn has_passed_pin(&self) -> bool {
+        matches!(
+            self.state,
+            State::PlayingPrompt(AfterPrompt::Enter) | State::Active
+        )
+    }
+
+    /// Goes on with a resumed call that had passed its PIN, but had no room yet.
+    pub fn continue_after_pin(&mut self) {
+        self.outputs.push_back(Output::Enter);
+    }
+
     /// Plays the prompt, and waits for the first digit. Only for an answered call that is in no room.
     pub fn ask_pin(&mut self) {
         self.outputs.push_back(Output::Play(PinPrompt::EnterPin));

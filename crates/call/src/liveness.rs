@@ -25,6 +25,12 @@ impl Liveness {
         true
     }
 
+    /// Whether a check waits for its answer.
+    #[must_use]
+    pub fn is_checking(&self) -> bool {
+        self.check_ends_at.is_some()
+    }
+
     /// Media comes again.
     pub fn media_returned(&mut self) {
         self.check_ends_at = None;

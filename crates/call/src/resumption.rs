@@ -13,6 +13,9 @@ const CONTESTED_TIMEOUT: Duration = Duration::from_secs(33);
 /// How long a phone may take to connect again. Browsers and softphones try within seconds, and a person whose call is
 /// silent for longer has hung up.
 const RECONNECTION_TIMEOUT: Duration = Duration::from_secs(30);
+/// How long the former owner gets to show itself after its peer has answered a probe: the time for a lost SYN, a TLS
+/// handshake with another continent, and a question.
+const RETURN_TIMEOUT: Duration = Duration::from_secs(5);
 /// The pause before a failed re-INVITE is repeated.
 const RETRY_PAUSE: Duration = Duration::from_millis(500);
 
@@ -20,6 +23,8 @@ const RETRY_PAUSE: Duration = Duration::from_millis(500);
 pub struct Resumption {
     /// `None` unless another re-INVITE is planned.
     invites_at: Option<Instant>,
+    /// `None` unless a probe is planned.
+    probes_at: Option<Instant>,
     /// When the pending re-INVITE of a contested call is recalled.
     recalls_at: Option<Instant>,
     is_pending: bool,
@@ -33,6 +38,8 @@ pub struct Resumption {
 /// The next action for a [`Resumption`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ResumptionStep {
+    /// Send an OPTIONS in the dialog, and pass its response to [`Resumption::probed`].
+    Probe,
     /// Send the re-INVITE. If it succeeds, drop the resumption.
     Invite,
     /// Stop repeating the re-INVITE if it has had no response at all, and then call [`Resumption::recalled`].
@@ -50,6 +57,7 @@ impl Resumption {
     pub fn new(is_contested: bool, now: Instant) -> Self {
         Self {
             invites_at: Some(now),
+            probes_at: None,
             recalls_at: None,
             is_pending: false,
             last_attempt_at: now + TIMEOUT,
@@ -64,6 +72,20 @@ impl Resumption {
     pub fn await_reconnection(&mut self) {
         self.last_attempt_at += RECONNECTION_TIMEOUT.saturating_sub(TIMEOUT);
         self.gives_up_at = self.last_attempt_at;
+    }
+
+    /// Sends the re-INVITE only a while after the peer has answered a probe. If a partition has healed, the former owner is
+    /// back by then, and keeps the call. Call it before the first step.
+    pub fn probe_first(&mut self) {
+        self.probes_at = self.invites_at.take();
+    }
+
+    /// The peer has answered the probe.
+    pub fn probed(&mut self, now: Instant) {
+        if now < self.last_attempt_at && !self.is_pending {
+            self.last_attempt_at = self.last_attempt_at.max(now + RETURN_TIMEOUT + TIMEOUT);
+            self.retry_at(now + RETURN_TIMEOUT);
+        }
     }
 
     /// The peer has registered over a new flow, and no re-INVITE is pending any more.
@@ -115,6 +137,9 @@ impl Resumption {
                 has_dialog: self.has_dialog,
             });
         }
+        if self.probes_at.take_if(|at| now >= *at).is_some() {
+            return Some(ResumptionStep::Probe);
+        }
         if self.recalls_at.take_if(|at| now >= *at).is_some() {
             return Some(ResumptionStep::Recall);
         }
@@ -130,8 +155,11 @@ impl Resumption {
     /// The next instant at which [`Self::poll_step`] must run.
     #[must_use]
     pub fn poll_timeout(&self) -> Instant {
-        let steps = self.invites_at.into_iter().chain(self.recalls_at);
-        steps.fold(self.gives_up_at, Instant::min)
+        let steps = [self.probes_at, self.invites_at, self.recalls_at];
+        steps
+            .into_iter()
+            .flatten()
+            .fold(self.gives_up_at, Instant::min)
     }
 
     fn retry_at(&mut self, at: Instant) {
@@ -144,7 +172,7 @@ impl Resumption {
 
 #[cfg(test)]
 mod tests {
-    use super::ResumptionStep::{GiveUp, Invite, Recall};
+    use super::ResumptionStep::{GiveUp, Invite, Probe, Recall};
     use super::*;
 
     #[test]
@@ -159,6 +187,25 @@ mod tests {
         assert_eq!(resumption.poll_step(later), Some(Invite));
         let end = resumption.poll_step(start + RECONNECTION_TIMEOUT);
         assert_eq!(end, Some(GiveUp { has_dialog: true }));
+    }
+
+    #[test]
+    fn former_owner_may_return_after_a_probe() {
+        for has_returned in [false, true] {
+            let start = Instant::now();
+            let mut resumption = Resumption::new(true, start);
+            resumption.probe_first();
+            assert_eq!(resumption.poll_step(start), Some(Probe));
+            let answered = start + TIMEOUT - RETRY_PAUSE;
+            resumption.probed(answered);
+            assert_eq!(resumption.poll_step(start + TIMEOUT), None);
+            let mut next = Invite;
+            if has_returned {
+                resumption.withdraw(start + TIMEOUT);
+                next = GiveUp { has_dialog: true };
+            }
+            assert_eq!(resumption.poll_step(answered + RETURN_TIMEOUT), Some(next));
+        }
     }
 
     #[test]

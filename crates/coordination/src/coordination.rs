@@ -105,11 +105,8 @@ impl Coordination {
             metrics,
         ));
         let ringer = Arc::new(Ringer::new(Arc::clone(&outbound), Arc::clone(&phones)));
-        let replication = Arc::new(Replication::new(Arc::clone(&nodes)));
-        let hand_over = Arc::new(HandOver::new(
-            Arc::clone(&replication),
-            Arc::clone(&gateway),
-        ));
+        let replication = Arc::new(Replication::new(Arc::clone(&nodes), Arc::clone(&gateway)));
+        let hand_over = Arc::new(HandOver::new(Arc::clone(&replication)));
 
         let cut_off = {
             let gateway = Arc::clone(&gateway);

@@ -6,7 +6,8 @@ use std::time::Duration;
 use bytes::Bytes;
 use tandem_model::{CallId, Region, Residency};
 
-use crate::{NodeId, Process};
+use crate::fates::{Fate, Fates};
+use crate::{NodeId, Notice, Process};
 
 /// The most nodes that a copy names as its parties: those of about three take-overs.
 const MAX_PARTIES: usize = 8;
@@ -85,6 +86,8 @@ pub struct Batch {
     pub saved: Vec<(CallId, CallCopy)>,
     /// Calls that the owner no longer has.
     pub ended: Vec<CallId>,
+    /// Only for the disk: how the take-overs of this node have ended.
+    pub outcomes: Vec<Notice>,
 }
 
 /// The batches that a node's last process has left on its disk.
@@ -92,6 +95,7 @@ pub struct Batch {
 pub struct Recovered {
     /// The sum of the batches.
     pub(crate) contents: Contents,
+    pub(crate) fates: Fates,
     /// The time since the last batch was written.
     pub age: Duration,
 }
@@ -99,6 +103,15 @@ pub struct Recovered {
 impl Recovered {
     /// Adds the next batch.
     pub fn apply(&mut self, batch: Batch) {
+        for &Notice {
+            ref id,
+            epoch,
+            kind,
+        } in &batch.outcomes
+        {
+            self.fates.record(id, Fate { epoch, kind });
+            self.fates.persist(id, Fate { epoch, kind });
+        }
         self.contents.apply(batch);
     }
 

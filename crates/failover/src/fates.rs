@@ -4,16 +4,42 @@ use std::collections::{BTreeMap, VecDeque};
 
 use tandem_model::CallId;
 
-use crate::NoticeKind;
-
 /// The most calls that are remembered; the oldest are forgotten first.
 const MAX_REMEMBERED: usize = 131_072;
+/// The most on disk. A new journal gets them all, under a lock that the gateway takes.
+const MAX_ON_DISK: usize = 16_384;
+
+/// The outcome of a take-over.
+#[derive(Clone, Debug)]
+pub struct Notice {
+    /// The call.
+    pub id: CallId,
+    /// The epoch of the take-over.
+    pub epoch: u32,
+    /// The outcome.
+    pub kind: NoticeKind,
+}
+
+/// How a take-over has ended.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum NoticeKind {
+    /// The peer has accepted the re-INVITE.
+    Moved,
+    /// The call's end was reported, because the call could not be continued.
+    Lost,
+    /// The call stays with its owner, but its peer may have seen the CSeq number of the re-INVITE.
+    Tried,
+}
 
 /// The last known take-over of each call. They outlast their calls, because a former owner may return at any time.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Fates {
     by_call: BTreeMap<CallId, Fate>,
     oldest_first: VecDeque<CallId>,
+    /// The outcomes of this node's own take-overs, the oldest first.
+    own: VecDeque<Notice>,
+    /// How many of the last of these the disk lacks.
+    unwritten: usize,
 }
 
 /// A take-over that has moved a call or has reported it as lost.
@@ -39,6 +65,31 @@ impl Fates {
         }
         self.by_call.insert(id.clone(), fate);
         self.oldest_first.push_back(id.clone());
+    }
+
+    /// Keeps the outcome of a take-over by this node on disk too, because the former owner asks this node, however often that
+    /// has restarted.
+    pub(crate) fn persist(&mut self, id: &CallId, fate: Fate) {
+        if self.own.len() >= MAX_ON_DISK {
+            self.own.pop_front();
+        }
+        self.own.push_back(Notice {
+            id: id.clone(),
+            epoch: fate.epoch,
+            kind: fate.kind,
+        });
+        self.unwritten = self.own.len().min(self.unwritten + 1);
+    }
+
+    /// The outcomes for the next batch on disk. A first batch replaces all earlier ones, and so gets the older outcomes again.
+    pub(crate) fn take_unwritten(&mut self, is_first: bool) -> Vec<Notice> {
+        let written = self.own.len() - std::mem::take(&mut self.unwritten);
+        let first = if is_first { 0 } else { written };
+        self.own.range(first..).cloned().collect()
+    }
+
+    pub(crate) fn is_written(&self) -> bool {
+        self.unwritten == 0
     }
 
     /// The fate of a call in an epoch after this one.

@@ -28,8 +28,8 @@ pub enum Standing {
     Certain,
     /// An answer is on its way. The call must hold back its outputs.
     Asking,
-    /// A node that may have taken the call over does not answer. The call goes on, but must not end merely because its
-    /// peer has fallen silent: the peer may be talking to that node.
+    /// A node that may have taken the call over does not answer. The call goes on, but must not end unless its peer shows
+    /// that it is not talking to that node: see [`EndGuard`](crate::EndGuard).
     InDoubt,
     /// Another process has the call.
     Moved,
@@ -283,6 +283,11 @@ impl Fence {
             self.questions.remove(&node);
         }
         pending.epochs
+    }
+
+    /// Whether a node has yet to say that it has taken no call over.
+    pub(crate) fn doubts(&self, node: NodeId) -> bool {
+        self.questions.contains_key(&node)
     }
 
     pub(crate) fn standing(&self, call: &OwnCall) -> Standing {

@@ -28,8 +28,8 @@ pub(crate) struct Replica {
     earlier_outage: Duration,
     /// Whether an inquiry has found the owner failed since `heard_at`.
     has_failed: bool,
-    /// The calls whose take-over has failed while their owner was silent.
-    setbacks: BTreeMap<CallId, Setback>,
+    /// The calls whose take-over has failed in this outage, each with the last cause and the number of attempts.
+    setbacks: BTreeMap<CallId, (Setback, u32)>,
 }
 
 /// Why a peer has not followed this process.
@@ -226,17 +226,22 @@ impl Replica {
     }
 
     pub(crate) fn setback(&self, id: &CallId) -> Option<Setback> {
-        self.setbacks.get(id).copied()
+        self.setbacks.get(id).map(|(setback, _)| *setback)
     }
 
-    /// Whether this node can do no more for a call than report its end.
+    pub(crate) fn failed_attempts(&self, id: &CallId) -> u32 {
+        self.setbacks.get(id).map_or(0, |(_, attempts)| *attempts)
+    }
+
+    /// Whether this node leaves a call to every standby that has not tried it yet.
     pub(crate) fn is_unable(&self, id: &CallId, copy: &CallCopy) -> bool {
         !copy.has_facts() || self.setback(id) == Some(Setback::Unanswered)
     }
 
     pub(crate) fn note_setback(&mut self, id: &CallId, setback: Setback) {
         if self.copies().contains_key(id) {
-            self.setbacks.insert(id.clone(), setback);
+            let attempts = self.failed_attempts(id).saturating_add(1);
+            self.setbacks.insert(id.clone(), (setback, attempts));
         }
     }
 

@@ -25,7 +25,10 @@ pub(crate) struct Inquiry {
     answers: BTreeMap<NodeId, Answer>,
     /// The nodes that must have answered, or have failed to, before any call is taken over.
     awaited: BTreeSet<NodeId>,
-    /// The calls that this node has said it can only report as lost.
+    /// The nodes that have asked this one about the owner meanwhile. They may act on its answers, whatever becomes of its own
+    /// questions to them.
+    askers: BTreeSet<NodeId>,
+    /// The calls that this node has said it leaves to others.
     unable: BTreeSet<CallId>,
     /// When the request to the owner times out. One that fails earlier was refused. `None` if the owner is not asked.
     owner_deadline: Option<Instant>,
@@ -43,7 +46,7 @@ enum Answer {
 pub(crate) enum Finding {
     /// The owner answers this node or a witness.
     Alive,
-    /// A witness reaches a node that comes before this one, which does not.
+    /// Another standby does not answer this node, but has asked it, or answers a witness.
     RivalAlive,
     Failed(Failure),
 }
@@ -133,6 +136,7 @@ impl Inquiry {
             began_at: now,
             answers: pending.collect(),
             awaited,
+            askers: BTreeSet::new(),
             unable: unable_calls(replica),
             owner_deadline: to_owner.map(|request| now + request.timeout),
         };
@@ -149,6 +153,10 @@ impl Inquiry {
 
     pub(crate) fn has_missed(&self, node: NodeId) -> bool {
         matches!(self.answers.get(&node), Some(Answer::Missing(_)))
+    }
+
+    pub(crate) fn note_asker(&mut self, node: NodeId) {
+        self.askers.insert(node);
     }
 
     pub(crate) fn handle_reply(&mut self, node: NodeId, report: Option<Report>, now: Instant) {
@@ -174,8 +182,8 @@ impl Inquiry {
         let unanswered = self.awaited.iter().chain(replica.line()).copied();
         let unanswered = unanswered.filter(|node| self.has_missed(*node) && members.may_run(*node));
         let mut silent: BTreeSet<NodeId> = unanswered.collect();
-        let mut heard = self.reports().flat_map(|(_, report)| &report.heard);
-        if heard.any(|node| silent.contains(node)) {
+        let heard = self.reports().flat_map(|(_, report)| &report.heard);
+        if heard.chain(&self.askers).any(|node| silent.contains(node)) {
             return Some(Finding::RivalAlive);
         }
         let is_owner_silent = silent.remove(&owner);

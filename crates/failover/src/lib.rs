@@ -7,13 +7,14 @@
 //!
 //! | Role | Modules |
 //! |---|---|
-//! | Owner | `own` has the calls, `line` chooses the standbys, `standbys` feeds them, and `fence` finds out which calls have moved |
+//! | Owner | `own` has the calls, `line` chooses the standbys, `standbys` feeds them, `fence` finds out which calls have moved, and `end_guard` holds back their ends |
 //! | Standby | `held` has the copies, `inquiry` asks the witnesses, and `verdict` decides on each call |
 //! | New owner | `fates` remembers the take-overs, and `notices` tells the other nodes |
 //!
 //! [`Protocol`] joins them; read it first.
 
 mod copy;
+mod end_guard;
 mod fates;
 mod fence;
 mod held;
@@ -34,12 +35,14 @@ mod watchdog;
 use std::time::Duration;
 
 pub use copy::{Batch, CallCopy, CopyMap, Recovered, Saved};
+pub use end_guard::EndGuard;
+pub use fates::{Notice, NoticeKind};
 pub use fence::Standing;
 pub use held::StaleTerm;
 pub use members::{Health, Member, Members};
-pub use message::{Asker, Notice, NoticeKind, Outgoing, Report, Request, Survey, Topic};
+pub use message::{Asker, Outgoing, Report, Request, Survey, Topic};
 pub use output::{Advice, Decision, LostCall, Orphan, Output};
-pub use protocol::{End, Protocol};
+pub use protocol::{Barrier, End, Protocol};
 pub use standbys::Protection;
 
 /// The id of a member of the cluster.

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tandem_model::CallId;
 
-use crate::{Batch, NodeId, Process};
+use crate::{Batch, NodeId, Notice, Process};
 
 /// A request to send. [`Protocol::handle_reply`](crate::Protocol::handle_reply) must follow, also after a failure.
 pub struct Outgoing {
@@ -97,7 +97,7 @@ pub struct Asker {
     pub term: u64,
     /// The version of its last batch.
     pub version: u64,
-    /// The calls that it can only report as lost.
+    /// The calls whose peers have not answered it, or of which it has only outlines. Other standbys come first for these.
     pub unable: BTreeSet<CallId>,
 }
 
@@ -144,26 +144,4 @@ impl Report {
             self.superseded.extend(reply.superseded);
         }
     }
-}
-
-/// The outcome of a take-over.
-#[derive(Clone, Debug)]
-pub struct Notice {
-    /// The call.
-    pub id: CallId,
-    /// The epoch of the take-over.
-    pub epoch: u32,
-    /// The outcome.
-    pub kind: NoticeKind,
-}
-
-/// How a take-over has ended.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum NoticeKind {
-    /// The peer has accepted the re-INVITE.
-    Moved,
-    /// The call's end was reported, because the call could not be continued.
-    Lost,
-    /// The call stays with its owner, but its peer may have seen the CSeq number of the re-INVITE.
-    Tried,
 }

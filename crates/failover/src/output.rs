@@ -1,7 +1,7 @@
 //! What the protocol asks of its adapter.
 
 use std::collections::VecDeque;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use tandem_model::CallId;
@@ -16,7 +16,7 @@ pub enum Output {
     Send(Box<Outgoing>),
     /// Restore a call, and send its re-INVITE.
     Resume(Orphan),
-    /// Report the end of a call that no process continues.
+    /// Hang up a call that no process continues, and report its end.
     ReportLost(LostCall),
     /// Pass advice to a call.
     Advise(CallId, Advice),
@@ -39,6 +39,11 @@ pub struct Orphan {
     pub facts: Bytes,
     /// Epochs since the facts were saved, this one included. Each of them may have sent requests.
     pub take_overs: u32,
+    /// The time since the owner's last sign of life. A call that cannot be continued has ended then.
+    pub outage: Duration,
+    /// Whether the owner may only be cut off together with the peer. The peer is then probed first, and gets the re-INVITE
+    /// only if the owner does not return soon after its response.
+    pub may_be_partition: bool,
 }
 
 /// A call that is over, and whose owner could not say so.
@@ -47,6 +52,10 @@ pub struct LostCall {
     pub id: CallId,
     /// Its last state; only the outline at a node outside its residency.
     pub saved: Saved,
+    /// As [`Orphan::take_overs`].
+    pub take_overs: u32,
+    /// As [`Orphan::outage`].
+    pub outage: Duration,
 }
 
 /// News for a call at this node.

@@ -8,6 +8,7 @@ use crate::fates::Fates;
 use crate::held::{HeldCopies, Replica};
 use crate::own::{OwnCall, OwnCalls, State};
 use crate::standbys::Standbys;
+use crate::watchdog::Watchdog;
 use crate::{Asker, NoticeKind, Process, Report, Survey};
 
 /// All that this process knows about calls.
@@ -17,6 +18,7 @@ pub(crate) struct Knowledge<'a> {
     pub(crate) standbys: &'a Standbys,
     pub(crate) held: &'a HeldCopies,
     pub(crate) fates: &'a Fates,
+    pub(crate) watchdog: &'a Watchdog,
 }
 
 /// The answer about one call.
@@ -95,6 +97,14 @@ impl Knowledge<'_> {
         match self.held.latest(id) {
             Some((_, copy)) if copy.supersedes(epoch) => Answer::Superseded,
             Some((_, copy)) if copy.epoch > epoch => Answer::Claimed,
+            // Another process that runs has taken the call over in the same epoch.
+            Some((replica, copy))
+                if copy.saved_epoch == epoch
+                    && replica.owner() != owner
+                    && !self.watchdog.is_suspect(replica.owner()) =>
+            {
+                Answer::Superseded
+            }
             Some((replica, copy)) if copy.epoch == epoch => {
                 // The order is total, so that two standbys never wait for each other.
                 let here = (

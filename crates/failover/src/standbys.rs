@@ -38,6 +38,8 @@ pub(crate) struct Standbys {
     former: BTreeMap<NodeId, bool>,
     /// The version at which a feed was last closed.
     closed_at: u64,
+    /// The latest version that any standby has had completely.
+    best_version: u64,
     failures: BTreeMap<NodeId, Failure>,
     missed: Vec<Missed>,
 }
@@ -125,6 +127,7 @@ impl Standbys {
         }
         if sent.is_complete {
             feed.complete_version = sent.version;
+            self.best_version = self.best_version.max(sent.version);
         }
         self.failures.remove(&node);
     }
@@ -192,6 +195,20 @@ impl Standbys {
         versions.min().unwrap_or(u64::MAX)
     }
 
+    /// Whether some standby has this version, or none is left that could continue a call from an earlier one.
+    pub(crate) fn has_any_stored(&self, version: u64) -> bool {
+        self.best_version >= version || self.is_idle()
+    }
+
+    /// Whether a standby, or a former one, can be told of changes.
+    pub(crate) fn has_reachable(&self, members: &Members) -> bool {
+        !self.feeds.is_empty() || self.former.keys().any(|node| members.is_alive(*node))
+    }
+
+    fn has_working(&self) -> bool {
+        self.working().next().is_some()
+    }
+
     /// Whether a node's copies are obsolete, because other standbys have all calls.
     pub(crate) fn is_dismissed(&self, node: NodeId, own: &OwnCalls) -> bool {
         !self.feeds.contains_key(&node) && self.replaces_former(own)
@@ -218,8 +235,7 @@ impl Standbys {
 
     /// The new standbys must have all calls before the former ones drop theirs.
     fn replaces_former(&self, own: &OwnCalls) -> bool {
-        let has_successor = self.working().next().is_some();
-        own.copied() == 0 || (has_successor && self.stored_version() >= self.closed_at)
+        own.copied() == 0 || (self.has_working() && self.stored_version() >= self.closed_at)
     }
 
     fn close_needless_feeds(&mut self, own: &mut OwnCalls) {

@@ -17,9 +17,9 @@ pub(crate) enum Verdict {
     Wait,
     /// Send a re-INVITE, and leave the call to another process if the peer does not accept it.
     Contest,
-    /// Send a re-INVITE, and end the call if the peer does not accept it.
+    /// Send a re-INVITE, and end the call if the peer refuses it.
     TakeOver,
-    /// Report the end of the call.
+    /// Send a BYE, and report the end of the call.
     Lose,
 }
 
@@ -29,6 +29,8 @@ pub(crate) struct Case<'a> {
     pub(crate) failure: &'a Failure,
     pub(crate) members: &'a Members,
     pub(crate) config: &'a Config,
+    /// Whether an operator has removed the owner's node, and so has given its calls up.
+    pub(crate) is_removed: bool,
     pub(crate) now: Instant,
 }
 
@@ -38,7 +40,13 @@ impl Case<'_> {
             return Verdict::Wait;
         }
         let setback = self.replica.setback(id);
-        let can_begin = copy.has_facts() && setback.is_none() && !self.is_too_old();
+        let is_worth_trying = match setback {
+            None => true,
+            // The fault that has cost the owner may have cut this node off from the peer for a while.
+            Some(Setback::Unanswered) => !self.is_removed,
+            Some(Setback::Refused) => false,
+        };
+        let can_begin = copy.has_facts() && is_worth_trying && !self.is_too_old();
         if self.is_contested(id, copy) {
             return if can_begin {
                 Verdict::Contest
@@ -55,6 +63,14 @@ impl Case<'_> {
             return Verdict::Wait;
         }
         Verdict::Lose
+    }
+
+    /// Whether the peer's first answer may only mean that a link has come back, behind which the owner has carried the call
+    /// all the time.
+    pub(crate) fn may_be_partition(&self, id: &CallId) -> bool {
+        self.replica.setback(id) == Some(Setback::Unanswered)
+            && self.failure.owner == OwnerState::Silent
+            && !self.members.is_near(self.replica.owner().node)
     }
 
     /// Whether a failed re-INVITE must leave the call to another process.
@@ -164,6 +180,7 @@ mod tests {
             },
             members: &members(own, &[11, 35]),
             config: &Config::default(),
+            is_removed: state == Gone,
             now: began + Duration::from_secs(seconds),
         };
         case.verdict(&id, &copy)
@@ -178,7 +195,7 @@ mod tests {
 
     #[test]
     fn silent_region_is_not_given_up_like_a_silent_host() {
-        assert_eq!(verdict(NEAR, Silent, Some(Unanswered), 40), Wait);
+        assert_eq!(verdict(NEAR, Silent, Some(Unanswered), 40), Contest);
         assert_eq!(verdict(NEAR, Silent, Some(Unanswered), 100), Lose);
         assert_eq!(verdict(FAR, Silent, Some(Unanswered), 100), Wait);
         assert_eq!(verdict(FAR, Gone, Some(Unanswered), 40), Lose);
@@ -205,8 +222,8 @@ mod tests {
     }
 
     #[test]
-    fn dead_owner_may_restart_in_time() {
-        assert_eq!(verdict(NEAR, Dead, Some(Unanswered), 40), Wait);
+    fn unanswered_call_is_tried_until_max_outage() {
+        assert_eq!(verdict(NEAR, Dead, Some(Unanswered), 40), TakeOver);
         assert_eq!(verdict(NEAR, Dead, Some(Unanswered), 100), Lose);
     }
 }

@@ -80,6 +80,13 @@ impl Watchdog {
         })
     }
 
+    /// Notes that another standby of an owner has asked this node about it.
+    pub(crate) fn note_asker(&mut self, owner: Process, node: NodeId) {
+        if let Some(Suspect::Asked(inquiry)) = self.suspects.get_mut(&owner) {
+            inquiry.note_asker(node);
+        }
+    }
+
     pub(crate) fn is_suspect(&self, owner: Process) -> bool {
         self.suspects.contains_key(&owner)
     }

@@ -20,12 +20,6 @@ pub(crate) fn media_cookie(slot: Slot, command_sender: &CommandSender<GatewayCom
     slot.number() | (command_sender.thread() as u64) << THREAD_SHIFT
 }
 
-/// Queues a command, and returns `false` if a call misses it. At a stop, the SIP threads end before media and rooms do.
-/// Their calls have ended or are saved by then, so none misses it.
-fn deliver(command: GatewayCommand, sender: &CommandSender<GatewayCommand>) -> bool {
-    sender.post(command).is_ok() || sender.is_closed()
-}
-
 /// Forwards events of media legs to the gateway's mailbox.
 #[derive(Default)]
 pub struct MediaEventForwarder(OnceLock<Vec<CommandSender<GatewayCommand>>>);
@@ -42,10 +36,15 @@ impl MediaEvents for MediaEventForwarder {
     fn media_event(&self, cookie: u64, event: MediaEvent) {
         let thread = ((cookie & THREAD_MASK) >> THREAD_SHIFT) as usize;
         // Legs without a call may have any cookie.
-        let sender = self.0.get().map(|senders| &senders[thread % senders.len()]);
+        let Some(sender) = self.0.get().map(|senders| &senders[thread % senders.len()]) else {
+            return tracing::error!("an event of a media leg was lost");
+        };
         let command = GatewayCommand::Media(cookie & !THREAD_MASK, event);
-        if sender.is_none_or(|sender| !deliver(command, sender)) {
-            tracing::error!("an event of a media leg was lost");
+        if matches!(event, MediaEvent::Report(_)) {
+            // If the mailbox is full, the next report has the same statistics.
+            let _ = sender.post(command);
+        } else {
+            sender.reply(command);
         }
     }
 }
@@ -59,16 +58,12 @@ pub(crate) struct RoomEventForwarder {
 impl ParticipantSink for RoomEventForwarder {
     fn room_event(&self, event: RoomEvent) {
         let command = GatewayCommand::Room(self.slot.number(), event);
-        if !deliver(command, &self.command_sender) {
-            tracing::error!("an event of a room was lost");
-        }
+        self.command_sender.reply(command);
     }
 
     fn participant_updated(&self) {
         let command = GatewayCommand::ParticipantUpdated(self.slot.number());
-        if !deliver(command, &self.command_sender) {
-            tracing::error!("a change of a participant was lost");
-        }
+        self.command_sender.reply(command);
     }
 
     fn room_update(&self, update: &RoomUpdate) {
@@ -86,30 +81,22 @@ impl ParticipantSink for RoomEventForwarder {
 
     fn agent_joined(&self, name: &str) {
         let command = GatewayCommand::AgentJoined(self.slot.number(), name.into());
-        // If the mailbox is full, only the record lacks the agent.
-        let _ = self.command_sender.post(command);
+        self.command_sender.reply(command);
     }
 
     fn room_bound(&self, residency: &Residency) {
         let command = GatewayCommand::RoomBound(self.slot.number(), residency.clone());
-        if !deliver(command, &self.command_sender) {
-            tracing::error!("a call could not take over the regions of its room");
-        }
+        self.command_sender.reply(command);
     }
 
     fn room_moved(&self, checkpoint: Checkpoint) {
         let command = GatewayCommand::RoomMoved(self.slot.number(), Box::new(checkpoint));
-        if !deliver(command, &self.command_sender) {
-            tracing::error!("a caller could not follow its room to another node");
-        }
+        self.command_sender.reply(command);
     }
 
     fn last_attributes(&self, attributes: &Attributes) {
-        // If the mailbox is full, the BYE lacks the header fields made from attributes.
-        let _ = self.command_sender.post(GatewayCommand::LastAttributes(
-            self.slot.number(),
-            attributes.clone(),
-        ));
+        let command = GatewayCommand::LastAttributes(self.slot.number(), attributes.clone());
+        self.command_sender.reply(command);
     }
 }
 

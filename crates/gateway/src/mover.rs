@@ -7,7 +7,7 @@ use tandem_model::{CallId, ReasonCode};
 use tandem_sip_io::{CommandSender, Locals};
 use tokio::sync::oneshot;
 
-use crate::command::{FailoverOrder, GatewayCommand, HandOverOrder, Order};
+use crate::command::{FailoverOrder, GatewayCommand, HandOverOrder, Order, Restoration};
 use crate::saved_call::from_wire;
 
 /// Passes the steps of a hand-over to the SIP threads. It must not hold a `Coordination`, which holds it.
@@ -64,7 +64,11 @@ impl MovableCalls for Mover {
         saved.skip_take_overs(orphan.take_overs);
         let flow = saved.flow_to_peer(&self.locals)?;
         let (requester, outcome) = oneshot::channel();
-        let order = FailoverOrder(Order::Receive(Box::new(saved), flow, requester));
+        let order = FailoverOrder(Order::Restore(
+            Box::new(saved),
+            flow,
+            Restoration::HandOver(requester),
+        ));
         let thread = self.command_sender.to_owner_of(orphan.id.as_str());
         let posted = thread.post(GatewayCommand::Failover(Box::new(order)));
         posted.is_ok().then_some(outcome)

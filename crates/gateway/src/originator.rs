@@ -8,9 +8,9 @@ use tandem_call_log::CallRecord;
 use tandem_control_plane::ControlPlane;
 use tandem_coordination::Coordination;
 use tandem_coordination::outbound::{
-    Begun, CallFailed, Dial, GatewayBusy, MoveError, MoveRequest, NotTaken, Originate,
-    OutboundRequest, PlacedCall, ScriptOutcome, ScriptRefusal, ScriptRequest, Settlement,
-    TransferError, TransferRequest, Transferred,
+    Begun, CallChange, CallFailed, Dial, GatewayBusy, MoveError, MoveRequest, NotTaken, Originate,
+    OutboundRequest, PlacedCall, SaveOutcome, ScriptOutcome, ScriptRefusal, ScriptRequest,
+    Settlement, TransferError, TransferRequest, Transferred,
 };
 use tandem_coordination::phones::{Binding, PhoneRegistry};
 use tandem_coordination::usage::{Denied, Usage};
@@ -23,7 +23,7 @@ use tokio::sync::oneshot;
 use tracing::Span;
 
 use crate::command::orders::{CallOrder, MoveOrder, Requester, ScriptOrder, TransferOrder};
-use crate::command::{GatewayCommand, RingCommand};
+use crate::command::{FailoverOrder, GatewayCommand, Order, RingCommand};
 use crate::toll;
 use crate::trunk_search::{FoundTrunk, TrunkSearch, look_up_targets, refused};
 
@@ -102,6 +102,17 @@ impl Originate for Originator {
         posted.map_err(|_| GatewayBusy)
     }
 
+    fn save(&self, call: &CallId, change: CallChange) -> BoxFuture<'static, SaveOutcome> {
+        let (requester, outcome) = oneshot::channel();
+        let order = FailoverOrder(Order::Save(call.clone(), change, requester));
+        let sender = self.command_sender.to_owner_of(call.as_str());
+        // If the queue is full, the order is dropped with its requester, and is given again.
+        let _ = sender.post(GatewayCommand::Failover(Box::new(order)));
+        outcome
+            .map(|outcome| outcome.unwrap_or(SaveOutcome::Pending))
+            .boxed()
+    }
+
     fn cut_off(&self, call: &CallId, reason: ReasonCode) -> Result<(), GatewayBusy> {
         let sender = self.command_sender.to_owner_of(call.as_str());
         sender
@@ -122,17 +133,8 @@ impl Originate for Originator {
     }
 
     fn abandon(&self, call: &CallId) {
-        if self
-            .command_sender
-            .to_owner_of(call.as_str())
-            .post(GatewayCommand::Abandoned(call.clone()))
-            .is_err()
-        {
-            tracing::error!(
-                %call,
-                "a call whose requester has disconnected continues: the gateway is too busy to end it"
-            );
-        }
+        let sender = self.command_sender.to_owner_of(call.as_str());
+        sender.reply(GatewayCommand::Abandoned(call.clone()));
     }
 
     fn originate(&self, request: OutboundRequest) -> BoxFuture<'static, Result<Begun, NotTaken>> {

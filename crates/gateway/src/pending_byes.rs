@@ -4,6 +4,7 @@ use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
+use tandem_model::CallId;
 use tandem_sip_proto::digest::Login;
 use tandem_sip_proto::{ClientTx, Dialog, DialogClient, DialogRequest, Endpoint, Failure, Message};
 use tokio::sync::oneshot;
@@ -23,6 +24,7 @@ const FOLLOW_INTERVAL: Duration = Duration::from_millis(250);
 
 /// The parts of a call that its BYE keeps.
 pub(crate) struct PendingBye {
+    call: CallId,
     dialog: Dialog,
     requests: DialogClient,
     origin: Option<Origin>,
@@ -43,12 +45,14 @@ struct Follower {
 
 impl PendingBye {
     pub(crate) fn new(
+        call: CallId,
         dialog: Dialog,
         requests: DialogClient,
         origin: Option<Origin>,
         span: Span,
     ) -> Self {
         Self {
+            call,
             dialog,
             requests,
             origin,
@@ -116,6 +120,11 @@ impl PendingByes {
     pub(crate) fn notify_when_done(&mut self, waiter: oneshot::Sender<()>) {
         self.waiters.push(waiter);
         self.notify_waiters();
+    }
+
+    /// Whether a BYE of this call still waits for its response.
+    pub(crate) fn is_pending(&self, call: &CallId) -> bool {
+        self.by_owner.values().any(|pending| pending.call == *call)
     }
 
     fn remove(&mut self, owner: u64) {

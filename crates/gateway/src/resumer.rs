@@ -1,6 +1,6 @@
 //! Receives the calls of failed processes from `tandem-coordination`.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use tandem_call_log::CallRecord;
@@ -10,9 +10,11 @@ use tandem_model::{CallId, ReasonCode};
 use tandem_sip_io::{CommandSender, Locals};
 use tandem_telemetry::instruments;
 
-use crate::command::{FailoverOrder, GatewayCommand, Order};
+use crate::command::{FailoverOrder, GatewayCommand, Order, Restoration};
 use crate::figures::count_attempt;
-use crate::saved_call::{RingingCall, SKIPPED_REQUESTS, from_wire, outline};
+use crate::saved_call::{
+    RingingCall, SKIPPED_REQUESTS, SavedCall, from_wire, last_carried, outline,
+};
 use crate::services::Services;
 use crate::status_callbacks::report_loss;
 
@@ -56,13 +58,24 @@ impl Resumer {
             Some(_) => self.command_sender.to_each().next(),
         };
         if !thread.is_some_and(|thread| post(&thread, Order::EndRinging(Box::new(call)))) {
+            let id = record.id.clone();
             abandon(
                 &self.services,
-                &record.id.clone(),
+                &id,
                 Some(record),
                 request.as_ref(),
+                Duration::ZERO,
             );
         }
+    }
+
+    /// Returns `false` if this node has no listener for the call's peer, or is too busy.
+    fn restore(&self, mut saved: SavedCall, take_overs: u32, restoration: Restoration) -> bool {
+        saved.skip_take_overs(take_overs);
+        let thread = self.command_sender.to_owner_of(saved.record.id.as_str());
+        saved
+            .flow_to_peer(&self.locals)
+            .is_some_and(|flow| post(&thread, Order::Restore(Box::new(saved), flow, restoration)))
     }
 }
 
@@ -72,40 +85,52 @@ impl Resume for Resumer {
             id,
             facts,
             take_overs,
+            outage,
+            may_be_partition,
         } = orphan;
         if let Some(call) = self.read_ringing(&id, facts.clone()) {
             return self.end_ringing(call, take_overs);
         }
-        let Some(mut saved) = from_wire::call(&id, facts) else {
+        let Some(saved) = from_wire::call(&id, facts) else {
             tracing::error!(call = %id, "the copy of a call cannot be read: upgrade this node");
-            return abandon(&self.services, &id, None, None);
+            return abandon(&self.services, &id, None, None, outage);
         };
-        saved.skip_take_overs(take_overs);
         let record = saved.record.clone();
         let request = saved.request.clone();
-        let is_posted = saved.flow_to_peer(&self.locals).is_some_and(|flow| {
-            post(
-                &self.command_sender.to_owner_of(id.as_str()),
-                Order::Resume(Box::new(saved), flow),
-            )
-        });
-        if !is_posted {
-            abandon(&self.services, &id, Some(record), request.as_ref());
+        let restoration = Restoration::TakeOver {
+            outage,
+            may_be_partition,
+        };
+        if !self.restore(saved, take_overs, restoration) {
+            abandon(&self.services, &id, Some(record), request.as_ref(), outage);
         }
     }
 
     fn report_lost(&self, call: LostCall) {
-        let LostCall { id, saved } = call;
+        let LostCall {
+            id,
+            saved,
+            take_overs,
+            outage,
+        } = call;
+        instruments::failover_call("lost");
         let lost = if saved.facts.is_empty() {
             outline::record(&id, saved.outline).map(|record| (record, None))
         } else if let Some(ringing) = self.read_ringing(&id, saved.facts.clone()) {
             Some((ringing.record, ringing.request))
+        } else if let Some(saved) = from_wire::call(&id, saved.facts) {
+            let lost = (saved.record.clone(), saved.request.clone());
+            if self.restore(saved, take_overs, Restoration::Lost { outage }) {
+                return;
+            }
+            Some(lost)
         } else {
-            from_wire::call(&id, saved.facts).map(|saved| (saved.record, saved.request))
+            None
         };
-        instruments::failover_call("lost");
         match lost {
-            Some((record, request)) => record_loss(&self.services, record, request.as_ref()),
+            Some((record, request)) => {
+                record_loss(&self.services, record, request.as_ref(), outage)
+            }
             None => {
                 tracing::error!(call = %id, "the copy of a lost call cannot be read: upgrade this node")
             }
@@ -138,21 +163,28 @@ pub(crate) fn abandon(
     id: &CallId,
     record: Option<CallRecord>,
     request: Option<&OutboundRequest>,
+    outage: Duration,
 ) {
     instruments::failover_call("failed");
     // The former owner of a contested call may still carry it, so that call is given back and not recorded as lost.
     if services.coordination.copies().end(id) == End::Report
         && let Some(record) = record
     {
-        record_loss(services, record, request);
+        record_loss(services, record, request, outage);
     }
 }
 
-fn record_loss(services: &Services, record: CallRecord, request: Option<&OutboundRequest>) {
+fn record_loss(
+    services: &Services,
+    record: CallRecord,
+    request: Option<&OutboundRequest>,
+    outage: Duration,
+) {
     let id = record.id.clone();
+    let ended = last_carried(&record, outage);
     let calls = services.plane.calls();
     calls.resume(record);
-    calls.end(&id, tandem_telemetry::now(), |record| {
+    calls.end(&id, ended, |record| {
         record.reason = Some(ReasonCode::NodeLost);
         count_attempt(record);
         report_loss(record, request, services);

@@ -8,6 +8,8 @@ pub const RECORDING_ATTRIBUTE: &str = "sip.recording";
 /// The participant attribute of calls that end together. Calls with the same value form a *bridge*: when all but one
 /// have left it, the last one is hung up.
 pub const BRIDGE_ATTRIBUTE: &str = "sip.bridgeID";
+/// The `sip.callID` of the other party of a bridge. A call with this attribute ends if its room lacks that party for too long.
+pub const BRIDGED_CALL_ATTRIBUTE: &str = "sip.bridgedCallID";
 /// The attribute of a call that stays in its room when it is the last one of its bridge, because its TwiML goes on.
 pub const OUTLASTS_BRIDGE_ATTRIBUTE: &str = "sip.outlastsBridge";
 
@@ -17,10 +19,11 @@ pub const REFERRER_ATTRIBUTE: &str = "sip.referrerCallID";
 
 /// The attributes that tie a participant to a call or an account, or that its carrier asserts. No request and no
 /// mapping of header fields sets them.
-pub const RESERVED_ATTRIBUTES: [&str; 12] = [
+pub const RESERVED_ATTRIBUTES: [&str; 13] = [
     "sip.callID",
     crate::EARLY_MEDIA_ATTRIBUTE,
     BRIDGE_ATTRIBUTE,
+    BRIDGED_CALL_ATTRIBUTE,
     OUTLASTS_BRIDGE_ATTRIBUTE,
     REFERRER_ATTRIBUTE,
     "sip.accountID",

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use futures::StreamExt as _;
 use tandem_model::{RoomName, Timestamp};
-use tandem_rooms::{RecorderSink as _, Rooms};
+use tandem_rooms::{ChangedCalls, Halt, RecorderSink as _, Rooms};
 use tandem_telemetry::instruments;
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
@@ -129,6 +129,12 @@ impl Recorder {
             tracing::debug!(recording = %id, "a recording was refused: its room has ended");
             return Err(RecordingError::NoRoom);
         };
+        if is_paused {
+            // No request waits for this change.
+            let _ = self
+                .rooms
+                .set_halt(&request.room, &id.to_string(), Some(Halt::Paused));
+        }
         tracing::debug!(recording = %id, participant = %handle.participant, is_paused, "a recording begins");
         let bucket_location = archive.config.location_of(request.bucket.as_ref()).cloned();
         let store = match request.socket {
@@ -193,14 +199,25 @@ impl Recorder {
             .await
     }
 
-    /// Ends a recording, and waits until its file is complete. An upload follows later.
+    /// Ends a recording, and waits until its file is complete. An upload follows later. Also returns the calls of its room,
+    /// whose copies keep it from beginning again.
     ///
     /// # Errors
     /// [`RecordingError::Unknown`] and [`RecordingError::Ended`].
-    pub async fn stop(&self, id: RecordingId) -> Result<Recording, RecordingError> {
-        self.participant(id).await?.end();
+    pub async fn stop(&self, id: RecordingId) -> Result<(Recording, ChangedCalls), RecordingError> {
+        let participant = self.participant(id).await?;
+        // First, because an ended recorder leaves its room.
+        let calls = self.set_halt(id, Some(Halt::Stopped));
+        participant.end();
         tracing::debug!(recording = %id, "a recording is stopped on request");
-        self.wait_for(id, |saved| saved.ended_at.is_some()).await
+        let recording = self.wait_for(id, |saved| saved.ended_at.is_some()).await?;
+        Ok((recording, calls))
+    }
+
+    fn set_halt(&self, id: RecordingId, halt: Option<Halt>) -> ChangedCalls {
+        let room = self.live().get(&id).map(|live| live.room.clone());
+        room.map(|room| self.rooms.set_halt(&room, &id.to_string(), halt))
+            .unwrap_or_default()
     }
 
     /// Pauses or resumes a recording. The list follows when the change is saved.
@@ -211,22 +228,25 @@ impl Recorder {
         &self,
         id: RecordingId,
         is_paused: bool,
-    ) -> Result<Recording, RecordingError> {
+    ) -> Result<(Recording, ChangedCalls), RecordingError> {
         self.participant(id).await?.set_paused(is_paused);
+        let calls = self.set_halt(id, is_paused.then_some(Halt::Paused));
         let recording = self.get(id).await?;
         let status = if is_paused {
             Status::Paused
         } else {
             Status::Active
         };
-        recording
-            .ended_at
-            .is_none()
-            .then_some(Recording {
+        if recording.ended_at.is_some() {
+            return Err(RecordingError::Ended);
+        }
+        Ok((
+            Recording {
                 status,
                 ..recording
-            })
-            .ok_or(RecordingError::Ended)
+            },
+            calls,
+        ))
     }
 
     /// Deletes an ended recording with its file.

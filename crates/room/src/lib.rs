@@ -8,6 +8,7 @@ mod arrivals;
 mod audience;
 mod departure;
 mod dispatch;
+mod halt;
 mod info;
 mod job;
 mod lifecycle;
@@ -23,15 +24,16 @@ pub use arrivals::ARRIVAL_TIMEOUT;
 pub use audience::{Audience, TrackPermission};
 pub use departure::{Departure, RemovalReason};
 pub use dispatch::{AgentDeparture, Dispatch, RoomSnapshot, TooManyDispatches};
+pub use halt::{Halt, HaltedRecordings};
 pub use info::{ParticipantInfo, RoomInfo};
 pub use job::{Assignment, JobKind, JobProgress, JobRecord};
 pub use lifecycle::{EndReason, Lifecycle, LifecycleEvent};
 pub use output::{MediaPath, Notification, Output};
 pub use profile::{ClientFeatures, ParticipantKind, Permissions, Profile, Publishing, Reception};
 pub use room::{
-    JoinError, MAX_TRACKS, PublishError, Room, Subject, SubscribeError, UnknownParticipant,
-    UnknownTrack,
+    BRIDGE_TIMEOUT, JoinError, MAX_TRACKS, PublishError, Room, Subject, SubscribeError,
+    UnknownParticipant, UnknownTrack,
 };
-pub use saved::SavedRoom;
+pub use saved::{Restrictions, SavedParticipant, SavedRoom};
 pub use timeouts::Timeouts;
 pub use track::{TrackFeatures, TrackInfo, TrackKind, TrackSource};

@@ -1,13 +1,16 @@
+use std::time::Instant;
+
 use tandem_model::{
-    BRIDGE_ATTRIBUTE, CallStatus, EARLY_MEDIA_ATTRIBUTE, Hold, OUTLASTS_BRIDGE_ATTRIBUTE,
-    OtherParty, ParticipantSid, RECORDING_ATTRIBUTE, REFERRER_ATTRIBUTE, TrackId, is_listening,
+    BRIDGE_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, CallStatus, EARLY_MEDIA_ATTRIBUTE, Hold,
+    OUTLASTS_BRIDGE_ATTRIBUTE, OtherParty, ParticipantSid, RECORDING_ATTRIBUTE, REFERRER_ATTRIBUTE,
+    TrackId, is_listening,
 };
 
 use crate::output::Outputs;
 use crate::track::Track;
 use crate::{
     Audience, MediaPath, Notification, Output, ParticipantInfo, ParticipantKind, Permissions,
-    Profile, Reception, TrackInfo, TrackKind,
+    Profile, Reception, Restrictions, TrackInfo, TrackKind,
 };
 
 /// One participation, from joining to leaving.
@@ -30,6 +33,8 @@ pub(crate) struct Participant {
     knows_agent: bool,
     /// The last [`Notification::OtherParty`].
     other_party: OtherParty,
+    /// Since when the room has lacked the other party of this call's bridge.
+    alone_since: Option<Instant>,
 }
 
 impl Participant {
@@ -46,6 +51,7 @@ impl Participant {
             knows_encryption: false,
             knows_agent: false,
             other_party: OtherParty::Normal,
+            alone_since: None,
         }
     }
 
@@ -149,6 +155,27 @@ impl Participant {
     pub(crate) fn bridge(&self) -> Option<&str> {
         let profile = Some(&self.profile).filter(|profile| profile.kind == ParticipantKind::Sip)?;
         profile.attributes.get(BRIDGE_ATTRIBUTE).map(|id| &**id)
+    }
+
+    pub(crate) fn bridged_call(&self) -> Option<&str> {
+        self.attribute(BRIDGED_CALL_ATTRIBUTE)
+    }
+
+    /// `None` unless this is a call.
+    pub(crate) fn call_id(&self) -> Option<&str> {
+        self.attribute("sip.callID")
+            .filter(|_| self.profile.kind == ParticipantKind::Sip)
+    }
+
+    pub(crate) fn restrictions(&self) -> Restrictions {
+        Restrictions {
+            is_muted: self.tracks.iter().any(|track| track.info.is_muted),
+            permissions: self.profile.permissions.clone(),
+        }
+    }
+
+    pub(crate) fn version(&self) -> u32 {
+        self.version
     }
 
     pub(crate) fn outlasts_bridge(&self) -> bool {
@@ -258,6 +285,15 @@ impl Participant {
     /// Increments the version, by which clients recognise outdated updates.
     pub(crate) fn mark_changed(&mut self) {
         self.version += 1;
+    }
+
+    /// Returns since when the other party of the bridge has been missing.
+    pub(crate) fn note_alone(&mut self, now: Instant) -> Instant {
+        *self.alone_since.get_or_insert(now)
+    }
+
+    pub(crate) fn forget_alone(&mut self) {
+        self.alone_since = None;
     }
 
     /// Continues a participation that has begun on another node. Clients ignore updates with a lower version.

@@ -2,7 +2,25 @@ use std::sync::Arc;
 
 use tandem_model::{Residency, RoomConfig, RoomSid, Timestamp};
 
-use crate::{Dispatch, JobRecord};
+use crate::{Dispatch, HaltedRecordings, JobRecord, Permissions};
+
+/// What API clients have forbidden a caller or a stream. By default, nothing.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct Restrictions {
+    /// Unlike the flag of a shown track, this is not set by a hold.
+    pub is_muted: bool,
+    pub permissions: Permissions,
+}
+
+/// The state of a caller that API clients can change, beside its attributes.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct SavedParticipant {
+    pub name: Box<str>,
+    pub metadata: Box<str>,
+    pub restrictions: Restrictions,
+    /// [`ParticipantInfo::version`](crate::ParticipantInfo::version); 0 before the room has admitted the caller.
+    pub version: u32,
+}
 
 /// A room without its participants, as another node or process continues it.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -15,6 +33,7 @@ pub struct SavedRoom {
     pub residency: Residency,
     pub dispatches: Vec<Arc<Dispatch>>,
     pub jobs: Vec<JobRecord>,
+    pub halted_recordings: HaltedRecordings,
 }
 
 impl SavedRoom {
@@ -30,6 +49,7 @@ impl SavedRoom {
             residency: self.residency.clone(),
             dispatches: vec![Arc::clone(dispatch)],
             jobs: vec![job.clone()],
+            halted_recordings: HaltedRecordings::default(),
         })
     }
 }

@@ -1,7 +1,7 @@
 use std::sync::Arc;
 
 use tandem_model::{Residency, RoomConfig, RoomName};
-use tandem_room::{ParticipantInfo, Room, SavedRoom};
+use tandem_room::{ParticipantInfo, Restrictions, Room, SavedParticipant, SavedRoom};
 
 /// A participant and the settings of its room, with all changes by API clients.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -12,18 +12,30 @@ pub struct Checkpoint {
     /// `None` from a node with an earlier release.
     pub(crate) saved: Option<Arc<SavedRoom>>,
     pub(crate) participant: ParticipantInfo,
+    pub(crate) restrictions: Restrictions,
     /// The node that has adopted the room in a planned move.
     pub(crate) destination: Option<u64>,
 }
 
 impl Checkpoint {
     pub(crate) fn new(room: &Room, residency: &Residency, participant: ParticipantInfo) -> Self {
+        let saved = room.save_participant(&participant.sid).unwrap_or_default();
         Self {
+            restrictions: saved.restrictions,
             room: room.name().clone(),
             config: room.config(),
             saved: Some(Arc::new(room.save(residency.clone()))),
             participant,
             destination: None,
+        }
+    }
+
+    pub(crate) fn saved_participant(&self) -> SavedParticipant {
+        SavedParticipant {
+            name: self.participant.name.clone(),
+            metadata: self.participant.metadata.clone(),
+            restrictions: self.restrictions.clone(),
+            version: self.participant.version,
         }
     }
 

@@ -1,16 +1,17 @@
 mod moves;
+mod recording;
 
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::Instant;
 
 use tandem_model::{
-    Attributes, InvalidId, ParticipantSid, ReasonCode, Residency, Timestamp, TrackId,
+    Attributes, CallId, InvalidId, ParticipantSid, ReasonCode, Residency, Timestamp, TrackId,
 };
 use tandem_room::{
-    ClientFeatures, Departure, JoinError, Notification, Output, ParticipantKind, Permissions,
-    Profile, PublishError, Publishing, Reception, Room, Subject, TrackFeatures, TrackInfo,
-    TrackKind, TrackSource,
+    ClientFeatures, Departure, Halt, JoinError, Notification, Output, ParticipantInfo,
+    ParticipantKind, Permissions, Profile, PublishError, Publishing, Reception, Restrictions, Room,
+    Subject, TrackFeatures, TrackInfo, TrackKind, TrackSource,
 };
 use tokio::sync::watch;
 use tracing::debug;
@@ -22,8 +23,8 @@ use crate::recorders::{RecorderSink, Recorders};
 use crate::recordings::Recordings;
 use crate::router::{IdMap, MediaRouter};
 use crate::{
-    ChangedRooms, Data, EntryNode, Join, Joined, ParticipantHandle, ParticipantSink, Replaces,
-    RoomEvent, RoomObserver, RoomUpdate,
+    ChangedCall, ChangedCalls, ChangedRooms, Data, EntryNode, Join, Joined, ParticipantHandle,
+    ParticipantSink, Replaces, RoomEvent, RoomObserver, RoomUpdate,
 };
 
 pub(crate) use moves::{Gathering, MovingRoom};
@@ -201,7 +202,8 @@ impl HostedRoom {
             // Another node has chosen this sid, and the id of a caller's track is longer.
             .filter(|sid| caller_track(sid, "").is_ok())
             .map_or_else(|| ParticipantSid::from_random(rand::random()), Clone::clone);
-        let track = caller_track(&sid, &join.identity).expect("the id is short");
+        let mut track = caller_track(&sid, &join.identity).expect("the id is short");
+        track.is_muted = join.restrictions.is_muted;
         debug!(
             room = %self.state.sid(),
             participant = %sid,
@@ -212,10 +214,12 @@ impl HostedRoom {
         );
         let leg = join.leg.map(|leg| (leg, track));
         let only_listens = join.is_listening_stream();
-        let permissions = Permissions {
-            is_hidden: only_listens,
-            ..Permissions::default()
-        };
+        let is_restricted = join.restrictions != Restrictions::default();
+        let mut permissions = join.restrictions.permissions;
+        permissions.is_hidden |= only_listens;
+        let is_silenced =
+            join.restrictions.is_muted || !permissions.allow_source(TrackSource::Microphone);
+        let is_deaf = !permissions.can_subscribe;
         let profile = Profile {
             sid: sid.clone(),
             identity: join.identity,
@@ -252,6 +256,10 @@ impl HostedRoom {
         }
         if let Some((leg, track)) = &leg {
             self.router.add(sid.clone(), track.id.clone(), *leg);
+            // Before the leg enters the mix, so that not even one frame of a muted caller is heard.
+            if is_restricted {
+                self.router.restrict(&sid, is_silenced, is_deaf);
+            }
         }
         let published = leg.filter(|_| !only_listens);
         let tracks = published.into_iter().map(|(_, track)| track).collect();
@@ -324,7 +332,38 @@ impl HostedRoom {
         } else if self.state.has_overdue_arrival(now) {
             debug!(room = %self.state.sid(), "a participant has not followed its room");
             self.update(|room| room.handle_timeout(now));
+        } else if self.state.has_broken_bridge() {
+            debug!(room = %self.state.sid(), "a call waits for the other party of its bridge");
+            self.update(|room| room.handle_timeout(now));
         }
+    }
+
+    /// The calls in their present versions: the one with this identity, or all.
+    pub(crate) fn calls(&self, identity: Option<&str>) -> ChangedCalls {
+        let participants = match identity {
+            Some(identity) => Vec::from_iter(self.state.participant(identity)),
+            None => self.state.participants(),
+        };
+        ChangedCalls(
+            participants
+                .iter()
+                .filter_map(|one| self.call(one))
+                .collect(),
+        )
+    }
+
+    fn call(&self, participant: &ParticipantInfo) -> Option<ChangedCall> {
+        // A phone that has joined as a client is the call of another installation.
+        if participant.kind != ParticipantKind::Sip || self.state.is_client(&participant.sid) {
+            return None;
+        }
+        let id = participant.attributes.get(CALL_ID)?;
+        let gateway = self.entry_node_by_participant.get(&participant.sid);
+        Some(ChangedCall {
+            id: CallId::try_new(&**id).ok()?,
+            gateway: gateway.map(EntryNode::id),
+            version: Some(participant.version),
+        })
     }
 
     /// Changes the state of the room and carries out what follows from it.
@@ -420,7 +459,8 @@ impl HostedRoom {
 
     /// Also notifies callers that are recorded from now on.
     pub(crate) fn take_new_subjects(&mut self) -> Vec<Subject> {
-        let subjects = self.state.take_new_subjects();
+        let mut subjects = self.state.take_new_subjects();
+        subjects.retain(|subject| self.state.halt_of(subject) != Some(Halt::Stopped));
         for subject in &subjects {
             if let Subject::RecordedCaller(caller) = subject
                 && !self.recordings.take_informed(caller)

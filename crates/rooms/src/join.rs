@@ -5,7 +5,7 @@ use std::sync::Arc;
 use tandem_model::{
     Attributes, ParticipantSid, Residency, RoomConfig, RoomName, RoomSid, Timestamp,
 };
-use tandem_room::{ClientFeatures, ParticipantKind, Permissions, SavedRoom};
+use tandem_room::{ClientFeatures, ParticipantKind, Permissions, Restrictions, SavedRoom};
 use tandem_rtc_io::PeerId;
 use tandem_rtp_io::LegId;
 
@@ -39,6 +39,8 @@ pub struct Join {
     pub room_config: Option<Box<RoomConfig>>,
     /// The room as a caller has known it before it lost its node. A new instance continues it, with its agents.
     pub former_room: Option<Arc<SavedRoom>>,
+    /// Those that a caller or a stream has had before it lost its room or its gateway.
+    pub restrictions: Restrictions,
     pub replaces: Replaces,
     /// The regions in which the room may be while this participant is in it.
     pub residency: Residency,

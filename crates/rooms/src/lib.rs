@@ -5,6 +5,7 @@
 //! of other nodes. `tandem-room` decides what happens in a room, and `tandem-rtp-io` mixes the audio and is reached
 //! through [`Bridge`]; `tandem-dispatch` decides which room a call enters. Read [`Rooms`] and [`Join`] first.
 
+mod changed_call;
 mod changed_rooms;
 mod checkpoint;
 mod cluster;
@@ -20,12 +21,14 @@ mod router;
 mod rpc;
 mod sink;
 
+pub use changed_call::{ChangedCall, ChangedCalls};
 pub use changed_rooms::ChangedRooms;
 pub use checkpoint::Checkpoint;
 pub use cluster::{
     Backend, BackendError, Change, Cluster, Dial, ENTER_TIMEOUT, Entering, Listing,
     NodeUnreachable, ParticipantLink, PlainDial, REQUEST_TIMEOUT, RelayedAudio, RemoteParticipant,
-    RoomMover, RoomNode, RoomNodeState, STREAM_BOUND, Service, decode_room, encode_room,
+    RoomMover, RoomNode, RoomNodeState, STREAM_BOUND, Service, decode_restrictions, decode_room,
+    encode_restrictions, encode_room,
 };
 pub use entry_node::{EntryNode, Sharing};
 pub use join::{Client, Join, Joined, LISTENER_ATTRIBUTE, ParticipantHandle, Replaces};
@@ -39,11 +42,11 @@ pub use router::{Bridge, Engines, RoomEngines};
 pub use rpc::{RpcError, RpcRequest};
 pub use sink::{Data, NotEntered, ParticipantSink, RoomEvent, RoomUpdate, Sender};
 pub use tandem_room::{
-    Audience, ClientFeatures, Departure, Dispatch, EndReason, JoinError, Lifecycle, LifecycleEvent,
-    MAX_TRACKS, ParticipantInfo, ParticipantKind, Permissions, PublishError, Publishing,
-    RemovalReason, RoomInfo, RoomSnapshot, SavedRoom, Subject, SubscribeError, TooManyDispatches,
-    TrackFeatures, TrackInfo, TrackKind, TrackPermission, TrackSource, UnknownParticipant,
-    UnknownTrack,
+    Audience, ClientFeatures, Departure, Dispatch, EndReason, Halt, JoinError, Lifecycle,
+    LifecycleEvent, MAX_TRACKS, ParticipantInfo, ParticipantKind, Permissions, PublishError,
+    Publishing, RemovalReason, Restrictions, RoomInfo, RoomSnapshot, SavedParticipant, SavedRoom,
+    Subject, SubscribeError, TooManyDispatches, TrackFeatures, TrackInfo, TrackKind,
+    TrackPermission, TrackSource, UnknownParticipant, UnknownTrack,
 };
 pub use tandem_rtc_io::{
     Answer, Budget, Channel, Description, MediaKind, Offer, OfferedTrack, Offerer, Outbox,

@@ -81,6 +81,19 @@ impl Recorders {
         self.list.load().iter().any(|one| one.sink.is_paused())
     }
 
+    /// Each recorder, and whether it is paused.
+    pub(crate) fn pauses(&self) -> Vec<(ParticipantSid, bool)> {
+        let list = self.list.load();
+        let pause = |one: &Recorder| (one.sid.clone(), one.sink.is_paused());
+        list.iter().map(pause).collect()
+    }
+
+    pub(crate) fn subject_of(&self, recorder: &ParticipantSid) -> Option<Subject> {
+        let list = self.list.load();
+        let found = list.iter().find(|one| one.sid == *recorder)?;
+        Some(found.subject.clone())
+    }
+
     /// Follows a change of the room: ends recordings, and connects new tracks.
     pub(crate) fn follow(&mut self, room: &Room, router: &MediaRouter) {
         let continues = |recorder: &Recorder| {

@@ -72,6 +72,11 @@ impl Recordings {
         self.running.push((recorder.into(), request));
     }
 
+    /// Whether an API client has started the recorder with this identity.
+    pub(crate) fn is_requested(&self, recorder: &str) -> bool {
+        self.running.iter().any(|(other, _)| **other == *recorder)
+    }
+
     /// Whether [`Self::poll_inherited`] must run after a change of the room.
     pub(crate) fn has_inherited(&self) -> bool {
         self.inherited.is_recorded

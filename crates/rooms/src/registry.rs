@@ -24,7 +24,7 @@ use tandem_room::{
 use crate::hosted_room::HostedRoom;
 use crate::join::{Join, Joined, ParticipantHandle};
 use crate::router::MediaRouter;
-use crate::{Bridge, ChangedRooms, Data, EntryNode, RoomObserver, RoomUpdate};
+use crate::{Bridge, ChangedCalls, ChangedRooms, Data, EntryNode, RoomObserver, RoomUpdate};
 
 /// Shards of the registry. Each has its own lock, so that calls in different rooms rarely wait for each other.
 const SHARDS: usize = 16;
@@ -323,8 +323,30 @@ room.show_to(&handle.participant, &moved)
     /// Sends a message of a participant to others in its room.
     /// Returns the number of its receivers.
     pub fn send(&self, from: &ParticipantHandle, data: Data) -> usize {
-        self.change_of(from, |room| room.send(Some(&from.participant), data))
-            .unwrap_or(0)
+        let receivers = self.change_of(from, |room| {
+            let is_key = data.key.is_some();
+            let receivers = room.send(Some(&from.participant), data);
+            if is_key {
+                room.follow_pauses();
+            }
+            receivers
+        });
+        receivers.unwrap_or(0)
+    }
+
+    /// The calls of a room in their present versions: the one with this identity, or all.
+    pub fn calls(&self, name: &RoomName, identity: Option<&str>) -> ChangedCalls {
+        self.change(name, |room| room.calls(identity))
+            .unwrap_or_default()
+    }
+
+    /// [`Room::leave_bridge`]; `false` if this node does not have the room.
+    pub(crate) fn leave_bridge(&self, name: &RoomName, bridge: &str, call: &str) -> bool {
+        let now = Instant::now();
+        self.change(name, |room| {
+            room.update(|room| room.leave_bridge(bridge, call, now))
+        })
+        .unwrap_or(false)
     }
 
     /// The current attributes of a participant; `None` if it has left.

@@ -546,6 +546,10 @@ impl Engine {
             let event = MediaEvent::Silent(silence);
             self.events.media_event(leg.cookie(), event);
         }
+        if let Some(is_flowing) = leg.poll_flow() {
+            let event = MediaEvent::Flowing(is_flowing);
+            self.events.media_event(leg.cookie(), event);
+        }
         let has_lost_relay = leg.tick_relay(now);
         if has_lost_relay {
             leg.own_events()

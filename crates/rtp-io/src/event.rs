@@ -37,6 +37,8 @@ pub enum MediaEvent {
     Silent(Duration),
     /// The peer has sent something after [`Self::Silent`].
     Returned,
+    /// RTP of the peer has begun to arrive, or has not for 500 ms.
+    Flowing(bool),
     /// The other node of a relayed leg no longer sends anything. Reported once.
     RelayLost,
     /// ICE and DTLS took more than 30 s, the peer's certificate does not match its fingerprint, or the peer has answered

@@ -538,6 +538,12 @@ impl Leg {
         self.clock.silence(self.stream.direction, config, now)
     }
 
+    /// Whether RTP of the peer arrives, if that has changed since the last call.
+    pub(crate) fn poll_flow(&mut self) -> Option<bool> {
+        self.sockets.as_ref()?;
+        self.clock.poll_flow()
+    }
+
     /// Whether the peer has sent something after a reported silence. Returns `true` once.
     pub(crate) fn take_return(&mut self) -> bool {
         self.clock.take_return()

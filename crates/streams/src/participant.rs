@@ -110,6 +110,7 @@ impl Participant {
             client: None,
             room_config: None,
             former_room: None,
+            restrictions: tandem_rooms::Restrictions::default(),
             // The identity is new, so only this stream can have it, at a node that it has entered before.
             replaces: Replaces::Anybody,
             residency: self.residency.clone(),

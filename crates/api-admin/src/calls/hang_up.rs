@@ -1,9 +1,9 @@
 //! Ends a call by its id.
 
+use tandem_api_base::Outcome;
 use tandem_api_base::auth::Grant;
 use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
-use tandem_api_base::{ApiError, Code, Outcome};
 use tandem_call_log::CallState;
 use tandem_model::CallId;
 use tandem_wire::admin::{HangUpCallRequest, HangUpCallResponse};
@@ -28,9 +28,9 @@ impl CallLogService {
             return Ok(reply.await?.read::<HangUpCallResponse>()?.into());
         };
         let was_live = record.state != CallState::Ended;
-        self.gateway
-            .hang_up(&id)
-            .map_err(|busy| ApiError::new(Code::Unavailable, busy.to_string()))?;
+        if was_live {
+            self.call_changes.hang_up(&id).await?;
+        }
         Ok(HangUpCallResponse { was_live }.into())
     }
 }

@@ -169,10 +169,14 @@ impl Cursor {
         // A second node has a copy, and after a partition a record of its own. A node that has not lost the call knows more,
         // and one outside the call's regions has no parties.
         let is_lost = |call: &wire::Call| call.reason == ReasonCode::NodeLost.code();
+        let is_inferred = |call: &wire::Call| {
+            ReasonCode::of_code(&call.reason).is_some_and(ReasonCode::is_inferred)
+        };
         calls.sort_by_cached_key(|call| {
             (
                 Reverse(Position::of(call)),
                 is_lost(call),
+                is_inferred(call),
                 call.to.is_empty(),
             )
         });

@@ -5,16 +5,14 @@ mod hang_up;
 mod list;
 mod trace;
 
-use std::sync::Arc;
-
 use tandem_api_base::auth::Grant;
 use tandem_api_base::call::{ADMIN_SERVICE, Call, Reply};
+use tandem_api_base::call_changes::CallChanges;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::{ApiError, Handles, Outcome};
 use tandem_call_store::CallName;
 use tandem_control_plane::ControlPlane;
-use tandem_coordination::outbound::LocalGateway;
 use tandem_model::CallId;
 use tandem_wire::admin as wire;
 
@@ -26,7 +24,7 @@ use crate::records::Records;
 #[derive(Clone)]
 pub(crate) struct CallLogService {
     plane: ControlPlane,
-    gateway: Arc<LocalGateway>,
+    call_changes: CallChanges,
     forwarder: Forwarder,
     records: Records,
     explain: ExplainService,
@@ -36,7 +34,7 @@ impl CallLogService {
     pub(crate) fn new(handles: &Handles, records: Records, explain: ExplainService) -> Self {
         Self {
             plane: handles.plane.clone(),
-            gateway: handles.coordination.gateway().clone(),
+            call_changes: CallChanges::new(handles),
             forwarder: handles.forwarder.clone(),
             records,
             explain,

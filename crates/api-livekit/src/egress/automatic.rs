@@ -47,12 +47,12 @@ impl Automatic {
         let egress = self.egress(new).unwrap_or_default();
         for subject in &new.subjects {
             if let Some(plan) = self.plan(&new.room, &egress, subject) {
-                self.start_plan(plan, new, None);
+                self.start_plan(plan, new, None, new.paused.contains(subject));
             }
         }
         for kept in &new.inherited {
             match plan_again(kept, &new.room) {
-                Ok(plan) => self.start_plan(plan, new, Some(kept)),
+                Ok(plan) => self.start_plan(plan, new, Some(kept), false),
                 // The room repeats the request while participants are on their way.
                 Err(error) => {
                     tracing::debug!(room = %new.room.info.sid, code = ?error.code, "a recording of the former node cannot go on now")
@@ -62,11 +62,17 @@ impl Automatic {
     }
 
     /// `kept` is the request of an API client, if the recording continues one of the room's former node.
-    fn start_plan(&self, plan: Plan, new: &NewSubjects, kept: Option<&RecordingRequest>) {
+    fn start_plan(
+        &self,
+        plan: Plan,
+        new: &NewSubjects,
+        kept: Option<&RecordingRequest>,
+        is_paused: bool,
+    ) {
         let room = &new.room.info;
         let mut request = plan.lenient();
         self.endpoints.replace_forbidden(&mut request);
-        let started = if new.is_paused {
+        let started = if is_paused || new.is_paused {
             self.recorder.start_paused(request)
         } else {
             self.recorder.start(request)

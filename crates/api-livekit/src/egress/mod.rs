@@ -20,6 +20,7 @@ use prost::Message;
 use tandem_api_base::audit::Audit;
 use tandem_api_base::auth::Grant;
 use tandem_api_base::call::Call;
+use tandem_api_base::call_changes::CallChanges;
 use tandem_api_base::context::Context;
 use tandem_api_base::endpoints::Endpoints;
 use tandem_api_base::events::queue::EventQueue;
@@ -33,7 +34,7 @@ use tandem_provisioning::AuditedAction;
 use tandem_recorder::{
     FilePart, Filter, Recorder, Recording, RecordingError, RecordingId, RecordingKeys, Status,
 };
-use tandem_rooms::Cluster;
+use tandem_rooms::{ChangedCalls, Cluster};
 use tandem_wire::livekit as wire;
 use tokio::sync::watch;
 
@@ -57,6 +58,7 @@ pub struct EgressService {
     plane: ControlPlane,
     audit: Audit,
     rooms: Cluster,
+    call_changes: CallChanges,
     forwarder: Forwarder,
     endpoints: Endpoints,
     recorder: Recorder,
@@ -105,6 +107,7 @@ impl EgressService {
             plane: handles.plane.clone(),
             audit: handles.audit.clone(),
             rooms: handles.rooms.clone(),
+            call_changes: CallChanges::new(handles),
             forwarder: handles.forwarder.clone(),
             endpoints: handles.endpoints.clone(),
             recorder,
@@ -179,13 +182,9 @@ impl EgressService {
             .recorder
             .stop(permitted_id(context, &request.egress_id)?)
             .await;
-        self.or_other_node(
-            context,
-            "StopEgress",
-            &request,
-            stopped.map(|one| self.shown(context, &one)),
-        )
-        .await
+        let stopped = self.flushed(context, stopped).await?;
+        self.or_other_node(context, "StopEgress", &request, stopped)
+            .await
     }
 
     pub(crate) async fn pause_egress(
@@ -195,13 +194,23 @@ impl EgressService {
     ) -> Outcome {
         let id = permitted_id(context, &request.egress_id)?;
         let paused = self.recorder.set_paused(id, !request.resume).await;
-        self.or_other_node(
-            context,
-            "PauseEgress",
-            &request,
-            paused.map(|one| self.shown(context, &one)),
-        )
-        .await
+        let paused = self.flushed(context, paused).await?;
+        self.or_other_node(context, "PauseEgress", &request, paused)
+            .await
+    }
+
+    /// The outcome of a pause or a stop at this node, once a take-over cannot undo it.
+    async fn flushed(
+        &self,
+        context: &Context,
+        halted: Result<(Recording, ChangedCalls), RecordingError>,
+    ) -> Result<Result<wire::EgressInfo, RecordingError>, ApiError> {
+        let (recording, calls) = match halted {
+            Ok(halted) => halted,
+            Err(error) => return Ok(Err(error)),
+        };
+        self.call_changes.flush(calls).await?;
+        Ok(Ok(self.shown(context, &recording)))
     }
 
     /// `DeleteEgress`: deletes a recording that has ended.

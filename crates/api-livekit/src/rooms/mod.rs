@@ -3,6 +3,7 @@
 mod participants;
 
 use tandem_api_base::auth::Grant;
+use tandem_api_base::call_changes::CallChanges;
 use tandem_api_base::context::Context;
 use tandem_api_base::endpoints::Endpoints;
 use tandem_api_base::forward::Forwarder;
@@ -22,6 +23,7 @@ const ROOM: &str = "room";
 #[derive(Clone)]
 pub(crate) struct RoomService {
     rooms: Cluster,
+    call_changes: CallChanges,
     forwarder: Forwarder,
     secrets: Secrets,
     endpoints: Endpoints,
@@ -31,6 +33,7 @@ impl RoomService {
     pub(crate) fn new(handles: &Handles) -> Self {
         Self {
             rooms: handles.rooms.clone(),
+            call_changes: CallChanges::new(handles),
             forwarder: handles.forwarder.clone(),
             secrets: handles.secrets.clone(),
             endpoints: handles.endpoints.clone(),
@@ -93,11 +96,13 @@ impl RoomService {
     ) -> Outcome<wire::DeleteRoomResponse> {
         context.caller.check(Grant::RoomCreate)?;
         let name = room_name(ROOM, &request.room)?;
-        self.rooms
+        let calls = self
+            .rooms
             .delete_room(&name)
             .await
             .map_err(room_unreachable)?
             .map_err(|error| ApiError::new(Code::NotFound, error.to_string()))?;
+        self.call_changes.flush(calls).await?;
         Ok(wire::DeleteRoomResponse {}.into())
     }
 
@@ -154,11 +159,13 @@ impl RoomService {
             );
             return Err(ApiError::invalid(text).with("field", "revoke_token_ts"));
         }
-        self.rooms
+        let calls = self
+            .rooms
             .remove_participant(&name, &request.identity)
             .await
             .map_err(room_unreachable)?
             .map_err(|error| ApiError::new(Code::NotFound, error.to_string()))?;
+        self.call_changes.flush(calls).await?;
         Ok(wire::RemoveParticipantResponse {}.into())
     }
 }

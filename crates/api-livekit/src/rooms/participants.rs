@@ -50,6 +50,7 @@ impl RoomService {
             return Ok(wire::MuteRoomTrackResponse { track: None }.into());
         };
         self.rooms.here().mute(&handle, &found.id, request.muted);
+        self.flush(&name, &request.identity).await?;
         let muted = wire::TrackInfo {
             muted: request.muted,
             ..track(found)
@@ -94,6 +95,7 @@ impl RoomService {
         }
         // Read again, so that the response shows the changes.
         let (info, _) = self.participant_here(&name, &request.identity)?;
+        self.flush(&name, &request.identity).await?;
         Ok(participant(&info).into())
     }
 
@@ -241,6 +243,12 @@ impl RoomService {
         // LiveKit's open-source server does not implement this method either.
         let text = "twirp error unknown: not implemented: move the participant instead";
         Err(ApiError::new(Code::Unimplemented, text))
+    }
+
+    /// Waits until a changed participant, if it is a call, would be the same after a take-over.
+    async fn flush(&self, room: &RoomName, identity: &str) -> Result<(), ApiError> {
+        let calls = self.rooms.here().calls(room, Some(identity));
+        self.call_changes.flush(calls).await
     }
 
     fn participant_here(

@@ -8,6 +8,7 @@ use self::from_wire::{
 };
 use self::to_wire::{Call, CallAnswer, PlacedCall, PlacedCallAnswer, Status, direction};
 use tandem_api_base::auth::Grant;
+use tandem_api_base::call_changes::CallChanges;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::forward::other_nodes::unknown_call;
 use tandem_api_base::hidden_numbers::for_role_of;
@@ -36,6 +37,7 @@ const MAX_LISTED: usize = 1_000;
 pub(crate) struct Calls {
     plane: ControlPlane,
     rooms: Cluster,
+    call_changes: CallChanges,
     forwarder: Forwarder,
     calls: CallService,
 }
@@ -45,6 +47,7 @@ impl Calls {
         Self {
             plane: handles.plane.clone(),
             rooms: handles.rooms.clone(),
+            call_changes: CallChanges::new(handles),
             forwarder: handles.forwarder.clone(),
             calls: CallService::new(handles),
         }
@@ -174,7 +177,8 @@ impl Calls {
         // Ending a call that is over succeeds, even if it ended during this request.
         if record.state != CallState::Ended {
             let (room, identity) = room_and_identity(&record)?;
-            remove_caller(&self.rooms, room, identity).await?;
+            let calls = remove_caller(&self.rooms, room, identity).await?;
+            self.call_changes.flush(calls).await?;
         }
         Ok(Answer::from(CallAnswer {
             message: Some("Call ended successfully"),

@@ -328,6 +328,7 @@ impl Servers {
             client: None,
             room_config: None,
             former_room: None,
+            restrictions: tandem_rooms::Restrictions::default(),
             residency: Residency::ANYWHERE,
             replaces: Replaces::Anybody,
             sink: Arc::new(Silent),

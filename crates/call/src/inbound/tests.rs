@@ -199,8 +199,10 @@ fn correct_pin_enters_room() {
         script.dial("1234#"),
         [Output::CheckPin(Some("1234".to_owned()))]
     );
+    assert!(!script.call.has_passed_pin());
     let told = script.after(Input::PinChecked(PinCheck::Opens));
     assert_eq!(told, [Output::Play(PinPrompt::Joining)]);
+    assert!(script.call.has_passed_pin());
     assert_eq!(
         script.after(Input::PromptPlayed(PinPrompt::Joining)),
         [Output::Enter]

@@ -1,12 +1,14 @@
 //! The gateway's interface to failover: it saves and ends copies here, and background tasks carry them on.
 
 use std::collections::HashSet;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Mutex, MutexGuard, OnceLock};
 use std::thread::Thread;
 use std::time::Instant;
 
-use tandem_failover::{CallCopy, Config, End, NodeId, Orphan, Process, Protocol, Saved, Standing};
+use tandem_failover::{
+    Barrier, CallCopy, Config, End, NodeId, Orphan, Process, Protocol, Saved, Standing,
+};
 use tandem_model::CallId;
 use tokio::sync::Notify;
 
@@ -27,6 +29,8 @@ pub struct CallCopies {
     /// Calls of this node's last process whose ends this process or another node reports.
     continued: Mutex<HashSet<CallId>>,
     is_node_removed: AtomicBool,
+    /// The version of the protocol when the writer has begun its last write.
+    written_version: AtomicU64,
 }
 
 impl CallCopies {
@@ -38,6 +42,7 @@ impl CallCopies {
             writer: OnceLock::new(),
             continued: Mutex::default(),
             is_node_removed: AtomicBool::new(false),
+            written_version: AtomicU64::new(0),
         }
     }
 
@@ -92,7 +97,7 @@ impl CallCopies {
     /// Whether a call still belongs to this process.
     #[must_use]
     pub fn standing(&self, id: &CallId) -> Standing {
-        self.protocol().standing(id)
+        self.protocol().standing(id, Instant::now())
     }
 
     /// Notes whether the cluster has removed this node.
@@ -116,6 +121,24 @@ impl CallCopies {
     #[must_use]
     pub fn is_continued(&self, id: &str) -> bool {
         lock(&self.continued).contains(id)
+    }
+
+    /// See [`Protocol::barrier`].
+    pub(super) fn barrier(&self, id: &CallId) -> Barrier {
+        self.protocol().barrier(id, Instant::now())
+    }
+
+    /// [`Protocol::has_passed`], and the same for the disk.
+    pub(super) fn has_passed(&self, id: &CallId, barrier: Barrier, is_closed: bool) -> bool {
+        let protocol = self.protocol();
+        // Not every version has a change for the disk. And a busy gateway always has some that the disk lacks.
+        let is_written = protocol.is_disk_up_to_date()
+            || self.written_version.load(Ordering::Relaxed) >= barrier.version;
+        is_written && protocol.has_passed(id, barrier, is_closed, Instant::now())
+    }
+
+    pub(super) fn note_written(&self, version: u64) {
+        self.written_version.store(version, Ordering::Relaxed);
     }
 
     /// See [`Protocol::offer`].

@@ -5,7 +5,9 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_consensus::NodeId;
-use tandem_failover::{Decision, Orphan, Outgoing, Output, Report, Request, Survey, Topic};
+use tandem_failover::{
+    Decision, LostCall, Orphan, Outgoing, Output, Report, Request, Survey, Topic,
+};
 use tandem_telemetry::instruments;
 use tokio::sync::watch;
 use tokio::task::{JoinError, JoinSet};
@@ -23,7 +25,7 @@ const FLUSH_TIMEOUT: Duration = Duration::from_secs(2);
 /// How often the connections to witnesses are used, so that they are open when an owner falls silent. Also the time limit
 /// of each such request.
 const GREETING_INTERVAL: Duration = Duration::from_secs(2);
-/// Re-INVITEs are sent in bursts of this size, which fit into the socket buffer of a peer.
+/// Re-INVITEs and BYEs are sent in bursts of this size, which fit into the socket buffer of a peer.
 const BURST: usize = 50;
 /// The pause between two bursts: 5,000 calls a second.
 const BURST_PAUSE: Duration = Duration::from_millis(10);
@@ -139,11 +141,11 @@ impl Driver {
                 Output::Send(outgoing) => self.send(*outgoing),
                 Output::Resume(orphan) => {
                     tracing::debug!(call = %orphan.id, epochs = orphan.take_overs, "taking over call");
-                    orphans.push(orphan);
+                    orphans.push(Inherited::Orphan(orphan));
                 }
                 Output::ReportLost(call) => {
                     tracing::debug!(call = %call.id, "a call is reported as lost");
-                    self.gateway.report_lost(call);
+                    orphans.push(Inherited::Lost(call));
                 }
                 Output::Advise(call, advice) => {
                     tracing::debug!(%call, ?advice, "a call gets advice on a take-over");
@@ -227,9 +229,18 @@ impl Driver {
     }
 }
 
-async fn resume_all(orphans: Vec<Orphan>, gateway: Arc<dyn Resume>) {
+/// A call of a failed owner, whose peer is sent a request.
+enum Inherited {
+    Orphan(Orphan),
+    Lost(LostCall),
+}
+
+async fn resume_all(orphans: Vec<Inherited>, gateway: Arc<dyn Resume>) {
     for (count, orphan) in (1_usize..).zip(orphans) {
-        gateway.resume(orphan);
+        match orphan {
+            Inherited::Orphan(orphan) => gateway.resume(orphan),
+            Inherited::Lost(call) => gateway.report_lost(call),
+        }
         if count.is_multiple_of(BURST) {
             sleep(BURST_PAUSE).await;
         }

@@ -33,6 +33,7 @@ pub(super) fn batch(sealed: Bytes, vault: &Vault) -> Result<Batch, Unopened> {
         line: origin.line,
         saved: saved.collect::<Result<_, Unopened>>()?,
         ended: ids(message.ended).collect(),
+        outcomes: outcomes(message.outcomes.unwrap_or_default()),
     })
 }
 
@@ -104,6 +105,13 @@ pub(super) fn report(reply: wire::SurveyReply) -> Report {
 }
 
 pub(super) fn notices(message: wire::TakeOverNotices) -> Request {
+    Request::Tell {
+        from: message.node,
+        notices: outcomes(message),
+    }
+}
+
+fn outcomes(message: wire::TakeOverNotices) -> Vec<Notice> {
     let mut notices = Vec::new();
     for (kind, epochs) in [
         (NoticeKind::Moved, message.moved),
@@ -112,10 +120,7 @@ pub(super) fn notices(message: wire::TakeOverNotices) -> Request {
     ] {
         notices.extend(by_id(epochs).map(|(id, epoch)| Notice { id, epoch, kind }));
     }
-    Request::Tell {
-        from: message.node,
-        notices,
-    }
+    notices
 }
 
 fn by_id<T>(entries: impl IntoIterator<Item = (String, T)>) -> impl Iterator<Item = (CallId, T)> {

@@ -12,6 +12,7 @@
 mod client;
 mod copies;
 mod driver;
+mod flush;
 mod from_wire;
 mod hand_over;
 mod journal;
@@ -30,12 +31,13 @@ use std::time::{Duration, Instant};
 use tandem_model::CallId;
 
 pub use copies::CallCopies;
+pub use flush::NotCopied;
 pub use hand_over::{
     HandOver, HandOverOwner, LocalCall, Mobility, MovableCalls, OfferOutcome, SuccessorService,
 };
 pub use replication::Replication;
 pub use service::StandbyService;
-pub use tandem_failover::{Advice, End, LostCall, Orphan, Saved, Standing};
+pub use tandem_failover::{Advice, End, EndGuard, LostCall, Orphan, Saved, Standing};
 pub use tasks::Failover;
 
 /// Settings of the copies and of take-overs.
@@ -54,7 +56,7 @@ pub trait Resume: Send + Sync {
     /// Continues a call. [`CallCopies::end`] must follow when the call ends, or cannot be continued.
     fn resume(&self, orphan: Orphan);
 
-    /// Records the end of a call that no process continues.
+    /// Hangs up a call that no process continues, and records its end.
     fn report_lost(&self, call: LostCall);
 
     /// Passes advice to a call, unless it has ended.

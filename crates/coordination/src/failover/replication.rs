@@ -13,6 +13,7 @@ use tandem_model::CallId;
 use super::members::members;
 use super::{CallCopies, client};
 use crate::nodes::{NodeState, Nodes};
+use crate::outbound::LocalGateway;
 
 /// How long a restarted node waits for the other gateways. Enough for a new TLS connection to another continent.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(2);
@@ -22,15 +23,21 @@ const MAX_PROBES: usize = 16;
 /// The copies of calls at this node, and the surveys by which nodes find out who has a call.
 pub struct Replication {
     nodes: Arc<Nodes>,
+    gateway: Arc<LocalGateway>,
     copies: CallCopies,
 }
 
 impl Replication {
-    pub(crate) fn new(nodes: Arc<Nodes>) -> Self {
+    pub(crate) fn new(nodes: Arc<Nodes>, gateway: Arc<LocalGateway>) -> Self {
         Self {
             copies: CallCopies::new(process_of(&nodes)),
             nodes,
+            gateway,
         }
+    }
+
+    pub(super) fn gateway(&self) -> &LocalGateway {
+        &self.gateway
     }
 
     pub(crate) fn copies(&self) -> &CallCopies {
@@ -54,6 +61,12 @@ impl Replication {
     #[must_use]
     pub fn is_contested(&self, call: &CallId) -> bool {
         self.copies.protocol().is_contested(call)
+    }
+
+    /// See [`tandem_failover::Protocol::must_give_back`].
+    #[must_use]
+    pub fn must_give_back(&self, call: &CallId) -> bool {
+        self.copies.protocol().must_give_back(call)
     }
 
     /// Whether the former owner of an orphan has been heard again, or another process has the call.

@@ -3,12 +3,14 @@
 use std::sync::{Arc, Weak};
 
 use tandem_failover::{self as failover, StaleTerm};
+use tandem_model::CallId;
 use tandem_trust::check_sender;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::standby_server::{Standby, StandbyServer};
 use tonic::{Request, Response, Status};
 
 use super::{Replication, from_wire, to_wire};
+use crate::outbound::CallChange;
 
 /// Serves `tandem.internal.v1.Standby`. Open connections do not keep the control plane alive.
 pub struct StandbyService(Weak<Replication>);
@@ -89,6 +91,22 @@ impl Standby for StandbyService {
     ) -> Result<Response<wire::CopiesReply>, Status> {
         check_sender(&request, request.get_ref().node)?;
         self.handle(from_wire::notices(request.into_inner()))
+    }
+
+    async fn flush(
+        &self,
+        request: Request<wire::FlushRequest>,
+    ) -> Result<Response<wire::CopiesReply>, Status> {
+        let request = request.into_inner();
+        let call = CallId::try_new(request.call_id)
+            .map_err(|error| Status::invalid_argument(error.to_string()))?;
+        let change = request.participant_version;
+        let change = change.map_or(CallChange::End, CallChange::Participant);
+        self.replication()?
+            .flush(None, &call, change)
+            .await
+            .map_err(|error| Status::unavailable(error.to_string()))?;
+        Ok(Response::new(wire::CopiesReply {}))
     }
 }
 

@@ -13,6 +13,7 @@ pub(super) fn batch(batch: Batch, vault: &Vault) -> Bytes {
     let mut message = wire::CopyBatch {
         is_first: batch.is_first,
         ended: ids(&batch.ended),
+        outcomes: (!batch.outcomes.is_empty()).then(|| notices(batch.owner.node, batch.outcomes)),
         origin: Some(wire::BatchOrigin {
             node: batch.owner.node,
             incarnation: batch.owner.incarnation,

@@ -11,8 +11,9 @@ use tandem_dispatch::placement::GatewayState;
 use tandem_model::{CallId, ReasonCode};
 
 use super::{
-    CallFailed, MoveError, MoveRequest, NotTaken, OutboundRequest, PlacedCall, ScriptOutcome,
-    ScriptRefusal, ScriptRequest, TransferError, TransferRequest, Transferred,
+    CallChange, CallFailed, MoveError, MoveRequest, NotTaken, OutboundRequest, PlacedCall,
+    SaveOutcome, ScriptOutcome, ScriptRefusal, ScriptRequest, TransferError, TransferRequest,
+    Transferred,
 };
 use crate::lock;
 use crate::nodes::Nodes;
@@ -57,6 +58,11 @@ pub trait Originate: Send + Sync + 'static {
     /// # Errors
     /// [`GatewayBusy`]; the call then continues.
     fn hang_up(&self, call: &CallId) -> Result<(), GatewayBusy>;
+
+    /// Saves a call at once if it has a change, after all earlier orders. By default, calls have no copies.
+    fn save(&self, _call: &CallId, _change: CallChange) -> BoxFuture<'static, SaveOutcome> {
+        std::future::ready(SaveOutcome::Needless).boxed()
+    }
 
     /// Connects or ends a call that has a role. Resolves with a connected call once it is in its room. By default, no
     /// call is connected.
@@ -180,6 +186,14 @@ impl LocalGateway {
     pub fn register(&self, originate: Arc<dyn Originate>) {
         if self.originate.set(originate).is_err() {
             tracing::error!("a second gateway was registered and is ignored");
+        }
+    }
+
+    /// See [`Originate::save`].
+    pub(crate) async fn save(&self, call: &CallId, change: CallChange) -> SaveOutcome {
+        match self.originate.get() {
+            Some(gateway) => gateway.save(call, change).await,
+            None => SaveOutcome::Needless,
         }
     }
 

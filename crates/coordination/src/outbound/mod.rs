@@ -25,6 +25,7 @@ mod request;
 mod ring;
 mod ring_step;
 mod ringer;
+mod save;
 mod script;
 mod service;
 mod to_wire;
@@ -47,6 +48,7 @@ pub use request::{
 pub use ring::Branch;
 pub use ring_step::{RingStep, RingSteps};
 pub use ringer::{RingHandle, Ringer};
+pub use save::{CallChange, SaveOutcome};
 pub use script::{ScriptOutcome, ScriptRefusal, ScriptRequest};
 pub use service::CallsService;
 pub use transfer::{TransferError, TransferRequest, Transferred};

@@ -29,6 +29,16 @@ pub use take_over::End;
 /// The precision of all timeouts.
 const TICK: Duration = Duration::from_millis(50);
 
+/// A state of this process's calls that must be copied before a request is acknowledged: see [`Protocol::barrier`].
+#[derive(Clone, Copy, Debug)]
+pub struct Barrier {
+    /// The [`Protocol::version`] of the state.
+    pub version: u64,
+    /// The last known take-over of the call.
+    epoch: u32,
+    has_no_copy: bool,
+}
+
 /// One process's part in failover: as the owner of its calls, as the standby of other owners, and as a witness.
 ///
 /// [`Self::advance`] must follow soon after each other input, and at [`Self::poll_timeout`].
@@ -79,7 +89,8 @@ impl Protocol {
 
     /// Adds the calls of this node's last process, after [`Self::set_members`]. This process stands by for them, behind
     /// their other standbys: it continues or ends those that no other node does.
-    pub fn recover(&mut self, recovered: Recovered, now: Instant) {
+    pub fn recover(&mut self, mut recovered: Recovered, now: Instant) {
+        self.fates = std::mem::take(&mut recovered.fates);
         let region = self.members.region.as_ref();
         self.held.recover(self.process.node, region, recovered, now);
     }
@@ -263,6 +274,10 @@ impl Protocol {
             return Err(StaleTerm);
         }
         let owner = batch.owner;
+        // An owner that this node was never a standby of has no other reason to ask it.
+        for (id, copy) in &batch.saved {
+            self.check_owner(owner.node, id, copy);
+        }
         let region = self.members.region.as_ref();
         let saved = batch.saved.into_iter();
         batch.saved = saved
@@ -287,6 +302,7 @@ impl Protocol {
             && let Some(replica) = self.held.get_mut(survey.owner)
         {
             replica.add_to_line(asker.node);
+            self.watchdog.note_asker(survey.owner, asker.node);
         }
     }
 
@@ -297,6 +313,7 @@ impl Protocol {
             standbys: &self.standbys,
             held: &self.held,
             fates: &self.fates,
+            watchdog: &self.watchdog,
         };
         knowledge.report(survey)
     }
@@ -335,22 +352,6 @@ impl Protocol {
         self.own.save(id, saved)
     }
 
-    /// Moves a call past the epochs that its standbys can give to its present state, so that a take-over of that state
-    /// does not supersede it. [`Self::save`] must follow.
-    pub fn begin_epoch(&mut self, id: &CallId) {
-        // The last in the line is this node after a restart, and a repeated attempt takes one epoch more.
-        let epochs = u32::try_from(self.standbys.line().len() + 3).unwrap_or(u32::MAX);
-        self.own.change(id, |call| {
-            call.copy.epoch = call.copy.epoch.saturating_add(epochs)
-        });
-    }
-
-    /// Whether a call of this process is copied.
-    #[must_use]
-    pub fn has_own(&self, id: &CallId) -> bool {
-        self.own.get(id).is_some_and(OwnCall::is_copied)
-    }
-
     /// Asks the nodes that may have taken a call over. Until they have answered, it is [`Standing::Asking`].
     /// [`Output::Fence`] follows in any case.
     pub fn question(&mut self, id: &CallId, now: Instant) {
@@ -363,9 +364,54 @@ impl Protocol {
 
     /// Whether a call still belongs to this process.
     #[must_use]
-    pub fn standing(&self, id: &CallId) -> Standing {
-        let call = self.own.get(id);
-        call.map_or(Standing::Certain, |call| self.fence.standing(call))
+    pub fn standing(&self, id: &CallId, now: Instant) -> Standing {
+        let Some(call) = self.own.get(id) else {
+            return Standing::Certain;
+        };
+        let standing = self.fence.standing(call);
+        // A standby may act before the batch that it has missed times out here.
+        let overdue = self.standbys.overdue(self.config.silence_timeout, now);
+        if standing == Standing::Certain && !overdue.is_empty() {
+            return Standing::InDoubt;
+        }
+        standing
+    }
+
+    /// Marks the present state of all calls, just after a request has changed or ended this one.
+    #[must_use]
+    pub fn barrier(&self, id: &CallId, now: Instant) -> Barrier {
+        // A call that has begun since the last standby went out of reach has no copy that could be outdated.
+        let has_no_copy = self.own.get(id).is_some()
+            && self.standing(id, now) == Standing::Certain
+            && !self.standbys.has_reachable(&self.members);
+        Barrier {
+            version: self.own.version(),
+            epoch: self.fates.after(id, 0).map_or(0, |fate| fate.epoch),
+            has_no_copy,
+        }
+    }
+
+    /// Whether the standbys have all changes up to the barrier of a call, so that no take-over undoes them. `is_closed` if
+    /// the peer has answered the call's BYE.
+    #[must_use]
+    pub fn has_passed(&self, id: &CallId, barrier: Barrier, is_closed: bool, now: Instant) -> bool {
+        // Such a peer would refuse a take-over, so a region that is cut off can end its calls.
+        if barrier.has_no_copy || (is_closed && !self.standbys.has_reachable(&self.members)) {
+            return true;
+        }
+        // A standby that has missed this process stores its batches, too, although it may have taken the call over.
+        let may_have_moved = self.standing(id, now) == Standing::Moved
+            || self.fates.after(id, barrier.epoch).is_some()
+            || self.standbys.fed().any(|node| self.fence.doubts(node));
+        !may_have_moved
+            && self.standbys.stored_version() >= barrier.version
+            && self.standbys.has_any_stored(barrier.version)
+    }
+
+    /// Increases with each change of a call.
+    #[must_use]
+    pub fn version(&self) -> u64 {
+        self.own.version()
     }
 
     /// Whether another process could continue a call of this one from its copies.
@@ -387,6 +433,7 @@ impl Protocol {
             line: self.standbys.line(),
             ..self.own.next_batch(Place::Disk)
         };
+        batch.outcomes = self.fates.take_unwritten(batch.is_first);
         let recovered = self.held.recovered(self.process.node);
         self.leftovers.add_to(&mut batch, recovered, &self.own);
         batch
@@ -401,6 +448,8 @@ impl Protocol {
     #[must_use]
     pub fn is_disk_up_to_date(&self) -> bool {
         let recovered = self.held.recovered(self.process.node);
-        self.own.is_up_to_date(Place::Disk) && self.leftovers.is_up_to_date(recovered)
+        self.own.is_up_to_date(Place::Disk)
+            && self.leftovers.is_up_to_date(recovered)
+            && self.fates.is_written()
     }
 }

@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use tandem_model::CallId;
 
@@ -35,6 +35,26 @@ impl Protocol {
             let is_contested = call.attempt().is_some_and(|attempt| attempt.is_contested);
             is_contested || call.state == State::Superseded
         })
+    }
+
+    /// Whether an orphan whose peer has not accepted the re-INVITE must be given back, and not be ended: another process may
+    /// carry it, or its peer has not answered, and gets a further attempt.
+    #[must_use]
+    pub fn must_give_back(&self, id: &CallId) -> bool {
+        let attempt = self.own.get(id).and_then(OwnCall::attempt);
+        self.is_contested(id) || attempt.is_some_and(|attempt| self.has_next_attempt(id, attempt))
+    }
+
+    fn has_next_attempt(&self, id: &CallId, attempt: Attempt) -> bool {
+        let replica = self.held.get(attempt.former);
+        let has_copy = replica.is_some_and(|replica| replica.copies().contains_key(id));
+        // The last attempt for a peer that has refused must end the call, also if it is not answered.
+        let has_refused = replica.and_then(|replica| replica.setback(id)) == Some(Setback::Refused);
+        has_copy && !attempt.is_refused && !has_refused && !self.is_removed(attempt.former.node)
+    }
+
+    fn is_removed(&self, node: NodeId) -> bool {
+        node != self.process.node && self.members.get(node).is_none()
     }
 
     /// Notes that the peer of an orphan has accepted this process. The former owner must drop the call.
@@ -102,11 +122,19 @@ impl Protocol {
             self.give_back(id);
             return End::KeepQuiet;
         }
-        let Some(call) = self.own.remove(id) else {
+        let Some(mut call) = self.own.remove(id) else {
             return End::Report;
         };
+        // Another standby may have taken the call over in the same epoch, and must not end it a second time.
+        call.copy.epoch = call.copy.epoch.saturating_add(1);
         if let Some(attempt) = call.attempt() {
             self.announce(id, &call.copy, NoticeKind::Lost, attempt.former.node);
+        } else if call.state == State::Carried && call.copy.epoch > 1 {
+            let fate = Fate {
+                epoch: call.copy.epoch,
+                kind: NoticeKind::Moved,
+            };
+            self.record_own(id, fate);
         }
         if call.state == State::Reported {
             End::KeepQuiet
@@ -220,6 +248,7 @@ impl Protocol {
     }
 
     fn replace_owner(&mut self, owner: Process, failure: &Failure, now: Instant) {
+        let is_removed = self.is_removed(owner.node);
         let Some(replica) = self.held.get_mut(owner) else {
             return;
         };
@@ -229,12 +258,19 @@ impl Protocol {
             failure,
             members: &self.members,
             config: &self.config,
+            is_removed,
             now,
         };
         let copies = replica.copies().iter();
         let verdicts: Vec<_> = copies
-            .map(|(id, copy)| (id.clone(), case.verdict(id, copy)))
-            .filter(|(_, verdict)| *verdict != Verdict::Wait)
+            .map(|(id, copy)| {
+                (
+                    id.clone(),
+                    case.verdict(id, copy),
+                    case.may_be_partition(id),
+                )
+            })
+            .filter(|(_, verdict, _)| *verdict != Verdict::Wait)
             .collect();
         let copies = replica.copies().iter();
         let contested: Vec<_> = copies
@@ -245,8 +281,8 @@ impl Protocol {
             self.reopen_contest(owner, id);
         }
         let mut calls = 0;
-        for (id, verdict) in verdicts {
-            calls += usize::from(self.carry_out(owner, &id, verdict));
+        for (id, verdict, may_be_partition) in verdicts {
+            calls += usize::from(self.carry_out(owner, &id, verdict, may_be_partition, now));
         }
         if calls > 0 {
             let node = owner.node;
@@ -256,7 +292,14 @@ impl Protocol {
     }
 
     /// Returns whether a take-over has begun, or the call was reported as lost.
-    fn carry_out(&mut self, owner: Process, id: &CallId, verdict: Verdict) -> bool {
+    fn carry_out(
+        &mut self,
+        owner: Process,
+        id: &CallId,
+        verdict: Verdict,
+        may_be_partition: bool,
+        now: Instant,
+    ) -> bool {
         let Some(replica) = self.held.get(owner) else {
             return false;
         };
@@ -272,9 +315,11 @@ impl Protocol {
             }
             return false;
         }
-        // Each standby skips the epochs of those ahead of it, which may have sent re-INVITEs before they failed.
-        let is_repeated = replica.setback(id).is_some();
-        let epochs = replica.rank().saturating_add(1 + u32::from(is_repeated));
+        // Each standby skips the epochs of those ahead of it, which may have sent re-INVITEs before they failed. The
+        // peer may also have seen those of this node, whose responses were lost.
+        let skipped = replica.rank().saturating_add(replica.failed_attempts(id));
+        let epochs = skipped.saturating_add(1);
+        let outage = replica.outage(now);
         copy.add_parties(replica.line().iter().copied());
 
         if let Some(call) = self.own.get(id)
@@ -293,12 +338,18 @@ impl Protocol {
             self.supersede(id);
             self.outputs.push_back(Output::ReportLost(LostCall {
                 id: id.clone(),
+                take_overs: copy.epoch.saturating_sub(copy.saved_epoch),
+                outage,
                 saved: copy.saved,
             }));
             return true;
         }
         let attempt = Attempt::after_failure(owner, verdict == Verdict::Contest);
-        let orphan = self.begin_attempt(id, copy, epochs, attempt);
+        let orphan = Orphan {
+            outage,
+            may_be_partition,
+            ..self.begin_attempt(id, copy, epochs, attempt)
+        };
         self.outputs.push_back(Output::Resume(orphan));
         true
     }
@@ -353,6 +404,8 @@ impl Protocol {
             id: id.clone(),
             facts: copy.saved.facts.clone(),
             take_overs: copy.epoch.saturating_sub(copy.saved_epoch),
+            outage: Duration::ZERO,
+            may_be_partition: false,
         };
         let call = OwnCall {
             copy,
@@ -366,7 +419,7 @@ impl Protocol {
     /// Records the outcome of this process's take-over, and tells the call's parties.
     fn announce(&mut self, id: &CallId, copy: &CallCopy, kind: NoticeKind, former: NodeId) {
         let epoch = copy.epoch;
-        self.record(id, Fate { epoch, kind });
+        self.record_own(id, Fate { epoch, kind });
         for &node in &copy.parties {
             // The other standbys keep their copies until this process's standbys have the call.
             let is_urgent = node == former || kind == NoticeKind::Lost;
@@ -375,6 +428,11 @@ impl Protocol {
             self.notices
                 .add(node, Notice { id, epoch, kind }, after_version);
         }
+    }
+
+    fn record_own(&mut self, id: &CallId, fate: Fate) {
+        self.record(id, fate);
+        self.fates.persist(id, fate);
     }
 
     fn record(&mut self, id: &CallId, fate: Fate) {
@@ -458,6 +516,22 @@ impl Protocol {
             self.fence.renew_soon();
             self.outputs
                 .push_back(Output::Log(Decision::Superseded(id.clone())));
+        }
+    }
+
+    /// Tells a node that has sent the copy of a call if it is not the call's only owner.
+    pub(super) fn check_owner(&mut self, node: NodeId, id: &CallId, copy: &CallCopy) {
+        self.correct(node, id, copy.epoch);
+        // Both nodes have taken the call over in one epoch, without knowing of each other.
+        let is_rival =
+            |call: &OwnCall| call.state == State::Carried && call.copy.epoch == copy.saved_epoch;
+        if self.own.get(id).is_some_and(is_rival) {
+            let notice = Notice {
+                id: id.clone(),
+                epoch: copy.saved_epoch,
+                kind: NoticeKind::Moved,
+            };
+            self.notices.add(node, notice, 0);
         }
     }
 

@@ -19,10 +19,16 @@ pub(crate) struct Call {
     pub(crate) host: NodeId,
     pub(crate) residency: Residency,
     pub(crate) manner: Manner,
+    /// Whether the call ends when its gateway cannot reach a bot, which is at the peer's host.
+    pub(crate) has_bot: bool,
+    /// The first call of the conversation, if that has two.
+    pub(crate) bridge: Option<CallId>,
     /// The process to which the peer sends.
     pub(crate) follows: Process,
     /// The highest CSeq number that the peer has seen.
     pub(crate) sequence: u32,
+    /// The number of the last re-INVITE that it has accepted. Copies with a lower one are obsolete.
+    pub(crate) accepted_sequence: u32,
     pub(crate) is_over: bool,
     /// The processes that have reported the end.
     pub(crate) reporters: Vec<Process>,
@@ -31,25 +37,36 @@ pub(crate) struct Call {
 }
 
 impl Call {
-    /// Returns whether the peer accepts; `None` without a response.
-    pub(crate) fn reinvite(&mut self, from: Process, sequence: u32) -> Option<bool> {
-        let is_known_node = from.node == self.follows.node;
-        if self.manner == Manner::Deaf && !is_known_node {
+    pub(crate) fn reinvite(&mut self, from: Process, sequence: u32) -> Option<u16> {
+        let accepts = self.manner == Manner::Accepts || from.node == self.follows.node;
+        match self.request(from, sequence)? {
+            200 if accepts => {
+                self.follows = from;
+                self.accepted_sequence = sequence;
+                Some(200)
+            }
+            200 => Some(488),
+            refusal => Some(refusal),
+        }
+    }
+
+    pub(crate) fn bye(&mut self, from: Process, sequence: u32) {
+        self.is_over |= self.request(from, sequence) == Some(200);
+    }
+
+    /// The status for a request in the dialog; `None` without a response.
+    pub(crate) fn request(&mut self, from: Process, sequence: u32) -> Option<u16> {
+        if self.manner == Manner::Deaf && from.node != self.follows.node {
             return None;
         }
         // Some peers accept a repeated number, which RFC 3261 §12.2.2 does not forbid.
         let is_in_order = sequence >= self.sequence;
         self.sequence = self.sequence.max(sequence);
-        let accepts =
-            is_in_order && !self.is_over && (self.manner == Manner::Accepts || is_known_node);
-        if accepts {
-            self.follows = from;
-        }
-        Some(accepts)
-    }
-
-    pub(crate) fn bye(&mut self, sequence: u32) {
-        self.is_over |= sequence >= self.sequence;
+        Some(match (self.is_over, is_in_order) {
+            (true, _) => 481,
+            (false, false) => 500,
+            (false, true) => 200,
+        })
     }
 }
 

@@ -5,6 +5,7 @@ use std::time::Duration;
 use rand::Rng as _;
 use rand::seq::IndexedRandom as _;
 use tandem_failover::NodeId;
+use tandem_model::CallId;
 
 use crate::calls::Manner;
 use crate::network::{RegionId, peers_of, region_of};
@@ -98,32 +99,93 @@ fn cut(world: &mut World, is_meant: impl Fn(NodeId, NodeId) -> bool) {
     }
 }
 
+/// What a schedule has beside single calls and single faults.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Mix {
+    /// Nothing. The seeds that have found a fault in this way depend on that.
+    Plain,
+    /// Bots, conversations of two calls, requests of API clients, and failures of nodes that are taking calls over.
+    Full,
+}
+
 /// Starts and ends calls, and injects faults between them.
-pub(crate) fn run_schedule(world: &mut World) {
+pub(crate) fn run_schedule(world: &mut World, mix: Mix) {
     for step in 0..STEPS {
-        let node = *world.members().choose(&mut world.random).expect("a member");
-        if is_gateway(node) && world.is_awake(node) {
-            let home = region_of(node);
-            let residencies = [vec![], vec![], vec![home], vec![home, home % 3 + 1]];
-            let regions = residencies.choose(&mut world.random).expect("a residency");
-            let manners = [
-                Manner::Accepts,
-                Manner::Accepts,
-                Manner::Refuses,
-                Manner::Deaf,
-            ];
-            let manner = *manners.choose(&mut world.random).expect("a manner");
-            world.start_call(node, regions, manner);
+        if let Some(id) = start_call(world)
+            && mix == Mix::Full
+        {
+            add_other_party(world, &id);
         }
         if world.random.random_bool(0.3)
             && let Some(id) = world.calls.ids().choose(&mut world.random)
         {
             world.hang_up(id);
         }
+        if mix == Mix::Full
+            && let Some(id) = world.calls.ids().choose(&mut world.random)
+        {
+            let is_end = world.random.random_bool(0.2);
+            world.request(id, is_end);
+        }
         let pause = Duration::from_millis(world.random.random_range(10..2000));
         world.run_for(pause);
         if step >= 4 && world.random.random_bool(0.4) {
             Fault::random(world).inject(world);
+            if mix == Mix::Full && world.random.random_bool(0.2) {
+                strike_successor(world);
+            }
+        }
+    }
+}
+
+/// Starts a call at a random node, if that is a gateway and awake.
+fn start_call(world: &mut World) -> Option<CallId> {
+    let node = *world.members().choose(&mut world.random).expect("a member");
+    if !is_gateway(node) || !world.is_awake(node) {
+        return None;
+    }
+    let home = region_of(node);
+    let residencies = [vec![], vec![], vec![home], vec![home, home % 3 + 1]];
+    let regions = residencies.choose(&mut world.random).expect("a residency");
+    let manners = [
+        Manner::Accepts,
+        Manner::Accepts,
+        Manner::Refuses,
+        Manner::Deaf,
+    ];
+    let manner = *manners.choose(&mut world.random).expect("a manner");
+    Some(world.start_call(node, regions, manner))
+}
+
+/// Gives a call a bot, a second call, or nobody.
+fn add_other_party(world: &mut World, id: &CallId) {
+    match world.random.random_range(0..3) {
+        0 => world.calls.get(id).has_bot = true,
+        1 => {
+            if let Some(callee) = start_call(world) {
+                world.bridge(id, &callee);
+            }
+        }
+        _ => {}
+    }
+}
+
+/// Fails the next node that begins a take-over, if one does within 2 s.
+fn strike_successor(world: &mut World) {
+    world.successor = None;
+    for _ in 0..40 {
+        world.run_for(Duration::from_millis(50));
+        if let Some(node) = world.successor {
+            let delay = Duration::from_millis(world.random.random_range(0..200));
+            world.run_for(delay);
+            let pause = Duration::from_secs(3);
+            let faults = [
+                Fault::Kill(node),
+                Fault::PowerOff(node),
+                Fault::Pause(node, pause),
+            ];
+            let fault = *faults.choose(&mut world.random).expect("a fault");
+            return fault.inject(world);
         }
     }
 }

@@ -1,30 +1,85 @@
 //! A model of the gateway: it carries calls, sends re-INVITEs, and follows the outputs of the protocol.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use tandem_failover::{Advice, End, Orphan, Process, Protocol, Saved, Standing};
-use tandem_model::{CallId, Residency};
+use tandem_failover::{
+    Advice, End, EndGuard, LostCall, Orphan, Process, Protocol, Saved, Standing,
+};
+use tandem_model::{CallId, ReasonCode};
 
 use crate::calls::Calls;
 use crate::network::{Network, region_name, region_of};
 
 const SKIPPED_REQUESTS: u32 = 1_000;
-/// How long a re-INVITE is repeated.
+const MAX_TRIED_EPOCHS: u32 = 256;
+/// How long a re-INVITE or a probe is repeated.
 const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(5);
+/// The time between the answer to a probe and the re-INVITE.
+const RETURN_TIMEOUT: Duration = Duration::from_secs(5);
+const STALL_TIMEOUT: Duration = Duration::from_millis(500);
+const BOT_TIMEOUT: Duration = Duration::from_secs(5);
 const MEDIA_TIMEOUT: Duration = Duration::from_secs(15);
 
 pub(crate) struct Gateway {
     process: Process,
     calls: BTreeMap<CallId, LiveCall>,
+    /// The calls that have ended here, and have not moved away.
+    ended: BTreeSet<CallId>,
     lease: Instant,
 }
 
 struct LiveCall {
-    sequence: u32,
-    /// When the re-INVITE is given up; `None` once the peer has accepted it.
-    tries_until: Option<Instant>,
+    facts: Facts,
+    /// `None` once the peer has accepted this gateway.
+    attempt: Option<Attempt>,
     heard_at: Instant,
+    reached_bot_at: Instant,
+    guard: EndGuard,
+    /// An end that has yet to pass the guard.
+    ending: Option<ReasonCode>,
+    /// Set while the call is offered to another gateway.
+    frozen_until: Option<Instant>,
+}
+
+struct Attempt {
+    /// `None` until the peer has answered a probe.
+    invites_at: Option<Instant>,
+    gives_up_at: Instant,
+}
+
+/// The saved state of a call.
+#[derive(Clone, Copy)]
+pub(crate) struct Facts {
+    pub(crate) sequence: u32,
+    /// Counts the requests that have changed the call, such as a mute.
+    pub(crate) changes: u32,
+}
+
+impl Facts {
+    /// `None` for an outline.
+    pub(crate) fn read(octets: &[u8]) -> Option<Self> {
+        let (sequence, changes) = octets.split_first_chunk()?;
+        Some(Self {
+            sequence: u32::from_be_bytes(*sequence),
+            changes: u32::from_be_bytes(changes.try_into().ok()?),
+        })
+    }
+
+    fn save(self, id: &CallId, cx: &mut Context<'_>) {
+        let octets = [self.sequence, self.changes].map(u32::to_be_bytes);
+        let saved = Saved {
+            facts: octets.concat().into(),
+            residency: cx.calls.get(id).residency.clone(),
+            outline: "outline".into(),
+        };
+        cx.protocol.save(id, saved);
+    }
+
+    fn skip(mut self, epochs: u32) -> Self {
+        self.sequence += SKIPPED_REQUESTS * epochs;
+        self
+    }
 }
 
 /// The world around a gateway.
@@ -35,19 +90,12 @@ pub(crate) struct Context<'a> {
     pub(crate) now: Instant,
 }
 
-fn saved(sequence: u32, residency: &Residency) -> Saved {
-    Saved {
-        facts: sequence.to_be_bytes().to_vec().into(),
-        residency: residency.clone(),
-        outline: "outline".into(),
-    }
-}
-
 impl Gateway {
     pub(crate) fn new(process: Process, now: Instant) -> Self {
         Self {
             process,
             calls: BTreeMap::new(),
+            ended: BTreeSet::new(),
             lease: now,
         }
     }
@@ -56,34 +104,51 @@ impl Gateway {
         self.calls.contains_key(id)
     }
 
+    pub(crate) fn has_ended(&self, id: &CallId) -> bool {
+        self.ended.contains(id)
+    }
+
     /// Whether the peer of a call has accepted this gateway.
     pub(crate) fn carries(&self, id: &CallId) -> bool {
         let call = self.calls.get(id);
-        call.is_some_and(|call| call.tries_until.is_none())
+        call.is_some_and(|call| call.attempt.is_none())
     }
 
     pub(crate) fn answer(&mut self, id: &CallId, cx: &mut Context<'_>) {
-        self.add(id, 1, None, cx);
-        cx.protocol.save(id, saved(1, &cx.calls.get(id).residency));
+        let facts = Facts {
+            sequence: 1,
+            changes: 0,
+        };
+        self.add(id, facts, None, cx);
+        facts.save(id, cx);
     }
 
     pub(crate) fn resume(&mut self, orphan: &Orphan, cx: &mut Context<'_>) {
-        let saved = u32::from_be_bytes(orphan.facts[..].try_into().expect("facts"));
-        let sequence = saved + SKIPPED_REQUESTS * orphan.take_overs;
-        self.add(&orphan.id, sequence, Some(cx.now + ATTEMPT_TIMEOUT), cx);
+        let facts = Facts::read(&orphan.facts).expect("facts");
+        let attempt = Attempt {
+            invites_at: (!orphan.may_be_partition).then_some(cx.now),
+            gives_up_at: cx.now + ATTEMPT_TIMEOUT,
+        };
+        self.add(&orphan.id, facts.skip(orphan.take_overs), Some(attempt), cx);
+    }
+
+    pub(crate) fn report_lost(&self, call: &LostCall, cx: &mut Context<'_>) {
+        if let Some(facts) = Facts::read(&call.saved.facts) {
+            self.send_bye(&call.id, facts.skip(call.take_overs), cx);
+        }
+        cx.calls.get(&call.id).reporters.push(self.process);
     }
 
     pub(crate) fn advise(&mut self, id: &CallId, advice: Advice, cx: &mut Context<'_>) {
         let Some(call) = self.calls.get_mut(id) else {
             return;
         };
-        match advice {
-            Advice::Withdraw => call.tries_until = call.tries_until.map(|_| cx.now),
-            Advice::Uncontested => {}
-            Advice::Skip(epochs) => {
-                call.sequence += SKIPPED_REQUESTS * epochs;
-                cx.protocol
-                    .save(id, saved(call.sequence, &cx.calls.get(id).residency));
+        match (advice, &mut call.attempt) {
+            (Advice::Withdraw, Some(attempt)) => attempt.gives_up_at = cx.now,
+            (Advice::Withdraw | Advice::Uncontested, _) => {}
+            (Advice::Skip(epochs), _) => {
+                call.facts = call.facts.skip(epochs);
+                call.facts.save(id, cx);
             }
         }
     }
@@ -91,8 +156,7 @@ impl Gateway {
     pub(crate) fn fence(&mut self, superseded: &[CallId], lease: Instant, cx: &mut Context<'_>) {
         self.lease = lease;
         for id in superseded {
-            self.calls.remove(id);
-            cx.protocol.end(id);
+            self.drop_call(id, cx);
         }
     }
 
@@ -104,27 +168,47 @@ impl Gateway {
         }
     }
 
-    /// Sends the re-INVITEs, and ends the calls whose peers have fallen silent.
+    /// Holds back the end of a call, for as long as the gateway that it is offered to tries it.
+    pub(crate) fn freeze(&mut self, id: &CallId, now: Instant) {
+        self.calls.get_mut(id).expect("a call").frozen_until = Some(now + ATTEMPT_TIMEOUT);
+    }
+
+    pub(crate) fn is_frozen(&self, id: &CallId) -> bool {
+        self.calls[id].frozen_until.is_some()
+    }
+
+    /// Changes a call for an API client, and returns the number of the change.
+    pub(crate) fn change(&mut self, id: &CallId, cx: &mut Context<'_>) -> u32 {
+        let facts = &mut self.calls.get_mut(id).expect("a call").facts;
+        facts.changes += 1;
+        facts.save(id, cx);
+        facts.changes
+    }
+
+    /// Ends a call as soon as this gateway may.
+    pub(crate) fn request_end(&mut self, id: &CallId, reason: ReasonCode) {
+        if let Some(call) = self.calls.get_mut(id) {
+            call.ending.get_or_insert(reason);
+        }
+    }
+
+    /// Sends the re-INVITEs, and ends calls.
     pub(crate) fn advance(&mut self, cx: &mut Context<'_>) {
         if cx.now > self.lease {
             return;
         }
         for id in self.calls.keys().cloned().collect::<Vec<_>>() {
-            if self.calls[&id].tries_until.is_some() {
+            if self.calls[&id].attempt.is_some() {
                 self.try_call(&id, cx);
+            } else if self.listen(&id, cx) {
+                self.drop_call(&id, cx);
             } else {
-                self.listen(&id, cx);
+                self.end_if_allowed(&id, cx);
             }
         }
     }
 
-    fn add(
-        &mut self,
-        id: &CallId,
-        sequence: u32,
-        tries_until: Option<Instant>,
-        cx: &mut Context<'_>,
-    ) {
+    fn add(&mut self, id: &CallId, facts: Facts, attempt: Option<Attempt>, cx: &mut Context<'_>) {
         let peer = cx.calls.get(id);
         let region = region_name(region_of(self.process.node));
         assert!(
@@ -133,66 +217,120 @@ impl Gateway {
             self.process
         );
         let call = LiveCall {
-            sequence,
-            tries_until,
+            facts,
+            attempt,
             heard_at: cx.now,
+            reached_bot_at: cx.now,
+            guard: EndGuard::default(),
+            ending: None,
+            frozen_until: None,
         };
         self.calls.insert(id.clone(), call);
     }
 
     fn try_call(&mut self, id: &CallId, cx: &mut Context<'_>) {
         let call = self.calls.get_mut(id).expect("a call");
+        let attempt = call.attempt.as_mut().expect("an attempt");
         let peer = cx.calls.get(id);
-        if call.tries_until > Some(cx.now) {
-            let is_reached = cx.network.connects(self.process.node, peer.host);
-            match is_reached
-                .then(|| peer.reinvite(self.process, call.sequence))
-                .flatten()
-            {
+        if cx.now < attempt.gives_up_at {
+            let status = match attempt.invites_at {
+                _ if !cx.network.connects(self.process.node, peer.host) => None,
+                None => peer.request(self.process, call.facts.sequence),
+                Some(at) if cx.now >= at => peer.reinvite(self.process, call.facts.sequence),
+                Some(_) => None,
+            };
+            match status {
                 None => return,
-                Some(false) => cx.protocol.note_refusal(id),
-                Some(true) => {
-                    call.tries_until = None;
-                    call.heard_at = cx.now;
-                    cx.protocol.confirm(id);
-                    cx.protocol.save(id, saved(call.sequence, &peer.residency));
+                Some(status) if attempt.invites_at.is_none() && status != 481 => {
+                    attempt.invites_at = Some(cx.now + RETURN_TIMEOUT);
+                    attempt.gives_up_at = cx.now + RETURN_TIMEOUT + ATTEMPT_TIMEOUT;
                     return;
                 }
+                Some(200) => {
+                    call.attempt = None;
+                    call.heard_at = cx.now;
+                    call.reached_bot_at = cx.now;
+                    cx.protocol.confirm(id);
+                    return call.facts.save(id, cx);
+                }
+                Some(_) => cx.protocol.note_refusal(id),
             }
         }
-        if cx.protocol.is_contested(id) {
+        if cx.protocol.must_give_back(id) {
             cx.protocol.give_back(id);
             self.calls.remove(id);
         } else {
-            self.hang_up(id, cx);
+            self.send_bye(id, self.calls[id].facts, cx);
+            self.end(id, cx);
         }
     }
 
-    fn listen(&mut self, id: &CallId, cx: &mut Context<'_>) {
+    /// Follows the audio of the peer and the bot. Returns whether the peer has shown that it has moved.
+    fn listen(&mut self, id: &CallId, cx: &mut Context<'_>) -> bool {
         let call = self.calls.get_mut(id).expect("a call");
         let peer = cx.calls.get(id);
-        if !peer.is_over
-            && peer.follows == self.process
-            && cx.network.connects(self.process.node, peer.host)
-        {
+        let is_reached = cx.network.connects(self.process.node, peer.host);
+        if is_reached && !peer.is_over && peer.follows == self.process {
             call.heard_at = cx.now;
         }
-        if cx.now >= call.heard_at + MEDIA_TIMEOUT && cx.protocol.standing(id) == Standing::Certain
-        {
-            self.hang_up(id, cx);
+        if is_reached || !peer.has_bot {
+            call.reached_bot_at = cx.now;
+        }
+        if cx.now >= call.reached_bot_at + BOT_TIMEOUT {
+            call.ending.get_or_insert(ReasonCode::StreamLost);
+        }
+        if cx.now >= call.heard_at + MEDIA_TIMEOUT {
+            call.ending.get_or_insert(ReasonCode::MediaTimeout);
+        }
+        let is_flowing = cx.now < call.heard_at + STALL_TIMEOUT;
+        call.guard.handle_media(is_flowing);
+        if is_flowing || !is_reached {
+            return false;
+        }
+        let standing = cx.protocol.standing(id, cx.now);
+        let status = peer.request(self.process, call.facts.sequence);
+        status.is_some_and(|status| call.guard.handle_probe(status, standing))
+    }
+
+    fn end_if_allowed(&mut self, id: &CallId, cx: &mut Context<'_>) {
+        let call = self.calls.get_mut(id).expect("a call");
+        if call.frozen_until.take_if(|at| cx.now >= *at).is_some() {
+            cx.protocol.question(id, cx.now);
+        }
+        let Some(reason) = call.ending.filter(|_| call.frozen_until.is_none()) else {
+            return;
+        };
+        let standing = cx.protocol.standing(id, cx.now);
+        let may_end = match call.guard.held_for(cx.now) {
+            None => !call.guard.hold(reason, standing, cx.now),
+            Some(_) => call.guard.may_end(standing, cx.now),
+        };
+        if !may_end {
+            return;
+        }
+        let mut facts = call.facts;
+        if call.guard.take().is_some() && standing == Standing::InDoubt {
+            facts = facts.skip(MAX_TRIED_EPOCHS);
+        }
+        self.send_bye(id, facts, cx);
+        self.end(id, cx);
+    }
+
+    fn send_bye(&self, id: &CallId, facts: Facts, cx: &mut Context<'_>) {
+        let peer = cx.calls.get(id);
+        if cx.network.connects(self.process.node, peer.host) {
+            peer.bye(self.process, facts.sequence + 1);
         }
     }
 
-    fn hang_up(&mut self, id: &CallId, cx: &mut Context<'_>) {
-        let peer = cx.calls.get(id);
-        if cx.network.connects(self.process.node, peer.host) {
-            peer.bye(self.calls[id].sequence + 1);
-        }
-        self.end(id, cx);
+    fn drop_call(&mut self, id: &CallId, cx: &mut Context<'_>) {
+        self.calls.remove(id);
+        cx.protocol.end(id);
     }
 
     fn end(&mut self, id: &CallId, cx: &mut Context<'_>) {
         self.calls.remove(id);
+        self.ended.insert(id.clone());
         if cx.protocol.end(id) == End::Report {
             cx.calls.get(id).reporters.push(self.process);
         }

@@ -11,7 +11,7 @@ mod world;
 
 use std::time::Duration;
 
-use faults::Fault;
+use faults::{Fault, Mix};
 use tandem_failover::NodeId;
 use world::World;
 
@@ -47,9 +47,13 @@ fn world_with_calls() -> World {
 }
 
 fn run_seed(seed: u64) {
+    run_mix(seed, Mix::Plain);
+}
+
+fn run_mix(seed: u64, mix: Mix) {
     let layout = LAYOUTS[usize::try_from(seed).expect("a small seed") % LAYOUTS.len()];
     let mut world = World::new(seed, layout);
-    faults::run_schedule(&mut world);
+    faults::run_schedule(&mut world, mix);
     world.heal_and_check();
 }
 
@@ -59,7 +63,7 @@ fn random_faults() {
         Some(seed) => seed..seed + 1,
         None => 0..setting("SIM_SEEDS").unwrap_or(SEEDS),
     };
-    let has_failed = |seed: &u64| std::panic::catch_unwind(|| run_seed(*seed)).is_err();
+    let has_failed = |seed: &u64| std::panic::catch_unwind(|| run_mix(*seed, Mix::Full)).is_err();
     let failed: Vec<u64> = seeds.filter(has_failed).collect();
     assert!(failed.is_empty(), "these seeds have failed: {failed:?}");
 }
@@ -108,6 +112,91 @@ fn failed_attempt_leaves_the_next_node_its_turn() {
 }
 
 #[test]
+fn healing_partition_ends_a_call_once() {
+    run_seed(1581);
+}
+
+#[test]
+fn standbys_with_one_epoch_end_a_call_once() {
+    for seed in [445, 505, 522, 804] {
+        run_mix(seed, Mix::Full);
+    }
+}
+
+#[test]
+fn request_is_not_acknowledged_by_a_standby_that_has_missed_its_gateway() {
+    for seed in [27, 210, 432] {
+        run_mix(seed, Mix::Full);
+    }
+}
+
+#[test]
+fn peer_that_is_out_of_reach_for_a_while_is_tried_again() {
+    for fault in [Fault::Kill(31), Fault::PowerOff(31), Fault::LoseRegion(3)] {
+        let mut world = World::new(1, PAIRS);
+        world.start_call(31, &[], calls::Manner::Accepts);
+        world.run_for(seconds(2));
+        for node in world.members() {
+            world.network.cut(node, network::peers_of(3));
+        }
+        fault.inject(&mut world);
+        world.run_for(seconds(30));
+        world.network.heal();
+        world.run_for(seconds(15));
+        assert_ne!(world.calls.followed_nodes(), [31], "{fault:?}");
+        assert_eq!(world.calls.ends(), [0], "{fault:?}");
+        world.heal_and_check();
+    }
+}
+
+#[test]
+fn isolated_region_ends_its_calls() {
+    let mut world = world_with_calls();
+    Fault::CutRegion(3).inject(&mut world);
+    world.run_for(seconds(10));
+    for id in world.calls.ids() {
+        world.request(&id, true);
+    }
+    world.run_for(seconds(3));
+    assert_eq!(world.calls.ends(), [1, 1, 1]);
+    assert_eq!(world.acknowledged_requests(), 3);
+    world.heal_and_check();
+}
+
+#[test]
+fn isolated_gateway_acknowledges_nothing() {
+    for (delay, is_end) in [(0, false), (0, true), (5, false), (5, true)] {
+        let mut world = World::new(1, PAIRS);
+        let id = world.start_call(31, &[], calls::Manner::Deaf);
+        world.run_for(seconds(2));
+        Fault::Isolate(31).inject(&mut world);
+        world.run_for(seconds(delay));
+        world.request(&id, is_end);
+        world.run_for(seconds(4));
+        assert_eq!(world.acknowledged_requests(), 0);
+    }
+}
+
+#[test]
+fn restarted_standby_remembers_its_take_overs() {
+    let mut world = World::new(1, &[11, 12, 13]);
+    let id = world.start_call(11, &[], calls::Manner::Accepts);
+    world.run_for(seconds(2));
+    Fault::Isolate(11).inject(&mut world);
+    world.run_for(seconds(3));
+    world.hang_up(&id);
+    world.run_for(seconds(1));
+    for node in [12, 13] {
+        Fault::Kill(node).inject(&mut world);
+        Fault::Restart(node).inject(&mut world);
+    }
+    world.run_for(seconds(30));
+    world.network.heal();
+    world.run_for(seconds(30));
+    assert_eq!(world.calls.ends(), [1]);
+}
+
+#[test]
 fn refused_call_of_a_crashed_owner_ends_soon() {
     let mut world = World::new(1, PAIRS);
     world.start_call(31, &[], calls::Manner::Refuses);
@@ -145,10 +234,15 @@ fn lost_region_is_replaced_within_the_residency() {
 
 #[test]
 fn broken_link_and_isolated_region_take_nothing_away() {
-    for fault in [Fault::CutLink(2, 3), Fault::CutRegion(3)] {
+    for (fault, duration) in [
+        (Fault::CutLink(2, 3), 70),
+        (Fault::CutRegion(3), 70),
+        (Fault::CutRegion(3), 20),
+        (Fault::CutRegion(3), 25),
+    ] {
         let mut world = world_with_calls();
         fault.inject(&mut world);
-        world.run_for(seconds(70));
+        world.run_for(seconds(duration));
         world.network.heal();
         world.run_for(seconds(10));
         assert_eq!(world.calls.followed_nodes(), [31, 31, 31], "{fault:?}");

@@ -1,6 +1,6 @@
 //! Writes the details of a record that arise during its call.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use tandem_call_log::CallRecord;
 use tandem_model::{CallId, Timestamp};
@@ -16,6 +16,8 @@ use crate::services::Services;
 #[derive(Default)]
 pub(super) struct DetailsWriter {
     has_rung: bool,
+    /// The answer, or the take-over, by both clocks. The end is measured from it, because the wall clock may be set meanwhile.
+    anchor: Option<(Instant, Timestamp)>,
     /// The time of the peer's BYE, or else of the release.
     ended: Option<Timestamp>,
     first_word: FirstWord,
@@ -40,6 +42,7 @@ impl DetailsWriter {
     /// For a call that another process has answered.
     pub(super) fn resumed() -> Self {
         Self {
+            anchor: Some((Instant::now(), tandem_telemetry::now())),
             first_word: FirstWord::Settled,
             ..Self::default()
         }
@@ -48,7 +51,27 @@ impl DetailsWriter {
     /// Returns the time of the call's end, which is that of the first use. The record may be completed seconds later,
     /// because a hand-over or a lease holds the call back, and nobody must be billed for these.
     pub(super) fn note_end(&mut self) -> Timestamp {
-        *self.ended.get_or_insert_with(tandem_telemetry::now)
+        *self.ended.get_or_insert_with(|| match self.anchor {
+            Some((instant, at)) => {
+                let elapsed = u64::try_from(instant.elapsed().as_nanos()).unwrap_or(u64::MAX);
+                let unix_nanos = at.unix_nanos.saturating_add(elapsed);
+                Timestamp { unix_nanos }
+            }
+            None => tandem_telemetry::now(),
+        })
+    }
+
+    /// Notes that a call has ended before this process has learned of it.
+    pub(super) fn note_earlier_end(&mut self, ended: Timestamp) {
+        self.ended = Some(ended);
+    }
+
+    /// Returns the time of the answer, which is now.
+    pub(super) fn note_answer(&mut self) -> Timestamp {
+        let (_, answered) = *self
+            .anchor
+            .insert((Instant::now(), tandem_telemetry::now()));
+        answered
     }
 
     /// Records the first 180 or 183, together with the changes of `also`. Ignores later ones.

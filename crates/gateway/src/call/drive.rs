@@ -12,7 +12,7 @@ use tandem_telemetry::instruments;
 use tandem_twiml::Action;
 
 use super::beep;
-use super::failover::save;
+use super::failover::{fence, save};
 use super::inbound::routing;
 use super::media::info_keys::InfoStep;
 use super::media::trace;
@@ -124,14 +124,7 @@ impl LiveCall {
         failover::advance(self, cx);
         while !self.is_finished {
             // Outputs come first: the state machine must be drained before it gets the next response of a callee.
-            let output = self.failover.next_output(
-                &mut self.state_machine,
-                &self.id,
-                self.slot,
-                cx.failover,
-                cx.services,
-            );
-            if let Some(output) = output {
+            if let Some(output) = fence::next_output(self, cx) {
                 let input = self.carry_out(output, cx);
                 self.handle_inputs(input, cx.now);
             } else if self.failover.is_suspended() {
@@ -342,9 +335,10 @@ impl LiveCall {
         self.profile()
             .report_dialog(DialogState::Confirmed, services);
         instruments::call_answered(now.elapsed() + (now - self.began));
+        let answered = self.details.note_answer();
         services.plane.calls().update(&self.id, |record| {
             record.state = CallState::Active;
-            record.times.answered = Some(tandem_telemetry::now());
+            record.times.answered = Some(answered);
             record.final_status = Some(200);
         });
         self.report_status(StatusEvent::Answered, services);
@@ -361,7 +355,7 @@ impl LiveCall {
         cx.siprec.end(&self.id, cx.endpoint, cx.now);
         script::end(self, cx.node());
         fallback_call::end(self, reason, cx);
-        ringing::end(self, cx);
+        ringing::end(self, reason, cx);
         cx.calls.set_deadline(self.slot, &mut self.deadline, None);
         cx.calls.release(self.slot, &self.id);
         cx.services.coordination.usage().end(&self.id);

@@ -172,9 +172,7 @@ impl CallPeer {
                 let flows = found.unwrap_or_default();
                 let addresses = flows.iter().map(|flow| flow.peer.ip()).collect();
                 let command = GatewayCommand::PeerAddresses(slot.number(), addresses);
-                if command_sender.post(command).is_err() {
-                    tracing::error!("the addresses of a peer were lost");
-                }
+                command_sender.reply(command);
             });
         }
     }

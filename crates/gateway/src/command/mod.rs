@@ -5,13 +5,15 @@ pub(crate) mod orders;
 use std::fmt;
 use std::net::IpAddr;
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use http::Response;
 use tandem_coordination::failover::{Advice, LocalCall, OfferOutcome};
 use tandem_coordination::lines::LineDuty;
-use tandem_coordination::outbound::{Branch, PlaceError, PlacedCall, Settlement};
+use tandem_coordination::outbound::{
+    Branch, CallChange, PlaceError, PlacedCall, SaveOutcome, Settlement,
+};
 use tandem_model::{Attributes, CallId, OutboundTrunk, ReasonCode, Residency};
 use tandem_rooms::{RoomEvent, RpcRequest};
 use tandem_rtp_io::MediaEvent;
@@ -21,7 +23,7 @@ use tandem_streams::StreamEvent;
 use tandem_twiml::{StreamId, Verb};
 use tokio::sync::oneshot;
 
-use self::orders::{CallOrder, MoveOrder, Referred, ReferredBridge, ScriptOrder, TransferOrder};
+use self::orders::{CallOrder, MoveOrder, Referred, RoomBridge, ScriptOrder, TransferOrder};
 use crate::callbacks::CallbackError;
 use crate::saved_call::{RingingCall, SavedCall};
 use crate::slot::Slot;
@@ -124,9 +126,7 @@ pub enum ScriptEvent {
 impl ScriptEvent {
     pub(crate) fn post(self, call: Slot, sender: &CommandSender<GatewayCommand>) {
         let command = GatewayCommand::Script(call.number(), Box::new(self));
-        if sender.post(command).is_err() && !sender.is_closed() {
-            tracing::error!("an event for the script of a call was lost");
-        }
+        sender.reply(command);
     }
 }
 
@@ -143,7 +143,7 @@ pub enum RingCommand {
     Referred {
         slot: u64,
         status: u16,
-        bridge: Option<ReferredBridge>,
+        bridge: Option<RoomBridge>,
     },
     /// Connect or end a branch.
     Settle(CallId, Settlement, oneshot::Sender<PlacedCall>),
@@ -151,9 +151,7 @@ pub enum RingCommand {
 
 impl RingCommand {
     pub(crate) fn post(self, sender: &CommandSender<GatewayCommand>) {
-        if sender.post(GatewayCommand::Ring(Box::new(self))).is_err() {
-            tracing::error!("the gateway is too busy to connect or stop a ringing phone");
-        }
+        sender.reply(GatewayCommand::Ring(Box::new(self)));
     }
 }
 
@@ -163,15 +161,30 @@ pub struct FailoverOrder(pub(crate) Order);
 
 #[derive(Debug)]
 pub(crate) enum Order {
-    Resume(Box<SavedCall>, Flow),
+    /// Rebuild a call of another process from its copy.
+    Restore(Box<SavedCall>, Flow, Restoration),
+    /// Save a call now, for a request that waits until its copies have a change.
+    Save(CallId, CallChange, oneshot::Sender<SaveOutcome>),
     Advise(CallId, Advice),
     /// Calls to drop, and the end of the new lease.
     Fence(Vec<CallId>, Instant),
     /// End a call that was ringing when its process failed.
     EndRinging(Box<RingingCall>),
-    /// Take a call that a running gateway offers.
-    Receive(Box<SavedCall>, Flow, oneshot::Sender<OfferOutcome>),
     HandOver(HandOverOrder),
+}
+
+/// Why a call is rebuilt from its copy. The fields are those of [`Orphan`](tandem_coordination::failover::Orphan).
+#[derive(Debug)]
+pub(crate) enum Restoration {
+    /// Its process has failed.
+    TakeOver {
+        outage: Duration,
+        may_be_partition: bool,
+    },
+    /// A running gateway offers it.
+    HandOver(oneshot::Sender<OfferOutcome>),
+    /// No process has continued it, and its peer only gets a BYE.
+    Lost { outage: Duration },
 }
 
 /// A step in the hand-over of this gateway's calls, as in [`MovableCalls`](tandem_coordination::failover::MovableCalls).

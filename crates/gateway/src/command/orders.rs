@@ -4,8 +4,8 @@ use tandem_coordination::outbound::{
     CallFailed, MoveError, MoveRequest, NotTaken, OutboundRequest, OwnAddresses, ScriptOutcome,
     ScriptRequest, TransferError, TransferRequest, Transferred,
 };
-use tandem_model::{BRIDGE_ATTRIBUTE, CallId, ParticipantSid, ReasonCode, RoomName};
-use tandem_rooms::{Cluster, NodeUnreachable, ParticipantKind};
+use tandem_model::{CallId, ParticipantSid, ReasonCode, RoomName};
+use tandem_rooms::{Cluster, NodeUnreachable};
 use tandem_sip_io::{LookupResult, Resolver};
 use tandem_sip_proto::{Flow, ForkTarget, Invitation, ReferRequest, Replaces};
 use tokio::sync::oneshot;
@@ -166,33 +166,23 @@ impl ReferTarget {
     }
 }
 
-/// The bridge in which a transfer target is to replace its referrer.
+/// The place of a call in a bridge, for the time when the call has no participant through which it could leave.
 #[derive(Debug)]
-pub struct ReferredBridge {
+pub struct RoomBridge {
     room: RoomName,
     id: Box<str>,
-    referrer: CallId,
+    call: CallId,
 }
 
-impl ReferredBridge {
-    pub(crate) fn new(room: RoomName, id: Box<str>, referrer: CallId) -> Self {
-        Self { room, id, referrer }
+impl RoomBridge {
+    pub(crate) fn new(room: RoomName, id: Box<str>, call: CallId) -> Self {
+        Self { room, id, call }
     }
 
-    pub(crate) async fn remove_last_call(&self, cluster: &Cluster) -> Result<(), NodeUnreachable> {
-        let mut calls = cluster.list_participants(&self.room).await?;
-        // The referrer's departure may not have reached the room yet.
-        calls.retain(|one| {
-            one.kind == ParticipantKind::Sip
-                && one.attributes.get(BRIDGE_ATTRIBUTE) == Some(&self.id)
-                && one.attributes.get("sip.callID").map(|id| &**id) != Some(self.referrer.as_str())
-        });
-        if let [last] = &calls[..] {
-            // The call may have ended meanwhile.
-            let _ = cluster
-                .remove_participant(&self.room, &last.identity)
-                .await?;
-        }
-        Ok(())
+    /// Takes the call out of the bridge, which ends the other party. Returns whether that was in the room.
+    pub(crate) async fn leave(&self, cluster: &Cluster) -> Result<bool, NodeUnreachable> {
+        cluster
+            .leave_bridge(&self.room, &self.id, self.call.as_str())
+            .await
     }
 }

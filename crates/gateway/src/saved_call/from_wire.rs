@@ -18,7 +18,7 @@ use tandem_model::{
     Residency, Revision, RoomName, Timestamp, TrunkId,
 };
 use tandem_registrar::SavedPhone;
-use tandem_rooms::{SavedRoom, decode_room};
+use tandem_rooms::{SavedRoom, decode_restrictions, decode_room};
 use tandem_rtp_proto::sdp::{Encryption, Policy, SavedSession};
 use tandem_rtp_proto::srtp::Seed;
 use tandem_rtp_proto::{Codec, Trust};
@@ -38,10 +38,10 @@ const VERDICTS: [&str; 3] = ["enter", "ask-pin", "place"];
 pub(crate) fn call(id: &CallId, facts: Bytes) -> Option<SavedCall> {
     let mut call = wire::SavedCall::decode(facts).ok()?;
     let dialog = dialog(call.dialog.take()?)?;
-    let has_moved = call
-        .participant
-        .as_ref()
-        .is_some_and(|participant| participant.has_moved);
+    let participant = call.participant.as_ref();
+    let has_moved = participant.is_some_and(|participant| participant.has_moved);
+    let restrictions = participant.map(|participant| participant.restrictions.clone());
+    let restrictions = decode_restrictions(restrictions.unwrap_or_default())?;
     let entry = optional(call.participant.take(), entry)?;
     let record = CallRecord {
         room: entry.as_ref().map(|entry| entry.room.clone()),
@@ -73,7 +73,7 @@ pub(crate) fn call(id: &CallId, facts: Bytes) -> Option<SavedCall> {
             bridge: entry
                 .as_ref()
                 .and_then(|entry| entry.attributes.get(BRIDGE_ATTRIBUTE).cloned()),
-            ..Facts::default()
+            hops_left: None,
         },
         dialog,
         trust: if media.is_admitted {
@@ -83,6 +83,8 @@ pub(crate) fn call(id: &CallId, facts: Bytes) -> Option<SavedCall> {
         },
         session: session(media)?,
         entry,
+        has_passed_pin: call.has_passed_pin,
+        restrictions,
         room: room(call.room_state),
         has_moved,
         request: optional(call.request, OutboundRequest::decode)?,

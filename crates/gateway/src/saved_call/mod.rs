@@ -14,8 +14,9 @@ use tandem_call_log::CallRecord;
 use tandem_coordination::outbound::OutboundRequest;
 use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::Entry;
+use tandem_model::Timestamp;
 use tandem_registrar::SavedPhone;
-use tandem_rooms::SavedRoom;
+use tandem_rooms::{Restrictions, SavedRoom};
 use tandem_rtp_proto::Trust;
 use tandem_rtp_proto::sdp::SavedSession;
 use tandem_sip_io::Locals;
@@ -28,6 +29,9 @@ use crate::facts::Facts;
 pub(crate) const SKIPPED_REQUESTS: u32 = 1_000;
 
 /// The facts from which another process continues an answered call.
+///
+/// The code that saves, encodes and restores a call names every field, without `..`. So the compiler asks of each new piece of
+/// state whether it is saved.
 pub(crate) struct SavedCall {
     pub(crate) record: CallRecord,
     pub(crate) facts: Facts,
@@ -36,6 +40,9 @@ pub(crate) struct SavedCall {
     pub(crate) trust: Trust,
     /// `None` while the caller dials a PIN.
     pub(crate) entry: Option<Entry>,
+    /// Whether a caller without an entry has dialled the right PIN.
+    pub(crate) has_passed_pin: bool,
+    pub(crate) restrictions: Restrictions,
     /// The participant's room with its jobs, in case that is lost with the call's gateway.
     pub(crate) room: Option<Arc<SavedRoom>>,
     pub(crate) has_moved: bool,
@@ -81,6 +88,16 @@ impl SavedCall {
         let name = self.tls_name.clone().or_else(|| dialog.next_host());
         locals.flow(dialog.transport, dialog.peer, &name.unwrap_or_default())
     }
+}
+
+/// When a process has last carried a call whose owner has been gone for `outage`. A call that is lost has ended then: nobody
+/// must be billed for the time in which standbys have tried it.
+pub(crate) fn last_carried(record: &CallRecord, outage: Duration) -> Timestamp {
+    let outage = u64::try_from(outage.as_nanos()).unwrap_or(u64::MAX);
+    let unix_nanos = tandem_telemetry::now().unix_nanos.saturating_sub(outage);
+    // The clock of the owner may have been ahead.
+    let times = &record.times;
+    Timestamp { unix_nanos }.max(times.answered.unwrap_or(times.started))
 }
 
 /// The facts with which another process ends a call that is not answered.

@@ -6,13 +6,14 @@ use bytes::Bytes;
 use prost::Message as _;
 use tandem_call_log::CallRecord;
 use tandem_dispatch::{Entry, PinInput};
-use tandem_rooms::{SavedRoom, encode_room};
+use tandem_rooms::{Restrictions, SavedRoom, encode_restrictions, encode_room};
 use tandem_rtp_proto::Trust;
 use tandem_rtp_proto::sdp::{Encryption, SavedSession};
 use tandem_sip_proto::{Flow, SavedDialog};
 use tandem_wire::internal as wire;
 
 use super::{RingingCall, SavedCall, details};
+use crate::facts::Facts;
 
 /// The most octets of a room in the copy of each of its calls. Nearly all of them are the metadata of the room and of
 /// its dispatches. A larger room starts again from its rule.
@@ -20,50 +21,81 @@ const MAX_ROOM_STATE_LEN: usize = 128 << 10;
 
 /// Equal calls have equal octets.
 pub(crate) fn call(call: SavedCall) -> Bytes {
-    let max_nanos = u64::try_from(call.max_duration.as_nanos()).unwrap_or(u64::MAX);
-    let account = call
-        .record
-        .verdict
-        .as_ref()
-        .and_then(|verdict| Some(verdict.account.as_ref()?.to_string()));
-    let (from_account, to_account) = match call.request {
+    let SavedCall {
+        record,
+        facts,
+        dialog,
+        session,
+        trust,
+        entry,
+        has_passed_pin,
+        restrictions,
+        room,
+        has_moved,
+        request,
+        max_duration,
+        session_expires,
+        tls_name,
+        peer_addresses,
+        phone,
+        relay,
+        has_login,
+        script,
+    } = call;
+    let Facts {
+        caller,
+        called,
+        caller_host,
+        from_headers,
+        remote_headers,
+        route_answer,
+        residency,
+        // The verdict of the record has these.
+        is_private: _,
+        account: _,
+        // An attribute of the participant.
+        bridge: _,
+        // Local: the callees of a resumed call have rung.
+        instance: _,
+        hops_left: _,
+    } = facts;
+    let max_nanos = u64::try_from(max_duration.as_nanos()).unwrap_or(u64::MAX);
+    let verdict = record.verdict.as_ref();
+    let account = verdict.and_then(|verdict| Some(verdict.account.as_ref()?.to_string()));
+    let (from_account, to_account) = match request {
         None => (account, None),
         Some(_) => (None, account),
     };
     let message = wire::SavedCall {
-        record: record(&call.record),
-        dialog: Some(dialog(call.dialog)),
-        media: Some(media(call.session, call.trust)),
-        participant: call.entry.map(|entry| participant(entry, call.has_moved)),
-        room_state: call.room.as_deref().map(room_state).unwrap_or_default(),
-        request: call.request.map(|request| request.encode()),
-        ends_at_unix_nanos: call
-            .record
-            .times
-            .started
-            .unix_nanos
-            .saturating_add(max_nanos),
-        session_expires: call.session_expires,
-        caller: call.facts.caller.into(),
-        called: call.facts.called.into(),
-        route_answer: call.facts.route_answer,
-        caller_host: call.facts.caller_host.into(),
-        header_attributes: map(call.facts.from_headers),
-        remote_headers: call.facts.remote_headers.into_octets(),
-        tls_name: call.tls_name,
-        peer_addresses: texts(&call.peer_addresses),
-        relay: call.relay,
-        phone: call.phone.map(|phone| wire::SavedPhone {
+        record: self::record(&record),
+        dialog: Some(self::dialog(dialog)),
+        media: Some(media(session, trust)),
+        participant: entry.map(|entry| participant(entry, &restrictions, has_moved)),
+        has_passed_pin,
+        room_state: room.as_deref().map(room_state).unwrap_or_default(),
+        request: request.map(|request| request.encode()),
+        ends_at_unix_nanos: record.times.started.unix_nanos.saturating_add(max_nanos),
+        session_expires,
+        caller: caller.into(),
+        called: called.into(),
+        route_answer,
+        caller_host: caller_host.into(),
+        header_attributes: map(from_headers),
+        remote_headers: remote_headers.into_octets(),
+        tls_name,
+        peer_addresses: texts(&peer_addresses),
+        relay,
+        phone: phone.map(|phone| wire::SavedPhone {
             key: phone.key,
             instance: phone.instance,
             others: phone.others,
         }),
-        has_login: call.has_login,
-        residency: call.facts.residency.names(),
+        has_login,
+        residency: residency.names(),
         from_account,
         to_account,
         ringing: None,
-        script: call.script.map(|script| wire::SavedScript {
+        script: script.map(|script| wire::SavedScript {
             twiml: tandem_twiml::write(&script.verbs),
             owner: script.owner.map(|owner| owner.encode()),
         }),
@@ -175,20 +207,33 @@ fn media(session: SavedSession, trust: Trust) -> wire::SavedMedia {
 
 fn room_state(room: &SavedRoom) -> Bytes {
     let octets = encode_room(room);
-    if octets.len() > MAX_ROOM_STATE_LEN {
-        tracing::debug!(room = %room.sid, "a room is too large for the copies of its calls");
+    if octets.len() <= MAX_ROOM_STATE_LEN {
+        return octets;
+    }
+    tracing::debug!(room = %room.sid, "a room is too large for the copies of its calls");
+    if room.halted_recordings.is_empty() {
         return Bytes::new();
     }
-    octets
+    // The rule would start these recordings again, which is worse than a room without its agents.
+    let mut bare = room.clone();
+    bare.config.metadata = Box::default();
+    bare.dispatches.clear();
+    bare.jobs.clear();
+    encode_room(&bare)
 }
 
-fn participant(entry: Entry, has_moved: bool) -> wire::SavedParticipant {
+fn participant(
+    entry: Entry,
+    restrictions: &Restrictions,
+    has_moved: bool,
+) -> wire::SavedParticipant {
     wire::SavedParticipant {
         room: entry.room.as_str().to_owned(),
         identity: entry.identity.into(),
         name: entry.name.into(),
         metadata: entry.metadata.into(),
         attributes: map(entry.attributes),
+        restrictions: encode_restrictions(restrictions),
         has_moved,
     }
 }

@@ -87,12 +87,7 @@ impl RecordingSessions {
         let id = call.clone();
         let command_sender = self.command_sender.clone();
         resolver.look_up(recorder, move |found| {
-            if command_sender
-                .post(GatewayCommand::Recorder(id, found))
-                .is_err()
-            {
-                tracing::error!("a call is not recorded: the gateway is too busy");
-            }
+            command_sender.reply(GatewayCommand::Recorder(id, found));
         });
     }
 

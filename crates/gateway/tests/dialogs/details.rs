@@ -108,6 +108,7 @@ fn join_agent(bench: &Bench, name: &str, residency: Residency) -> LegId {
         client: None,
         room_config: None,
         former_room: None,
+        restrictions: tandem_rooms::Restrictions::default(),
         replaces: Replaces::Nobody,
         residency,
         sink: Arc::new(Deaf),

@@ -9,10 +9,10 @@ use tandem_sip_proto::Method;
 use tandem_test_kit::{Phone, talk_until, until};
 
 use crate::cluster::{Cluster, create_rule_everywhere};
-use crate::direct;
 use crate::receiver::Receiver;
-use crate::support::{Node, read_response, send};
+use crate::support::{Node, read_response, send, write_node_config};
 use crate::toll_fraud::{CREATE, Carrier, bearer};
+use crate::{direct, reason};
 
 pub(crate) fn copies(http: SocketAddr, holder: &str) -> Option<usize> {
     let (mut stream, mut page) = (TcpStream::connect(http).ok()?, String::new());
@@ -78,6 +78,24 @@ fn restarted_node_continues_its_calls() {
             .received(tandem_sip_proto::Message::is_request)
             .is_none()
     );
+}
+
+#[test]
+fn call_that_cannot_be_continued_gets_a_bye() {
+    let data = tempfile::tempdir().expect("a folder");
+    let config = write_node_config(data.path(), "", "[failover]\nmax_outage = \"5s\"");
+    let node = Node::serve(&config);
+    node.sip_api("CreateSIPDispatchRule", &direct("echo", ""));
+    let mut anna = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
+    anna.call();
+    expect_echo(&mut anna);
+    expect_copies(node.http, "owner", 1);
+    drop(node);
+
+    // The phone answers no re-INVITE.
+    let _node = Node::serve(&config);
+    let bye = anna.expect("BYE", |message| message.method() == Method::Bye);
+    assert!(reason(&bye).contains("node-lost"));
 }
 
 #[test]

@@ -352,6 +352,52 @@ fn waiting_callers_are_not_in_each_others_files() {
 }
 
 #[test]
+fn pause_mute_and_stop_outlive_a_kill() {
+    let dir = tempdir().expect("a folder");
+    let node = recording_node(dir.path(), "meeting", "");
+    let mut anna = call(node.sip, "anna", "100", Codec::Pcmu);
+    let ask = |node: &Node, method: &str, request: Value| {
+        let (status, answer) = node.post(&format!("/twirp/livekit.{method}"), &request);
+        assert_eq!(status, 200, "{method}: {answer}");
+        answer
+    };
+    let caller = |node: &Node| {
+        until("the caller has a track", || {
+            let room = json!({"room": "meeting"});
+            let (_, list) = node.post("/twirp/livekit.RoomService/ListParticipants", &room);
+            Some(list["participants"][0].clone()).filter(|one| one["tracks"][0].is_object())
+        })
+    };
+    let active = |node: &Node| recording_with(node.http, "status", "EGRESS_ACTIVE");
+    let mut crash = |node: Node| {
+        drop(node);
+        let node = restarted(dir.path(), "");
+        anna.follow_reinvite();
+        node
+    };
+
+    let first = active(&node);
+    let pause = json!({"egress_id": first["egress_id"]});
+    ask(&node, "Egress/PauseEgress", pause);
+    let before = caller(&node);
+    let mute = json!({"room": "meeting", "identity": before["identity"], "track_sid": before["tracks"][0]["sid"], "muted": true});
+    ask(&node, "RoomService/MutePublishedTrack", mute);
+    let node = crash(node);
+    assert_eq!(caller(&node)["tracks"][0]["muted"], true);
+    let second = active(&node);
+    assert_ne!(second["egress_id"], first["egress_id"]);
+    assert_eq!(second["paused"], true);
+
+    let stop = json!({"egress_id": second["egress_id"]});
+    ask(&node, "Egress/StopEgress", stop);
+    let node = crash(node);
+    caller(&node);
+    anna.bye();
+    node.wait_until_rooms_close();
+    assert_eq!(list(node.http).len(), 2);
+}
+
+#[test]
 #[ignore = "needs Python"]
 fn files_play_after_a_kill() {
     require(PYTHON);

@@ -66,11 +66,13 @@ fn caller_and_fallback_number_end_together_after_a_restart() {
     answer_invite(&callee, ";tag=b", &node);
     anna.answered(1);
 
-    node.signal("TERM");
-    node.wait();
-    node = Node::start(data.path(), &[]);
-    answer_invite(&callee, "", &node);
-    anna.follow_reinvite();
+    for signal in ["TERM", "KILL"] {
+        node.signal(signal);
+        node.wait();
+        node = Node::start(data.path(), &[]);
+        answer_invite(&callee, "", &node);
+        anna.follow_reinvite();
+    }
     anna.bye();
     let bye = callee.expect("BYE", is_request(Method::Bye));
     assert!(reason(&bye).contains("other-party-hangup"));

@@ -8,6 +8,7 @@ use tandem_test_kit::{Phone, require, talk_until, until};
 
 use crate::cluster::{Cluster, create_rule_everywhere};
 use crate::direct;
+use crate::failover::expect_echo;
 use crate::receiver::Receiver;
 use crate::support::{Node, TANDEM, send_request};
 use crate::videosdk::manager;
@@ -56,19 +57,23 @@ fn killed_node_ends_videosdk_calls() {
     let (data, receiver) = (tempfile::tempdir().expect("a folder"), Receiver::start());
     let start = || Node::start(data.path(), &["--answer", "at-once"]);
     let node = start();
-    node.sip_api("CreateSIPDispatchRule", &direct("meeting", ""));
+    node.sip_api("CreateSIPDispatchRule", &direct("echo", ""));
     let webhook = json!({"url": receiver.url(), "events": ["call-answered", "call-hangup"]});
     assert_eq!(
         node.post_as(&manager(), "/v2/sip/webhooks", &webhook).0,
         200
     );
     receiver.answer_with(503);
-    Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0).call();
+    let mut anna = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
+    anna.call();
+    // An earlier copy may show the call as ringing.
+    expect_echo(&mut anna);
     let refused = receiver.next();
     drop(node);
 
     receiver.answer_with(204);
     let _node = start();
+    anna.refuse_reinvite("481 Call/Transaction Does Not Exist");
     assert_eq!(receiver.next(), refused);
     let ended = until("the end", || {
         Some(receiver.next()).filter(|next| *next != refused)

@@ -1,3 +1,4 @@
+mod bridges;
 mod listeners;
 mod media;
 mod moves;
@@ -10,10 +11,11 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use tandem_model::{
-    AGENT_DIALLED_ATTRIBUTE, Attributes, DispatchId, EARLY_MEDIA_ATTRIBUTE, ParticipantSid,
-    RoomConfig, RoomName, RoomSid, Sealed, Timestamp,
+    AGENT_DIALLED_ATTRIBUTE, Attributes, BRIDGED_CALL_ATTRIBUTE, DispatchId, EARLY_MEDIA_ATTRIBUTE,
+    ParticipantSid, RoomConfig, RoomName, RoomSid, Sealed, Timestamp,
 };
 
+pub use bridges::BRIDGE_TIMEOUT;
 pub use media::{MAX_TRACKS, PublishError, SubscribeError, UnknownTrack};
 pub use subject::Subject;
 
@@ -22,9 +24,9 @@ use crate::dispatch::Dispatches;
 use crate::output::Outputs;
 use crate::participant::Participant;
 use crate::{
-    Departure, Dispatch, EndReason, Lifecycle, Notification, Output, ParticipantInfo,
-    ParticipantKind, Profile, RemovalReason, RoomInfo, RoomSnapshot, Timeouts, TooManyDispatches,
-    TrackInfo,
+    Departure, Dispatch, EndReason, HaltedRecordings, Lifecycle, Notification, Output,
+    ParticipantInfo, ParticipantKind, Profile, Reception, RemovalReason, RoomInfo, RoomSnapshot,
+    Timeouts, TooManyDispatches, TrackInfo,
 };
 
 /// One instance of a room, from creation to end.
@@ -52,6 +54,7 @@ pub struct Room {
     /// The subjects that [`Self::take_new_subjects`] has returned and that still exist.
     /// A subject is the target of a recording, such as the room, a participant or a track.
     known_subjects: BTreeSet<Subject>,
+    halted_recordings: HaltedRecordings,
     /// `None` while a participant other than an agent or a recorder is in the room.
     empty_since: Option<Instant>,
     has_been_entered: bool,
@@ -116,6 +119,7 @@ impl Room {
             is_handed_over: false,
             egress: config.egress.clone(),
             known_subjects: BTreeSet::new(),
+            halted_recordings: HaltedRecordings::default(),
             empty_since: Some(now),
             has_been_entered: false,
             has_had_client_track: false,
@@ -183,6 +187,7 @@ impl Room {
         self.publish_allowed(index, tracks);
         self.update_mix();
         self.announce_change(index);
+        self.pair(index);
         // `RoomInfo::is_recorded` may have changed.
         if self.participants[index].is_recorder() {
             self.show_room();
@@ -269,7 +274,11 @@ impl Room {
         let bridge = participant.bridge().map(str::to_owned);
         participant.merge_attributes(changes);
         participant.mark_changed();
-        let left = bridge.filter(|bridge| participant.bridge() != Some(bridge));
+        let has_other_bridge = participant.bridge() != bridge.as_deref();
+        let left = bridge.filter(|_| has_other_bridge);
+        if left.is_some() {
+            participant.merge_attributes(&[(BRIDGED_CALL_ATTRIBUTE, "")]);
+        }
         // A callee that has rung in the room joins its bridge with the answer. Its caller may have hung up by then.
         let has_answered = changes.contains(&(EARLY_MEDIA_ATTRIBUTE, ""));
         let joined = participant
@@ -277,6 +286,11 @@ impl Room {
             .filter(|_| has_answered)
             .map(str::to_owned);
         self.announce_change(index);
+        if has_other_bridge {
+            self.pair(index);
+        } else if changes.contains(&(BRIDGED_CALL_ATTRIBUTE, "")) {
+            self.unpair(index);
+        }
         self.end_bridge_if_alone(left.or(joined).as_deref());
         Ok(())
     }
@@ -315,6 +329,7 @@ impl Room {
     /// Ends the room if its timeout has passed, and removes the agents and recorders that are left.
     pub fn handle_timeout(&mut self, now: Instant) {
         self.give_up_overdue(now);
+        self.end_broken_bridges(now);
         let is_deserted = self.participants.iter().all(Participant::is_dependent);
         if is_deserted && self.expected_people().next().is_none() {
             self.empty_since.get_or_insert(now);
@@ -425,6 +440,15 @@ impl Room {
         Some(self.participants[self.position(participant)?].info())
     }
 
+    /// Whether a participant receives tracks, as a WebRTC client does, and not the mix.
+    #[must_use]
+    pub fn is_client(&self, participant: &ParticipantSid) -> bool {
+        let profile = self
+            .position(participant)
+            .map(|index| self.participants[index].profile());
+        profile.is_some_and(|profile| profile.reception != Reception::Mix)
+    }
+
     /// The identity of a participant.
     #[must_use]
     pub fn identity(&self, participant: &ParticipantSid) -> Option<&str> {
@@ -489,36 +513,6 @@ impl Room {
         if !is_hidden && self.participants.iter().any(Participant::sees_room) {
             let info = Box::new(participant.info());
             self.outputs.push(Output::Left(info, reason));
-        }
-    }
-
-    /// Removes the last party of a bridge that another call has left: one call, or a referrer and its transfer target.
-    fn end_bridge_if_alone(&mut self, bridge: Option<&str>) {
-        let Some(bridge) = bridge else { return };
-        let members = || {
-            self.participants
-                .iter()
-                .filter(move |one| one.bridge() == Some(bridge))
-        };
-        // A transfer target is not counted beside its referrer.
-        let parties = members()
-            .filter(|one| !members().any(|other| one.is_referred_by(other)))
-            .take(2)
-            .count();
-        if parties > 1 {
-            return;
-        }
-        for staying in members().filter(|one| one.outlasts_bridge()) {
-            let sid = staying.sid().clone();
-            self.outputs.notify(sid, Notification::BridgeEnded);
-        }
-        // Each removal changes the indexes, so the search starts again.
-        while let Some(index) = self
-            .participants
-            .iter()
-            .position(|one| one.bridge() == Some(bridge) && !one.outlasts_bridge())
-        {
-            self.remove_at(index, RemovalReason::BridgeEnded);
         }
     }
 

@@ -10,7 +10,8 @@ use tandem_model::{Attributes, BRIDGE_ATTRIBUTE, JobId, ParticipantSid, Residenc
 use super::Room;
 use crate::participant::Participant;
 use crate::{
-    Departure, JobRecord, Lifecycle, ParticipantInfo, ParticipantKind, SavedRoom, TrackInfo,
+    Departure, JobRecord, Lifecycle, ParticipantInfo, ParticipantKind, SavedParticipant, SavedRoom,
+    TrackInfo,
 };
 
 impl Room {
@@ -27,10 +28,23 @@ impl Room {
             residency,
             dispatches: self.dispatches.all().to_vec(),
             jobs: self.dispatches.jobs().to_vec(),
+            halted_recordings: self.halted_recordings.clone(),
         }
     }
 
-    /// Increases with each change of the metadata, the dispatches or the jobs.
+    /// The state with which a caller joins again. `None` if it has left.
+    #[must_use]
+    pub fn save_participant(&self, sid: &ParticipantSid) -> Option<SavedParticipant> {
+        let participant = &self.participants[self.position(sid)?];
+        Some(SavedParticipant {
+            name: participant.profile().name.clone(),
+            metadata: participant.profile().metadata.clone(),
+            restrictions: participant.restrictions(),
+            version: participant.version(),
+        })
+    }
+
+    /// Increases with each change of [`Self::save`], and when two calls are bridged.
     #[must_use]
     pub fn revision(&self) -> u64 {
         self.revision
@@ -96,6 +110,7 @@ impl Room {
         now: Instant,
     ) {
         self.dispatches.adopt(&saved.dispatches, &saved.jobs);
+        self.halted_recordings = saved.halted_recordings.clone();
         self.has_been_entered = has_been_entered;
         self.is_adopted = true;
         for participant in participants {

@@ -6,6 +6,7 @@ use tandem_model::{ParticipantSid, Sealed, TrackId};
 
 use super::Room;
 use crate::participant::Participant;
+use crate::{Halt, HaltedRecordings, SavedRoom};
 
 /// The subject of a recording. The recording ends when the room no longer has it.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -57,6 +58,62 @@ impl Room {
                 find(sid).is_some_and(Participant::is_answered_call) && self.has_recorder()
             }
         }
+    }
+
+    /// Whether the automatic recording of a subject has been paused or stopped, here or in a former instance.
+    #[must_use]
+    pub fn halt_of(&self, subject: &Subject) -> Option<Halt> {
+        self.halted_recordings.get(&self.lasting_name(subject)?)
+    }
+
+    /// Notes that the automatic recording of a subject is paused or stopped, or runs again. A stop is final.
+    pub fn set_halt(&mut self, subject: &Subject, halt: Option<Halt>) {
+        let known = self.halt_of(subject);
+        let is_news = known != halt && known != Some(Halt::Stopped);
+        let Some(name) = self.lasting_name(subject).filter(|_| is_news) else {
+            return;
+        };
+        if self.halted_recordings.len() >= HaltedRecordings::PRUNE_LEN {
+            let present = self.known_subjects.iter();
+            let present: BTreeSet<_> = present.filter_map(|one| self.lasting_name(one)).collect();
+            self.halted_recordings.retain(|name| present.contains(name));
+        }
+        match halt {
+            Some(halt) => self.halted_recordings.add(&name, halt),
+            None => self.halted_recordings.remove(&name),
+        }
+        self.revision += 1;
+        // The copy of each call has the room, and its participant's version tells whether that copy has this change.
+        for participant in &mut self.participants {
+            if participant.call_id().is_some() {
+                participant.mark_changed();
+            }
+        }
+    }
+
+    /// Takes the halted recordings of another instance, which one of its callers has brought.
+    pub fn inherit_halts(&mut self, former: &SavedRoom) {
+        if self.sid != former.sid && !former.halted_recordings.is_empty() {
+            self.halted_recordings.merge(&former.halted_recordings);
+            self.revision += 1;
+        }
+    }
+
+    /// A name without sids, which change when a participant joins again. `None` if the subject has left.
+    fn lasting_name(&self, subject: &Subject) -> Option<String> {
+        let (kind, sid) = match subject {
+            Subject::Room => return Some("room".to_owned()),
+            Subject::Participant(sid) => ("participant", sid),
+            Subject::Track(sid, _) => ("tracks", sid),
+            Subject::Call(sid) => ("call", sid),
+            Subject::CallSpeaker(sid) => ("speaker", sid),
+            Subject::RecordedCaller(_) => return None,
+        };
+        let participant = &self.participants[self.position(sid)?];
+        // The next call from the same number has the same identity.
+        let name = participant.call_id();
+        let name = name.unwrap_or(&participant.profile().identity);
+        Some(format!("{kind} {name}"))
     }
 
     /// The recordings that the room was created with: LiveKit's `RoomEgress`.

@@ -1,5 +1,7 @@
 //! Participants, tracks and timeouts of one room.
 
+mod bridges;
+mod halts;
 mod lifecycle;
 mod listeners;
 mod model;

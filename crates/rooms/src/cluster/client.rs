@@ -8,7 +8,7 @@ use tandem_model::{Attributes, ParticipantSid, Timestamp};
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{mpsc, oneshot};
 
-use crate::{Data, Departure, ParticipantHandle, Rooms, SavedRoom};
+use crate::{Data, Departure, ParticipantHandle, Rooms, SavedParticipant, SavedRoom};
 
 /// Attribute changes and keys that may wait to be sent.
 const CHANGE_BOUND: usize = 64;
@@ -40,6 +40,8 @@ pub struct RemoteParticipant {
     pub(super) here: Arc<Mutex<Option<LocalParticipant>>>,
     /// The last state that the room's node has reported.
     pub(super) room: Arc<ArcSwapOption<SavedRoom>>,
+    /// The same for the participant. Stored after the room and the attributes, so that its version vouches for them.
+    pub(super) saved: Arc<ArcSwapOption<SavedParticipant>>,
     /// Dropping it ends the task, and a message does so without leaving the room. `None` if a backend owns the task.
     pub(super) task: Option<oneshot::Sender<()>>,
 }
@@ -107,6 +109,7 @@ impl RemoteParticipant {
             participant: Arc::default(),
             here: Arc::default(),
             room: Arc::default(),
+            saved: Arc::default(),
             task: None,
         };
         let link = ParticipantLink {
@@ -193,6 +196,12 @@ impl RemoteParticipant {
     #[must_use]
     pub fn saved_room(&self) -> Option<Arc<SavedRoom>> {
         self.room.load_full()
+    }
+
+    /// The participant as the room's node has last reported it. `None` in the room of an external server.
+    #[must_use]
+    pub fn saved(&self) -> Option<SavedParticipant> {
+        self.saved.load().as_deref().cloned()
     }
 
     /// The participant's attributes, with the changes of API clients that have reached this node.

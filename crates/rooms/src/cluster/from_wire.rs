@@ -7,12 +7,12 @@ use std::time::Duration;
 use bytes::Bytes;
 use prost::Message as _;
 use tandem_model::{
-    AgentDispatch, Attributes, DispatchId, JobId, OtherParty, ParticipantSid, ReasonCode, Region,
-    Residency, RoomConfig, RoomName, RoomSid, Sealed, Timestamp, TrackId, WorkerId,
+    AgentDispatch, Attributes, CallId, DispatchId, JobId, OtherParty, ParticipantSid, ReasonCode,
+    Region, Residency, RoomConfig, RoomName, RoomSid, Sealed, Timestamp, TrackId, WorkerId,
 };
 use tandem_room::{
-    Assignment, ClientFeatures, Dispatch, JobKind, JobProgress, JobRecord, Permissions, Publishing,
-    SavedRoom, TrackFeatures, TrackInfo, TrackKind, TrackSource,
+    Assignment, ClientFeatures, Dispatch, HaltedRecordings, JobKind, JobProgress, JobRecord,
+    Permissions, Publishing, SavedRoom, TrackFeatures, TrackInfo, TrackKind, TrackSource,
 };
 use tandem_rtp_io::{RelayKeys, RelaySession};
 use tandem_rtp_proto::Codec;
@@ -26,8 +26,8 @@ use crate::hosted_room::MovingRoom;
 use crate::instance::Instance;
 use crate::recordings::SavedRecordings;
 use crate::{
-    Checkpoint, Departure, ParticipantInfo, ParticipantKind, RecordingRequest, RemovalReason,
-    RoomEvent, RoomInfo,
+    ChangedCall, ChangedCalls, Checkpoint, Departure, Halt, ParticipantInfo, ParticipantKind,
+    RecordingRequest, RemovalReason, Restrictions, RoomEvent, RoomInfo,
 };
 
 /// How long a node whose release names no lease believes a report.
@@ -216,8 +216,33 @@ pub(crate) fn checkpoint(room: &RoomName, checkpoint: wire::Checkpoint) -> Optio
         config: config(checkpoint.settings?),
         saved: checkpoint.room.map(saved_room).transpose().ok()?,
         participant: participant(checkpoint.participant?).ok()?,
+        restrictions: restrictions(checkpoint.restrictions.unwrap_or_default()),
         destination: None,
     })
+}
+
+/// Reads the result of [`encode_restrictions`](crate::encode_restrictions). `None` if it is malformed.
+#[must_use]
+pub fn decode_restrictions(octets: Bytes) -> Option<Restrictions> {
+    wire::Restrictions::decode(octets).ok().map(restrictions)
+}
+
+pub(super) fn restrictions(message: wire::Restrictions) -> Restrictions {
+    Restrictions {
+        is_muted: message.is_muted,
+        permissions: message.permissions.map(permissions).unwrap_or_default(),
+    }
+}
+
+pub(super) fn removed_calls(message: wire::RemovedCalls) -> ChangedCalls {
+    let calls = message.gateways.into_iter().filter_map(|(id, gateway)| {
+        Some(ChangedCall {
+            id: CallId::try_new(id).ok()?,
+            gateway: Some(gateway),
+            version: None,
+        })
+    });
+    ChangedCalls(calls.collect())
 }
 
 /// Reads the result of [`encode_room`](crate::encode_room).
@@ -232,7 +257,17 @@ pub(crate) fn saved_room(room: wire::RoomState) -> Result<Arc<SavedRoom>, Status
     let sid = RoomSid::try_new(&room.sid).map_err(|_| broken("the room's id"))?;
     let dispatches = room.dispatches.into_iter().map(dispatch);
     let jobs = room.jobs.into_iter().map(|one| job(one, &sid));
+    let mut halted_recordings = HaltedRecordings::default();
+    for (halt, subjects) in [
+        (Halt::Paused, &room.paused_recordings),
+        (Halt::Stopped, &room.stopped_recordings),
+    ] {
+        for subject in subjects {
+            halted_recordings.add(subject, halt);
+        }
+    }
     Ok(Arc::new(SavedRoom {
+        halted_recordings,
         created_at: Timestamp {
             unix_nanos: room.created_unix_nanos,
         },

@@ -25,7 +25,7 @@ use crate::hosted_room::Gathering;
 use crate::join::CALL_ID;
 use crate::{
     Checkpoint, Data, Departure, Join, NotEntered, ParticipantHandle, RoomEvent, RoomUpdate, Rooms,
-    SavedRoom, Sharing,
+    SavedParticipant, SavedRoom, Sharing,
 };
 
 /// Hosts that may fail to admit the caller in one round.
@@ -71,6 +71,7 @@ pub(super) struct JoinTask {
     silent_host: Option<u64>,
     /// The room of `checkpoint`, for the copy of the call.
     saved_room: Arc<ArcSwapOption<SavedRoom>>,
+    saved_participant: Arc<ArcSwapOption<SavedParticipant>>,
     has_entered: bool,
     /// Whether a node has admitted the caller, and the audio then did not get through.
     has_lost_audio: bool,
@@ -119,12 +120,19 @@ impl JoinTask {
         };
         let (mut remote, link) = RemoteParticipant::new(join.attributes.clone());
         remote.room.store(join.former_room.clone());
+        remote.saved.store(Some(Arc::new(SavedParticipant {
+            name: join.name.clone(),
+            metadata: join.metadata.clone(),
+            restrictions: join.restrictions.clone(),
+            version: 0,
+        })));
         if let Some(planned) = checkpoint.as_ref().filter(|one| one.is_planned()) {
             link.participant
                 .get_or_init(|| planned.participant.sid.clone());
         }
         let task = Self {
             saved_room: Arc::clone(&remote.room),
+            saved_participant: Arc::clone(&remote.saved),
             keeps_leg: Arc::clone(&remote.keeps_leg),
             link,
             local: Arc::clone(local),
@@ -323,6 +331,7 @@ impl JoinTask {
             participant,
             config,
             saved,
+            restrictions,
             ..
         }) = &mut self.checkpoint
         {
@@ -331,6 +340,7 @@ impl JoinTask {
             self.join.metadata = participant.metadata.clone();
             self.join.room_config = Some(Box::new(config.clone()));
             self.join.former_room.clone_from(saved);
+            self.join.restrictions.clone_from(restrictions);
         }
     }
 
@@ -492,6 +502,8 @@ impl JoinTask {
             self.bind(&room.residency);
         }
         self.saved_room.store(checkpoint.saved.clone());
+        self.saved_participant
+            .store(Some(Arc::new(checkpoint.saved_participant())));
         self.checkpoint = Some(checkpoint);
         self.join.sink.participant_updated();
     }

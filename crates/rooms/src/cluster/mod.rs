@@ -44,12 +44,12 @@ use crate::{
 pub use backend::{Backend, BackendError};
 pub use client::{Change, ParticipantLink, RemoteParticipant};
 pub use dial::{Dial, PlainDial};
-pub use from_wire::decode_room;
+pub use from_wire::{decode_restrictions, decode_room};
 pub use locator::{RoomNode, RoomNodeState};
 pub use moves::RoomMover;
 pub use requests::{Listing, NodeUnreachable};
 pub use service::Service;
-pub use to_wire::encode_room;
+pub use to_wire::{encode_restrictions, encode_room};
 
 /// How long the host of a room may take to admit a participant. Enough for a new connection to another continent.
 pub const ENTER_TIMEOUT: Duration = Duration::from_millis(1500);
@@ -307,11 +307,9 @@ impl Cluster {
         at: Timestamp,
     ) -> Option<RemoteParticipant> {
         // The call may have changed its participant while the news of the move was on its way.
-        if let Some(current) = self
-            .rooms
-            .participant_of(&ParticipantHandle::from(&checkpoint))
-        {
-            checkpoint.participant = current;
+        if let Some(current) = self.rooms.checkpoint(&ParticipantHandle::from(&checkpoint)) {
+            checkpoint.participant = current.participant;
+            checkpoint.restrictions = current.restrictions;
         }
         let former = checkpoint.participant.clone();
         let join = Join {
@@ -325,6 +323,7 @@ impl Cluster {
             client: None,
             room_config: None,
             former_room: checkpoint.saved.clone(),
+            restrictions: checkpoint.restrictions.clone(),
             residency,
             replaces: Replaces::Anybody,
             sink,

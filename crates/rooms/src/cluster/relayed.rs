@@ -76,6 +76,7 @@ impl Entry {
                 .settings
                 .map(|settings| Box::new(from_wire::config(settings))),
             former_room: request.former_room.map(from_wire::saved_room).transpose()?,
+            restrictions: from_wire::restrictions(request.restrictions.unwrap_or_default()),
             residency: from_wire::residency(&request.residency)?,
             replaces: match request.origin.as_str() {
                 "" if request.replaces_nobody => Replaces::Nobody,
@@ -235,6 +236,7 @@ impl RelayedParticipant {
             participant: self.entry.request.former.take(),
             settings: self.entry.request.settings.take(),
             room: self.entry.request.former_room.take(),
+            restrictions: self.entry.request.restrictions.take(),
         };
         // A participant that was here all the time has a newer state than its gateway.
         if let Some(checkpoint) = from_wire::checkpoint(&self.handle.room, brought)
@@ -517,7 +519,8 @@ impl MediaEvents for EventForwarder {
             MediaEvent::RelayLost => self.forward(ParticipantEvent::RelayLost),
             MediaEvent::Digit(_) | MediaEvent::DtmfDetected(_) | MediaEvent::Beep => {}
             MediaEvent::PromptDone(_) | MediaEvent::Dialled | MediaEvent::SpeechSent => {}
-            MediaEvent::Silent(_) | MediaEvent::Returned | MediaEvent::OtherPayloadType(_) => {}
+            MediaEvent::Silent(_) | MediaEvent::Returned | MediaEvent::Flowing(_) => {}
+            MediaEvent::OtherPayloadType(_) => {}
             MediaEvent::Latched(_) | MediaEvent::Closed(_) | MediaEvent::WebRtcFailed => {}
             MediaEvent::Foreign(_) | MediaEvent::Report(_) | MediaEvent::AfterEnd { .. } => {}
         }

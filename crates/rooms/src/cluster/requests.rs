@@ -14,7 +14,7 @@ use tracing::Instrument as _;
 use super::locator::{Goal, Location, Purpose, RoomNode};
 use super::service::ELSEWHERE;
 use super::{Cluster, LocalNode, REQUEST_TIMEOUT, from_wire, to_wire};
-use crate::{NoSuchRoom, ParticipantInfo, RoomInfo, UnknownParticipant};
+use crate::{ChangedCalls, NoSuchRoom, ParticipantInfo, RoomInfo, UnknownParticipant};
 
 /// Redirects followed from one node to another.
 const MAX_REDIRECTS: usize = 3;
@@ -190,7 +190,7 @@ impl Cluster {
         &self,
         name: &RoomName,
         identity: &str,
-    ) -> Result<Result<(), UnknownParticipant>, NodeUnreachable> {
+    ) -> Result<Result<ChangedCalls, UnknownParticipant>, NodeUnreachable> {
         let (local, node) = match self.holder_for(name, Purpose::LookUp).await? {
             Holder::Here | Holder::Nobody => {
                 return Ok(self.rooms.remove_after_playout(name, identity).await);
@@ -201,7 +201,11 @@ impl Cluster {
         let removed = local.ask(&node, query, async |mut client, request| {
             client.remove_participant(request).await
         });
-        found(removed.await, &node, UnknownParticipant)
+        found(
+            removed.await.map(from_wire::removed_calls),
+            &node,
+            UnknownParticipant,
+        )
     }
 
     /// Deletes a room on whichever node it is, and removes all participants.
@@ -211,7 +215,7 @@ impl Cluster {
     pub async fn delete_room(
         &self,
         name: &RoomName,
-    ) -> Result<Result<(), NoSuchRoom>, NodeUnreachable> {
+    ) -> Result<Result<ChangedCalls, NoSuchRoom>, NodeUnreachable> {
         let (local, node) = match self.holder_for(name, Purpose::LookUp).await? {
             Holder::Here | Holder::Nobody => {
                 return Ok(self.rooms.delete_after_playout(name).await);
@@ -222,7 +226,39 @@ impl Cluster {
         let deleted = local.ask(&node, query, async |mut client, request| {
             client.delete_room(request).await
         });
-        found(deleted.await, &node, NoSuchRoom)
+        found(
+            deleted.await.map(from_wire::removed_calls),
+            &node,
+            NoSuchRoom,
+        )
+    }
+
+    /// Takes a call out of its bridge that has ended outside its room, which ends the other party. Returns whether that
+    /// party was in the room.
+    ///
+    /// # Errors
+    /// [`NodeUnreachable`].
+    pub async fn leave_bridge(
+        &self,
+        name: &RoomName,
+        bridge: &str,
+        call: &str,
+    ) -> Result<bool, NodeUnreachable> {
+        let (local, node) = match self.holder_for(name, Purpose::LookUp).await? {
+            Holder::Here | Holder::Nobody => {
+                return Ok(self.rooms.leave_bridge(name, bridge, call));
+            }
+            Holder::There(local, node) => (local, node),
+        };
+        let message = wire::LeaveBridgeRequest {
+            room: name.as_str().to_owned(),
+            bridge: bridge.to_owned(),
+            call_id: call.to_owned(),
+        };
+        let left = local.ask(&node, message, async |mut client, request| {
+            client.leave_bridge(request).await
+        });
+        Ok(found(left.await, &node, ())?.is_ok())
     }
 
     async fn holder_for(
@@ -313,13 +349,13 @@ fn redirect_target(status: &Status) -> Option<u64> {
         .ok()
 }
 
-fn found<E>(
-    done: Result<wire::Done, Status>,
+fn found<T, E>(
+    done: Result<T, Status>,
     node: &RoomNode,
     missing: E,
-) -> Result<Result<(), E>, NodeUnreachable> {
+) -> Result<Result<T, E>, NodeUnreachable> {
     match done {
-        Ok(_) => Ok(Ok(())),
+        Ok(done) => Ok(Ok(done)),
         Err(status) if status.code() == Code::NotFound => Ok(Err(missing)),
         Err(status) => Err(node_unreachable(node, &status)),
     }

@@ -276,25 +276,42 @@ impl wire::rooms_server::Rooms for Service {
     async fn remove_participant(
         &self,
         request: Request<wire::ParticipantQuery>,
-    ) -> Result<Response<wire::Done>, Status> {
+    ) -> Result<Response<wire::RemovedCalls>, Status> {
         let query = request.into_inner();
         let room = from_wire::name(&query.room)?;
-        self.rooms
+        let calls = self
+            .rooms
             .remove_after_playout(&room, &query.identity)
             .await
             .map_err(|error| Status::not_found(error.to_string()))?;
-        Ok(Response::new(wire::Done {}))
+        Ok(Response::new(to_wire::removed_calls(&calls, self.local.id)))
     }
 
     async fn delete_room(
         &self,
         request: Request<wire::ParticipantQuery>,
-    ) -> Result<Response<wire::Done>, Status> {
+    ) -> Result<Response<wire::RemovedCalls>, Status> {
         let room = from_wire::name(&request.into_inner().room)?;
-        self.rooms
+        let calls = self
+            .rooms
             .delete_after_playout(&room)
             .await
             .map_err(|error| Status::not_found(error.to_string()))?;
+        Ok(Response::new(to_wire::removed_calls(&calls, self.local.id)))
+    }
+
+    async fn leave_bridge(
+        &self,
+        request: Request<wire::LeaveBridgeRequest>,
+    ) -> Result<Response<wire::Done>, Status> {
+        let request = request.into_inner();
+        let room = from_wire::name(&request.room)?;
+        if !self
+            .rooms
+            .leave_bridge(&room, &request.bridge, &request.call_id)
+        {
+            return Err(Status::not_found("no call of the bridge is in the room"));
+        }
         Ok(Response::new(wire::Done {}))
     }
 }

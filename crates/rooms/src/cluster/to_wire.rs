@@ -13,8 +13,8 @@ use tandem_wire::internal::job_state::Progress;
 use super::locator::{Answer, Goal, Purpose, Query, Receipt, Report};
 use crate::hosted_room::MovingRoom;
 use crate::{
-    Checkpoint, Departure, Join, ParticipantInfo, ParticipantKind, RemovalReason, Replaces,
-    RoomInfo,
+    ChangedCalls, Checkpoint, Departure, Halt, Join, ParticipantInfo, ParticipantKind,
+    RemovalReason, Replaces, Restrictions, RoomInfo,
 };
 
 pub(crate) fn attributes<'a>(
@@ -84,6 +84,30 @@ pub(crate) fn enter(join: &Join, from: u64) -> wire::EnterRequest {
         former_room: join.former_room.as_deref().map(saved_room),
         follows_move: false,
         is_stream: join.kind == ParticipantKind::Stream,
+        restrictions: restrictions(&join.restrictions),
+    }
+}
+
+/// The form in which the copy of a call has its restrictions. [`decode_restrictions`](crate::decode_restrictions) reads it.
+#[must_use]
+pub fn encode_restrictions(of_caller: &Restrictions) -> Bytes {
+    let message = restrictions(of_caller).unwrap_or_default();
+    message.encode_to_vec().into()
+}
+
+fn restrictions(restrictions: &Restrictions) -> Option<wire::Restrictions> {
+    (*restrictions != Restrictions::default()).then(|| wire::Restrictions {
+        is_muted: restrictions.is_muted,
+        permissions: Some(permissions(&restrictions.permissions)),
+    })
+}
+
+/// `own` is the id of this node.
+pub(super) fn removed_calls(calls: &ChangedCalls, own: u64) -> wire::RemovedCalls {
+    let calls = calls.0.iter();
+    let gateways = calls.map(|call| (call.id.to_string(), call.gateway.unwrap_or(own)));
+    wire::RemovedCalls {
+        gateways: gateways.collect(),
     }
 }
 
@@ -154,6 +178,7 @@ pub(crate) fn checkpoint(checkpoint: &Checkpoint) -> wire::Checkpoint {
         participant: Some(participant(&checkpoint.participant)),
         settings: Some(settings(&checkpoint.config)),
         room: checkpoint.saved.as_deref().map(saved_room),
+        restrictions: restrictions(&checkpoint.restrictions),
     }
 }
 
@@ -169,7 +194,15 @@ fn saved_room(room: &SavedRoom) -> wire::RoomState {
         agent: Some(agent(&dispatch.agent)),
         created_unix_nanos: dispatch.created_at.unix_nanos,
     });
+    let halted = |halt| {
+        room.halted_recordings
+            .with(halt)
+            .map(str::to_owned)
+            .collect()
+    };
     wire::RoomState {
+        paused_recordings: halted(Halt::Paused),
+        stopped_recordings: halted(Halt::Stopped),
         sid: room.sid.to_string(),
         created_unix_nanos: room.created_at.unix_nanos,
         settings: Some(settings(&room.config)),

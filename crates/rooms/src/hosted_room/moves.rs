@@ -88,6 +88,8 @@ impl HostedRoom {
 
     /// Continues a room whose node was lost, with the state that one of its callers has brought.
     pub(crate) fn inherit(&mut self, former: &SavedRoom, at: Timestamp) {
+        // Also in a room with a life of its own: a caller who has objected to a recording must not get a new one.
+        self.update(|room| room.inherit_halts(former));
         if !self.is_heir_of(former, at) {
             return;
         }

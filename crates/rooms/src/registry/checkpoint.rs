@@ -1,7 +1,7 @@
 //! The state that participants take along when their room continues on another node.
 
-use tandem_model::{DispatchId, Hold, RoomName};
-use tandem_room::{Dispatch, Room};
+use tandem_model::{DispatchId, RoomName};
+use tandem_room::{Dispatch, Room, SavedParticipant};
 use tokio::sync::watch;
 
 use super::{Rooms, dispatches};
@@ -15,6 +15,14 @@ impl Rooms {
         self.change_of(handle, |room| {
             let participant = room.state().participant_by_sid(&handle.participant)?;
             Some(room.checkpoint(participant))
+        })?
+    }
+
+    /// The state with which a caller joins again. `None` if it has left.
+    #[must_use]
+    pub fn saved_participant(&self, handle: &ParticipantHandle) -> Option<SavedParticipant> {
+        self.change_of(handle, |room| {
+            room.state().save_participant(&handle.participant)
         })?
     }
 
@@ -34,12 +42,9 @@ impl Rooms {
         if current.permissions != former.permissions {
             self.set_permissions(handle, former.permissions.clone());
         }
-        // A hold shows as muting, too, but that follows from the attributes and must end with them.
-        let is_held = Hold::of(&former.attributes).is_some();
-        for (track, former) in current.tracks.iter().zip(&former.tracks) {
-            if track.is_muted != former.is_muted && !is_held {
-                self.mute(handle, &track.id, former.is_muted);
-            }
+        for track in &current.tracks {
+            // Fails if the former permissions have just ended the track.
+            let _ = self.set_muted(handle, &track.id, checkpoint.restrictions.is_muted);
         }
         if (&current.name, &current.metadata) != (&former.name, &former.metadata) {
             self.set_description(handle, &former.name, &former.metadata);

@@ -6,6 +6,7 @@ use tandem_room::UnknownParticipant;
 use tandem_rtp_io::MAX_PLAYOUT_DELAY;
 
 use super::{NoSuchRoom, Rooms};
+use crate::ChangedCalls;
 use crate::join::ParticipantHandle;
 
 impl Rooms {
@@ -14,7 +15,8 @@ impl Rooms {
         &self,
         name: &RoomName,
         identity: &str,
-    ) -> Result<(), UnknownParticipant> {
+    ) -> Result<ChangedCalls, UnknownParticipant> {
+        let calls = self.calls(name, Some(identity)).removed();
         let handle = ParticipantHandle {
             room: name.clone(),
             participant: self.participant(name, identity)?.sid,
@@ -23,7 +25,7 @@ impl Rooms {
             room.state().may_be_playing_to(Some(&handle.participant))
         });
         if is_playing != Some(true) {
-            return self.remove_participant(name, identity);
+            return self.remove_participant(name, identity).map(|()| calls);
         }
         after_playout(|| {
             // The call may have ended meanwhile, and another one may have its identity.
@@ -32,14 +34,18 @@ impl Rooms {
             }
         })
         .await;
-        Ok(())
+        Ok(calls)
     }
 
     /// [`Self::delete_room`] for API clients. Phones first get the audio that is on its way to them.
-    pub(crate) async fn delete_after_playout(&self, name: &RoomName) -> Result<(), NoSuchRoom> {
+    pub(crate) async fn delete_after_playout(
+        &self,
+        name: &RoomName,
+    ) -> Result<ChangedCalls, NoSuchRoom> {
+        let calls = self.calls(name, None).removed();
         let sid = self.room(name).ok_or(NoSuchRoom)?.sid;
         if self.change(name, |room| room.state().may_be_playing_to(None)) != Some(true) {
-            return self.delete_room(name);
+            return self.delete_room(name).map(|()| calls);
         }
         after_playout(|| {
             // The room may have ended meanwhile, and another one may have its name.
@@ -48,7 +54,7 @@ impl Rooms {
             }
         })
         .await;
-        Ok(())
+        Ok(calls)
     }
 }
 

@@ -3,22 +3,24 @@
 use std::sync::Arc;
 
 use tandem_model::{RoomName, Sealed, Timestamp};
-use tandem_room::{RoomSnapshot, Subject};
+use tandem_room::{Halt, RoomSnapshot, Subject};
 
 use super::{NoSuchRoom, Rooms};
 use crate::join::ParticipantHandle;
-use crate::{ChangedRooms, RecorderSink, RecordingRequest};
+use crate::{ChangedCalls, ChangedRooms, RecorderSink, RecordingRequest};
 
 /// The parts of a room that may need a recording now.
 pub struct NewSubjects {
     pub subjects: Vec<Subject>,
+    /// Those of `subjects` whose recordings must begin paused.
+    pub paused: Vec<Subject>,
     pub room: RoomSnapshot,
     /// LiveKit's `RoomEgress` of the room.
     pub egress: Option<Sealed>,
     /// The recordings that API clients have started on the room's former node. Each is repeated here until
     /// [`Rooms::keep_recording`] names it, or all participants have arrived.
     pub inherited: Vec<RecordingRequest>,
-    /// Whether a recording was paused on the former node, so that the new ones must begin paused.
+    /// Whether a recording was paused on the former node of a planned move, so that all new ones must begin paused.
     pub is_paused: bool,
 }
 
@@ -47,6 +49,15 @@ impl Rooms {
         self.change(name, |room| room.keep_recording(recorder, request));
     }
 
+    /// Notes that the recorder with this identity is paused or stopped, or runs again, so that a recording which takes its
+    /// place after a failure begins in the same state.
+    pub fn set_halt(&self, name: &RoomName, recorder: &str, halt: Option<Halt>) -> ChangedCalls {
+        let calls = self.change(name, |room| {
+            room.set_halt(recorder, halt).then(|| room.calls(None))
+        });
+        calls.flatten().unwrap_or_default()
+    }
+
     /// The rooms that may have new subjects for recordings.
     #[must_use]
     pub fn with_subjects(&self) -> &ChangedRooms {
@@ -60,7 +71,9 @@ impl Rooms {
             let subjects = room.take_new_subjects();
             let inherited = room.poll_inherited_recordings();
             let has_news = !subjects.is_empty() || !inherited.requests.is_empty();
+            let is_paused = |one: &&Subject| room.state().halt_of(one) == Some(Halt::Paused);
             has_news.then(|| NewSubjects {
+                paused: subjects.iter().filter(is_paused).cloned().collect(),
                 subjects,
                 inherited: inherited.requests,
                 is_paused: inherited.is_paused,

@@ -60,6 +60,7 @@ fn caller(room: &str, identity: &str, leg: u64, sink: &Arc<Recorder>) -> Join {
         client: None,
         room_config: None,
         former_room: None,
+        restrictions: crate::Restrictions::default(),
         residency: Residency::ANYWHERE,
         replaces: Replaces::Anybody,
         sink: sink.clone(),

@@ -328,6 +328,7 @@ pub(crate) fn join(room: &RoomName, identity: &str, leg: Option<LegId>, sink: &A
         client: None,
         room_config: None,
         former_room: None,
+        restrictions: tandem_rooms::Restrictions::default(),
         residency: Residency::ANYWHERE,
         replaces: Replaces::Anybody,
         sink: sink.clone(),

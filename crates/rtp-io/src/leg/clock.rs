@@ -4,6 +4,9 @@ use tandem_rtp_proto::sdp::Direction;
 
 use crate::config::MediaConfig;
 
+/// After this many frames of 20 ms without RTP, the peer's audio counts as stalled.
+const STALL_FRAMES: u8 = 25;
+
 /// Measures the peer's silence and schedules RTCP reports.
 pub(super) struct Clock {
     /// The start of the current silence; `None` before the call is answered.
@@ -14,6 +17,9 @@ pub(super) struct Clock {
     is_silent: bool,
     /// A reported silence has ended, but its end has not been reported yet.
     is_back: bool,
+    frames_until_stall: u8,
+    /// The last result of [`Self::poll_flow`].
+    is_flowing: bool,
     media_timeout: Duration,
     pub(super) report_at: Instant,
 }
@@ -31,6 +37,8 @@ impl Clock {
             has_received: false,
             is_silent: false,
             is_back: false,
+            frames_until_stall: 0,
+            is_flowing: false,
             media_timeout: own.unwrap_or(defaults.media_timeout),
             report_at,
         }
@@ -43,6 +51,8 @@ impl Clock {
             has_received: false,
             is_silent: false,
             is_back: false,
+            frames_until_stall: 0,
+            is_flowing: false,
             media_timeout: Duration::MAX,
             report_at: now,
         }
@@ -63,6 +73,19 @@ impl Clock {
         self.silent_since = self.silent_since.map(|since| since.max(now));
         self.has_received = true;
         self.is_back |= std::mem::take(&mut self.is_silent);
+    }
+
+    /// Notes RTP from the peer.
+    pub(super) fn mark_rtp(&mut self, now: Instant) {
+        self.frames_until_stall = STALL_FRAMES;
+        self.mark_received(now);
+    }
+
+    /// Whether RTP arrives, if that has changed since the last call. Call it once for each frame.
+    pub(super) fn poll_flow(&mut self) -> Option<bool> {
+        self.frames_until_stall = self.frames_until_stall.saturating_sub(1);
+        let is_flowing = self.frames_until_stall > 0;
+        (std::mem::replace(&mut self.is_flowing, is_flowing) != is_flowing).then_some(is_flowing)
     }
 
     /// Restarts the timeout after a new session description.
@@ -132,6 +155,18 @@ mod tests {
         reported
             .map(|(at, length)| (at, length.as_secs()))
             .collect()
+    }
+
+    #[test]
+    fn only_rtp_counts_as_flowing() {
+        let (mut clock, _, now) = started();
+        clock.mark_received(now);
+        assert_eq!(clock.poll_flow(), None);
+        clock.mark_rtp(now);
+        let changes: Vec<_> = (1..100)
+            .filter_map(|frame| Some((frame, clock.poll_flow()?)))
+            .collect();
+        assert_eq!(changes, [(1, true), (25, false)]);
     }
 
     #[test]

@@ -88,7 +88,7 @@ impl Leg {
                 };
             }
         }
-        self.clock.mark_received(now);
+        self.clock.mark_rtp(now);
         let extension = self.stream.level_extension;
         let level = extension.and_then(|number| audio_level(&octets[..length], number));
         let received = self.take(&packet, kind, level, now, is_punctual);

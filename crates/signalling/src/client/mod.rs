@@ -488,6 +488,7 @@ fn join(
         })),
         room_config: None,
         former_room: None,
+        restrictions: tandem_rooms::Restrictions::default(),
         residency: Residency::ANYWHERE,
         replaces: Replaces::Anybody,
         sink,

@@ -2723,6 +2723,14 @@ pub mod records_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FlushRequest {
+    #[prost(string, tag = "1")]
+    pub call_id: ::prost::alloc::string::String,
+    /// The version of the call's participant that has the change. Absent if the change is the end of the call.
+    #[prost(uint32, optional, tag = "2")]
+    pub participant_version: ::core::option::Option<u32>,
+}
 /// The process that has the calls.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CopySource {
@@ -2768,6 +2776,9 @@ pub struct CopyBatch {
     /// Absent from earlier releases.
     #[prost(message, optional, tag = "5")]
     pub origin: ::core::option::Option<BatchOrigin>,
+    /// Only on disk: the outcomes of the node's own take-overs.
+    #[prost(message, optional, tag = "6")]
+    pub outcomes: ::core::option::Option<TakeOverNotices>,
 }
 /// The state of the owner when it made a batch.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2850,7 +2861,7 @@ pub struct SurveyAsker {
     /// The version of its last batch.
     #[prost(uint64, tag = "4")]
     pub version: u64,
-    /// The calls that it can only report as lost.
+    /// The calls whose peers have not answered it, or of which it has only outlines.
     #[prost(string, repeated, tag = "5")]
     pub unable: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
@@ -2967,6 +2978,9 @@ pub struct SavedCall {
     /// Absent for a call without streams and TwiML.
     #[prost(message, optional, tag = "36")]
     pub script: ::core::option::Option<SavedScript>,
+    /// Whether a caller without a participant has dialled the right PIN.
+    #[prost(bool, tag = "81")]
+    pub has_passed_pin: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SavedScript {
@@ -3130,6 +3144,9 @@ pub struct SavedParticipant {
     /// Whether the participant has left the room of its rule.
     #[prost(bool, tag = "6")]
     pub has_moved: bool,
+    /// The mute and the permissions, as Restrictions. Empty for none.
+    #[prost(bytes = "bytes", tag = "7")]
+    pub restrictions: ::prost::bytes::Bytes,
 }
 /// Generated client implementations.
 pub mod standby_client {
@@ -3334,6 +3351,28 @@ pub mod standby_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Standby", "Tell"));
             self.inner.unary(req, path, codec).await
         }
+        /// Waits until the copies of a call of this gateway have a change. Fails with UNAVAILABLE if they lack it after 3 s.
+        pub async fn flush(
+            &mut self,
+            request: impl tonic::IntoRequest<super::FlushRequest>,
+        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Standby/Flush",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Standby", "Flush"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -3374,6 +3413,11 @@ pub mod standby_server {
         fn tell(
             &self,
             request: tonic::Request<super::TakeOverNotices>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status>> + Send;
+        /// Waits until the copies of a call of this gateway have a change. Fails with UNAVAILABLE if they lack it after 3 s.
+        fn flush(
+            &self,
+            request: tonic::Request<super::FlushRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status>> + Send;
     }
     #[derive(Debug)]
@@ -3656,6 +3700,49 @@ pub mod standby_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = TellSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Standby/Flush" => {
+                    #[allow(non_camel_case_types)]
+                    struct FlushSvc<T: Standby>(pub Arc<T>);
+                    impl<T: Standby> tonic::server::UnaryService<super::FlushRequest>
+                    for FlushSvc<T> {
+                        type Response = super::CopiesReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::FlushRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Standby>::flush(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = FlushSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -4280,6 +4367,34 @@ pub struct EnterRequest {
     /// Whether the participant is a stream, and not a caller.
     #[prost(bool, tag = "47")]
     pub is_stream: bool,
+    #[prost(message, optional, tag = "48")]
+    pub restrictions: ::core::option::Option<Restrictions>,
+}
+/// What API clients have forbidden a caller. Absent for nothing.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Restrictions {
+    #[prost(bool, tag = "1")]
+    pub is_muted: bool,
+    #[prost(message, optional, tag = "2")]
+    pub permissions: ::core::option::Option<PermissionFacts>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RemovedCalls {
+    /// The gateway of each call, by the call's id.
+    #[prost(btree_map = "string, uint64", tag = "1")]
+    pub gateways: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        u64,
+    >,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct LeaveBridgeRequest {
+    #[prost(string, tag = "1")]
+    pub room: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub bridge: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub call_id: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct LeaveRequest {
@@ -4299,6 +4414,8 @@ pub struct Checkpoint {
     /// Absent from nodes with an earlier release.
     #[prost(message, optional, tag = "45")]
     pub room: ::core::option::Option<RoomState>,
+    #[prost(message, optional, tag = "46")]
+    pub restrictions: ::core::option::Option<Restrictions>,
 }
 /// A room without its participants, as another node continues it.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -4317,6 +4434,11 @@ pub struct RoomState {
     pub dispatches: ::prost::alloc::vec::Vec<DispatchState>,
     #[prost(message, repeated, tag = "6")]
     pub jobs: ::prost::alloc::vec::Vec<JobState>,
+    /// The automatic recordings that must begin paused, and those that must not begin again, by the names of their subjects.
+    #[prost(string, repeated, tag = "7")]
+    pub paused_recordings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, repeated, tag = "8")]
+    pub stopped_recordings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct DispatchState {
@@ -5236,7 +5358,7 @@ pub mod rooms_client {
         pub async fn remove_participant(
             &mut self,
             request: impl tonic::IntoRequest<super::ParticipantQuery>,
-        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status> {
+        ) -> std::result::Result<tonic::Response<super::RemovedCalls>, tonic::Status> {
             self.inner
                 .ready()
                 .await
@@ -5259,7 +5381,7 @@ pub mod rooms_client {
         pub async fn delete_room(
             &mut self,
             request: impl tonic::IntoRequest<super::ParticipantQuery>,
-        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status> {
+        ) -> std::result::Result<tonic::Response<super::RemovedCalls>, tonic::Status> {
             self.inner
                 .ready()
                 .await
@@ -5275,6 +5397,28 @@ pub mod rooms_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.internal.v1.Rooms", "DeleteRoom"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Takes a call out of its bridge that has ended outside the room. NOT_FOUND if no call of the bridge is in the room.
+        pub async fn leave_bridge(
+            &mut self,
+            request: impl tonic::IntoRequest<super::LeaveBridgeRequest>,
+        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Rooms/LeaveBridge",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Rooms", "LeaveBridge"));
             self.inner.unary(req, path, codec).await
         }
         /// Succeeds if this node would adopt a room now. Searches for the room then wait for it here.
@@ -5403,10 +5547,15 @@ pub mod rooms_server {
         fn remove_participant(
             &self,
             request: tonic::Request<super::ParticipantQuery>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<super::Done>, tonic::Status>> + Send;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::RemovedCalls>, tonic::Status>> + Send;
         fn delete_room(
             &self,
             request: tonic::Request<super::ParticipantQuery>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::RemovedCalls>, tonic::Status>> + Send;
+        /// Takes a call out of its bridge that has ended outside the room. NOT_FOUND if no call of the bridge is in the room.
+        fn leave_bridge(
+            &self,
+            request: tonic::Request<super::LeaveBridgeRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<super::Done>, tonic::Status>> + Send;
         /// Succeeds if this node would adopt a room now. Searches for the room then wait for it here.
         fn can_adopt(
@@ -6023,7 +6172,7 @@ pub mod rooms_server {
                     struct RemoveParticipantSvc<T: Rooms>(pub Arc<T>);
                     impl<T: Rooms> tonic::server::UnaryService<super::ParticipantQuery>
                     for RemoveParticipantSvc<T> {
-                        type Response = super::Done;
+                        type Response = super::RemovedCalls;
                         type Future = BoxFuture<
                             tonic::Response<Self::Response>,
                             tonic::Status,
@@ -6066,7 +6215,7 @@ pub mod rooms_server {
                     struct DeleteRoomSvc<T: Rooms>(pub Arc<T>);
                     impl<T: Rooms> tonic::server::UnaryService<super::ParticipantQuery>
                     for DeleteRoomSvc<T> {
-                        type Response = super::Done;
+                        type Response = super::RemovedCalls;
                         type Future = BoxFuture<
                             tonic::Response<Self::Response>,
                             tonic::Status,
@@ -6089,6 +6238,49 @@ pub mod rooms_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = DeleteRoomSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Rooms/LeaveBridge" => {
+                    #[allow(non_camel_case_types)]
+                    struct LeaveBridgeSvc<T: Rooms>(pub Arc<T>);
+                    impl<T: Rooms> tonic::server::UnaryService<super::LeaveBridgeRequest>
+                    for LeaveBridgeSvc<T> {
+                        type Response = super::Done;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::LeaveBridgeRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Rooms>::leave_bridge(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = LeaveBridgeSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

@@ -26,7 +26,6 @@ use tandem_model::{CallId, ReasonCode, Residency};
 use tokio::sync::oneshot;
 
 use super::{Orphan, Replication};
-use crate::outbound::LocalGateway;
 
 pub use service::SuccessorService;
 pub use task::HandOverOwner;
@@ -34,16 +33,14 @@ pub use task::HandOverOwner;
 /// This node's part in hand-overs, as the owner of calls and as their successor.
 pub struct HandOver {
     replication: Arc<Replication>,
-    gateway: Arc<LocalGateway>,
     /// Unset until the gateway runs, and for good if it takes no part in failover.
     calls: OnceLock<Arc<dyn MovableCalls>>,
 }
 
 impl HandOver {
-    pub(crate) fn new(replication: Arc<Replication>, gateway: Arc<LocalGateway>) -> Self {
+    pub(crate) fn new(replication: Arc<Replication>) -> Self {
         Self {
             replication,
-            gateway,
             calls: OnceLock::new(),
         }
     }

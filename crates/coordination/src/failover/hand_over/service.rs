@@ -100,7 +100,8 @@ impl Successor for SuccessorService {
         // A reason of a later release must still end the call.
         let reason = ReasonCode::of_code(&request.reason).unwrap_or(ReasonCode::Removed);
         self.hand_over()?
-            .gateway
+            .replication
+            .gateway()
             .cut_off(&call, reason)
             .map_err(|error| Status::unavailable(error.to_string()))?;
         Ok(Response::new(wire::EndMovedReply {}))

@@ -70,6 +70,7 @@ impl LiveCall {
             return false;
         }
         self.media.liveness_mut().signalled(cx.now);
+        self.failover.handle_request();
         cx.services.note_repair(&self.id, request.message);
         if former.is_some_and(|former| former.connection != request.flow.connection)
             && self
@@ -126,6 +127,7 @@ impl LiveCall {
         let owner = cx.byes.next_owner();
         let span = spans::bye(self.spans.call(), "tandem");
         let mut pending = PendingBye::new(
+            self.id.clone(),
             dialog,
             self.requests.successor(owner),
             self.profile().origin(),

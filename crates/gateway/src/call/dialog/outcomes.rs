@@ -20,7 +20,11 @@ pub(super) fn handle_response(
     {
         call.requests.log_in(login);
     }
-    call.media.liveness_mut().signalled(cx.now);
+    let is_checking = call.media.liveness_mut().is_checking();
+    // A proxy sends 100 by itself, and may then find the peer gone.
+    if response.status() > 100 {
+        call.media.liveness_mut().signalled(cx.now);
+    }
     let outcome = call.side.dialog().and_then(|dialog| {
         call.requests
             .handle_response(tx, response.clone(), dialog, cx.endpoint, cx.now)
@@ -32,11 +36,13 @@ pub(super) fn handle_response(
         Method::Refer => transfer::handle_response(call, &message, cx),
         Method::Update | Method::Invite => refreshed(call, method, &message, cx),
         Method::Notify => transfer::handle_notify_response(call, Some(message.status()), cx),
-        // Every status shows that the peer is there, except these two, which end a dialog (RFC 3261 §12.2.1.2).
-        Method::Options if matches!(message.status(), 408 | 481) => {
-            call.handle_input(Input::MediaTimedOut, cx.now)
+        Method::Options => {
+            let is_handled = failover::handle_probe(call, message.status(), cx);
+            // Every status shows that the peer is there, except these two, which end a dialog (RFC 3261 §12.2.1.2).
+            if !is_handled && is_checking && matches!(message.status(), 408 | 481) {
+                call.handle_input(Input::MediaTimedOut, cx.now);
+            }
         }
-        Method::Options => {}
         Method::Ack
         | Method::Bye
         | Method::Cancel

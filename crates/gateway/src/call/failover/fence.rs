@@ -1,14 +1,104 @@
 //! Keeps a gateway that was paused or cut off from ending calls that another node has taken over.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
+use tandem_call::Output;
 use tandem_coordination::failover::Standing;
 use tandem_model::{CallId, ReasonCode};
 use tandem_rooms::Checkpoint;
+use tandem_rtp_proto::sdp::Direction;
 use tandem_telemetry::instruments;
 
+use super::CallFailover;
+use crate::call::media::probe;
 use crate::call::room::events;
-use crate::call::{CallContext, LiveCall};
+use crate::call::{CallContext, LiveCall, script};
+use crate::saved_call::SKIPPED_REQUESTS;
+
+/// More epochs than the standbys of a call use up in vain until `max_outage`.
+const MAX_TRIED_EPOCHS: u32 = 256;
+/// How long a removed node waits for a sign of the peer, before it leaves the end of a call to its cluster.
+const REMOVED_NODE_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// The next output of a call, unless it is a BYE that must wait. The call is then suspended.
+pub(in crate::call) fn next_output(
+    call: &mut LiveCall,
+    cx: &mut CallContext<'_>,
+) -> Option<Output> {
+    if let Some(reason) = call.failover.end_guard.take() {
+        return Some(Output::Hangup(reason));
+    }
+    let output = call.state_machine.poll_output()?;
+    if let Output::Hangup(reason) = output
+        && let standing = standing(call, cx)
+        && call.failover.end_guard.hold(reason, standing, cx.now)
+    {
+        tracing::debug!(call = %call.id, %reason, ?standing, "the end of a call waits, because it may have moved");
+        hold_end(call, cx);
+        return None;
+    }
+    Some(output)
+}
+
+/// Whatever has become of the call, this gateway has nothing more to say in it.
+fn hold_end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+    call.failover
+        .suspension
+        .begin(call.slot, &mut cx.failover.lease);
+    call.details.note_end();
+    call.media.stop_sending(call.peer.flow(), cx.services);
+    script::end(call, cx.node());
+    if !call.failover.end_guard.has_media() {
+        send_probe(call, cx);
+    }
+}
+
+/// Follows the peer's RTP. If it stops while a standby may have acted, the peer is asked.
+pub(in crate::call) fn handle_media(
+    call: &mut LiveCall,
+    is_flowing: bool,
+    cx: &mut CallContext<'_>,
+) {
+    call.failover.end_guard.handle_media(is_flowing);
+    let may_ask = call.is_answered() && !call.failover.is_frozen() && !call.failover.is_resuming();
+    if !is_flowing && may_ask && standing(call, cx) != Standing::Certain {
+        send_probe(call, cx);
+    }
+}
+
+fn send_probe(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+    tracing::debug!(call = %call.id, "a peer is asked whether it has moved");
+    // If too many requests are pending, the peer answers none anyway.
+    let _ = call.ask(probe(), cx.endpoint, cx.now);
+}
+
+/// Handles the final response to an OPTIONS. Returns whether it shows that the call has moved; the call is then gone.
+pub(super) fn handle_probe(call: &mut LiveCall, status: u16, cx: &mut CallContext<'_>) -> bool {
+    let standing = standing(call, cx);
+    let has_moved = call.failover.end_guard.handle_probe(status, standing);
+    // On hold, a peer also stops its audio without having moved.
+    let stream = call.media.stream();
+    let is_two_way = stream.is_some_and(|stream| stream.direction == Direction::SendRecv);
+    if !has_moved || !is_two_way || call.failover.is_frozen() || call.closing.is_some() {
+        return false;
+    }
+    tracing::debug!(call = %call.id, "the peer of a call has followed another gateway");
+    drop_fenced(call, cx);
+    true
+}
+
+fn standing(call: &LiveCall, cx: &CallContext<'_>) -> Standing {
+    if call.failover.copy.exists() {
+        cx.services.coordination.copies().standing(&call.id)
+    } else {
+        Standing::Certain
+    }
+}
+
+fn drop_fenced(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+    instruments::failover_call("fenced");
+    drop_call(call, ReasonCode::TakenOver, cx);
+}
 
 /// Follows a room to its new node, but only after the other nodes have said that they have not taken the call over.
 /// Otherwise this call would displace its successor, which may be in the room already.
@@ -36,8 +126,7 @@ pub(super) fn fence(superseded: &[CallId], lease: Instant, cx: &mut CallContext<
         cx.with_call_by_id(id, |call, cx| {
             // A hand-over drops its call itself, but only when the other gateway is in the room.
             if !call.failover.is_frozen() {
-                instruments::failover_call("fenced");
-                drop_call(call, ReasonCode::TakenOver, cx);
+                drop_fenced(call, cx);
             }
         });
     }
@@ -48,17 +137,36 @@ pub(super) fn fence(superseded: &[CallId], lease: Instant, cx: &mut CallContext<
 
 /// Lets a call that has waited for the lease go on, if its standing allows that.
 fn continue_suspended(call: &mut LiveCall, cx: &mut CallContext<'_>) {
-    let copies = cx.services.coordination.copies();
-    let standing = copies.standing(&call.id);
-    let suspension = &mut call.failover.suspension;
+    let standing = standing(call, cx);
+    let CallFailover {
+        suspension,
+        end_guard,
+        ..
+    } = &mut call.failover;
+    let held_in_doubt = end_guard
+        .held_for(cx.now)
+        .filter(|_| standing == Standing::InDoubt);
     // The cluster continues the calls of a removed node or reports their ends, and never tells that node.
-    if standing == Standing::InDoubt && suspension.holds_hangup() && copies.is_node_removed() {
+    if held_in_doubt > Some(REMOVED_NODE_TIMEOUT)
+        && cx.services.coordination.copies().is_node_removed()
+    {
         tracing::debug!(call = %call.id, "a removed node leaves a call to its cluster");
-        instruments::failover_call("fenced");
-        return drop_call(call, ReasonCode::TakenOver, cx);
+        return drop_fenced(call, cx);
     }
-    if !suspension.try_end(standing, call.slot, &mut cx.failover.lease) {
+    if !suspension.try_end(
+        standing,
+        end_guard,
+        call.slot,
+        &mut cx.failover.lease,
+        cx.now,
+    ) {
         return;
+    }
+    // The peer may have refused the re-INVITEs of standbys, and would then take the BYE for out of order (RFC 3261 §12.2.2).
+    if held_in_doubt.is_some()
+        && let Some(dialog) = call.side.dialog()
+    {
+        dialog.skip(MAX_TRIED_EPOCHS * SKIPPED_REQUESTS);
     }
     if let Some(checkpoint) = suspension.take_room_move() {
         events::follow_room(call, *checkpoint, cx);

@@ -12,7 +12,6 @@ use tandem_telemetry::instruments;
 use super::custody::Custody;
 use super::{fence, save};
 use crate::call::room::RoomParticipant;
-use crate::call::wait::fallback_call;
 use crate::call::{CallContext, LiveCall};
 use crate::command::HandOverOrder;
 
@@ -71,11 +70,10 @@ fn is_established(call: &LiveCall) -> bool {
 }
 
 /// Saves a call, and holds its outputs back while another gateway sends its re-INVITE. Returns whether it can move.
-fn freeze(call: &mut LiveCall, cx: &mut CallContext<'_>) -> bool {
+fn freeze(call: &mut LiveCall, cx: &CallContext<'_>) -> bool {
     if mobility(call, cx) != Mobility::Movable {
         return false;
     }
-    fallback_call::convert_to_bridge(call, cx);
     if !save::save_now(call, cx) {
         return false;
     }
@@ -92,8 +90,6 @@ fn let_go(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<ReasonCode> {
             ended = Some(reason);
         }
     }
-    // The bridge belongs to the call at the other gateway. To leave it would hang up the other party.
-    call.facts.bridge = None;
     fence::drop_call(call, ReasonCode::TakenOver, cx);
     // With these two, the room only says that it has the other gateway's participant now.
     ended.filter(|reason| !matches!(reason, ReasonCode::DuplicateIdentity | ReasonCode::RoomLost))
@@ -143,13 +139,9 @@ fn end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
 }
 
 /// Returns whether the call has a copy from which it can be continued.
-fn leave(call: &mut LiveCall, cx: &mut CallContext<'_>) -> bool {
+fn leave(call: &mut LiveCall, cx: &CallContext<'_>) -> bool {
     if call.closing.is_some() || !is_established(call) {
         return false;
-    }
-    // A copy does not have the pair of a caller and its fallback number, but it has their bridge.
-    if !cx.fallback_calls.is_dialling(call.slot, cx.calls) {
-        fallback_call::convert_to_bridge(call, cx);
     }
     // A call in the middle of a take-over cannot be saved, but still has the copy that it came with.
     save::save_now(call, cx);

@@ -2,11 +2,9 @@
 
 use std::time::Instant;
 
-use tandem_coordination::failover::Standing;
-use tandem_model::{CallId, ReasonCode};
+use tandem_coordination::failover::{EndGuard, Standing};
 use tandem_rooms::Checkpoint;
 
-use crate::services::Services;
 use crate::slot::Slot;
 
 /// The time for which a SIP thread knows that its calls are still its own.
@@ -43,8 +41,6 @@ impl Lease {
 #[derive(Default)]
 pub(super) struct Suspension {
     is_active: bool,
-    /// The reason of a BYE that waits for the answer of a standby.
-    hangup: Option<ReasonCode>,
     room_move: Option<Box<Checkpoint>>,
 }
 
@@ -58,20 +54,6 @@ impl Suspension {
         lease.waiting.push(slot);
     }
 
-    /// Begins with a BYE, which waits until the call is certain to be this node's.
-    pub(super) fn hold_hangup(&mut self, reason: ReasonCode, slot: Slot, lease: &mut Lease) {
-        self.hangup = Some(reason);
-        self.begin(slot, lease);
-    }
-
-    pub(super) fn holds_hangup(&self) -> bool {
-        self.hangup.is_some()
-    }
-
-    pub(super) fn take_hangup(&mut self) -> Option<ReasonCode> {
-        self.hangup.take()
-    }
-
     pub(super) fn hold_room_move(&mut self, checkpoint: Box<Checkpoint>) {
         self.room_move = Some(checkpoint);
     }
@@ -81,11 +63,18 @@ impl Suspension {
     }
 
     /// Returns whether a call of this standing may go on. Otherwise it waits for a further lease.
-    pub(super) fn try_end(&mut self, standing: Standing, slot: Slot, lease: &mut Lease) -> bool {
-        let must_wait = match standing {
-            Standing::Certain => false,
-            Standing::InDoubt => self.hangup.is_some(),
-            Standing::Asking | Standing::Moved => true,
+    pub(super) fn try_end(
+        &mut self,
+        standing: Standing,
+        end_guard: &mut EndGuard,
+        slot: Slot,
+        lease: &mut Lease,
+        now: Instant,
+    ) -> bool {
+        let must_wait = if end_guard.held_for(now).is_some() {
+            !end_guard.may_end(standing, now)
+        } else {
+            matches!(standing, Standing::Asking | Standing::Moved)
         };
         if must_wait {
             lease.waiting.push(slot);
@@ -96,24 +85,11 @@ impl Suspension {
     }
 }
 
-/// Whether a take-over by another node may have caused this end of a call.
-///
-/// A call whose peer has followed another node looks here like one whose peer has vanished. Its BYE would end the call at
-/// that node too, and its end would be reported twice.
-pub(super) fn may_follow_take_over(call: &CallId, reason: ReasonCode, services: &Services) -> bool {
-    let is_symptom = matches!(
-        reason,
-        ReasonCode::MediaTimeout
-            | ReasonCode::SessionExpired
-            | ReasonCode::RoomLost
-            | ReasonCode::DuplicateIdentity
-    );
-    is_symptom && services.coordination.copies().standing(call) != Standing::Certain
-}
-
 #[cfg(test)]
 mod tests {
     use std::time::Duration;
+
+    use tandem_model::ReasonCode;
 
     use super::*;
 
@@ -123,16 +99,18 @@ mod tests {
         let slot = Slot::default();
         let mut lease = Lease::default();
         let mut call = Suspension::default();
+        let mut guard = EndGuard::default();
         call.begin(slot, &mut lease);
         assert_eq!(lease.renew(now, now), [slot]);
-        assert!(call.try_end(Standing::InDoubt, slot, &mut lease));
+        assert!(call.try_end(Standing::InDoubt, &mut guard, slot, &mut lease, now));
 
-        call.hold_hangup(ReasonCode::MediaTimeout, slot, &mut lease);
+        assert!(guard.hold(ReasonCode::MediaTimeout, Standing::InDoubt, now));
+        call.begin(slot, &mut lease);
         assert_eq!(lease.renew(now, now), [slot]);
-        assert!(!call.try_end(Standing::InDoubt, slot, &mut lease));
+        assert!(!call.try_end(Standing::InDoubt, &mut guard, slot, &mut lease, now));
         assert!(lease.renew(now, now + Duration::from_secs(1)).is_empty());
         assert_eq!(lease.renew(now, now), [slot]);
-        assert!(call.try_end(Standing::Certain, slot, &mut lease));
-        assert_eq!(call.take_hangup(), Some(ReasonCode::MediaTimeout));
+        assert!(call.try_end(Standing::Certain, &mut guard, slot, &mut lease, now));
+        assert_eq!(guard.take(), Some(ReasonCode::MediaTimeout));
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! `save.rs` passes the facts of answered calls to `tandem-coordination`, which copies them and decides on take-overs.
 //! `restore.rs` rebuilds a call from its facts, and `resume.rs` moves its peer here by re-INVITE. `fence.rs` drops the
-//! calls that another node has taken over.
+//! calls that another node has taken over, and holds back the ends of those that it may have.
 //!
 //! `in_place.rs` continues a call on its former RTP port, and `unanswered.rs` ends those that were still ringing. In a
 //! planned move, `hand_over.rs` gives a call away, and `arrival.rs` takes it.
@@ -26,11 +26,11 @@ mod unanswered;
 use std::sync::Arc;
 use std::time::Instant;
 
-use tandem_call::{Call, Input, Output};
-use tandem_coordination::failover::Advice;
+use tandem_call::Input;
+use tandem_coordination::failover::{Advice, EndGuard};
 use tandem_dispatch::Entry;
 use tandem_model::{CallId, ReasonCode};
-use tandem_rooms::SavedRoom;
+use tandem_rooms::{Restrictions, SavedRoom};
 use tandem_sip_proto::{Dialog, DialogClient, Endpoint, Message};
 
 use self::arrival::Arrival;
@@ -43,6 +43,7 @@ use self::unanswered::Unanswered;
 use super::media::CallMedia;
 use super::session_timer::SessionRefresh;
 use super::{CallContext, LiveCall};
+use crate::command::orders::RoomBridge;
 use crate::command::{FailoverOrder, Order};
 use crate::saved_call::SKIPPED_REQUESTS;
 use crate::services::Services;
@@ -84,6 +85,7 @@ pub(super) struct CallFailover {
     copy: CopyState,
     custody: Custody,
     suspension: Suspension,
+    end_guard: EndGuard,
     /// Whether the participant has left the room of its rule.
     has_moved: bool,
     /// Present until the peer has moved to this process.
@@ -92,6 +94,10 @@ pub(super) struct CallFailover {
     entry: Option<Box<Entry>>,
     /// The former state of that room, from which it continues if its node is lost too.
     room: Option<Arc<SavedRoom>>,
+    /// The mute and the permissions with which it enters.
+    restrictions: Option<Box<Restrictions>>,
+    /// The bridge in which a resumed call has another party, until its room has admitted it.
+    bridge: Option<Box<RoomBridge>>,
     arrival: Option<Box<Arrival>>,
     in_place: Option<Box<InPlace>>,
 }
@@ -162,6 +168,14 @@ impl CallFailover {
         self.room.take()
     }
 
+    pub(super) fn take_restrictions(&mut self) -> Restrictions {
+        self.restrictions.take().map(|all| *all).unwrap_or_default()
+    }
+
+    pub(super) fn take_bridge(&mut self) -> Option<RoomBridge> {
+        self.bridge.take().map(|bridge| *bridge)
+    }
+
     pub(super) fn poll_timeout(&self) -> Option<Instant> {
         [
             self.take_over.as_deref().map(TakeOver::poll_timeout),
@@ -203,26 +217,9 @@ impl CallFailover {
         }
     }
 
-    /// The next output of the call, unless it is a BYE that must wait. The call is then suspended.
-    pub(super) fn next_output(
-        &mut self,
-        state_machine: &mut Call,
-        call: &CallId,
-        slot: Slot,
-        thread: &mut Failover,
-        services: &Services,
-    ) -> Option<Output> {
-        let held = self.suspension.take_hangup().map(Output::Hangup);
-        let output = held.or_else(|| state_machine.poll_output())?;
-        if let Output::Hangup(reason) = output
-            && self.copy.exists()
-            && lease::may_follow_take_over(call, reason, services)
-        {
-            tracing::debug!(%call, %reason, "the end of a call waits for its standby");
-            self.suspension.hold_hangup(reason, slot, &mut thread.lease);
-            return None;
-        }
-        Some(output)
+    /// Notes a request of the peer in the dialog.
+    pub(super) fn handle_request(&mut self) {
+        self.end_guard.handle_request();
     }
 
     /// A re-INVITE of the call got no response.
@@ -361,11 +358,21 @@ pub(super) fn handle_response(
     true
 }
 
+/// Handles the final response to an OPTIONS. Returns whether it was that of a take-over, or has shown that the call has moved.
+pub(super) fn handle_probe(call: &mut LiveCall, status: u16, cx: &mut CallContext<'_>) -> bool {
+    let Some(take_over) = &mut call.failover.take_over else {
+        return fence::handle_probe(call, status, cx);
+    };
+    take_over.handle_probe(&call.id, status, cx.services, cx.now);
+    true
+}
+
 pub(crate) fn handle_order(order: FailoverOrder, cx: &mut CallContext<'_>) {
     match order.0 {
-        Order::Resume(saved, flow) => restore::restore(*saved, flow, None, cx),
-        Order::Receive(saved, flow, requester) => {
-            restore::restore(*saved, flow, Some(requester), cx)
+        Order::Restore(saved, flow, restoration) => restore::restore(*saved, flow, restoration, cx),
+        Order::Save(id, change, requester) => {
+            // The request may have timed out.
+            let _ = requester.send(save::save_change(&id, change, cx));
         }
         Order::EndRinging(call) => {
             cx.failover

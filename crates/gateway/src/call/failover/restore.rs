@@ -4,21 +4,22 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_call::{Call, InboundCall, OutboundCall, Resumption};
-use tandem_coordination::failover::OfferOutcome;
+use tandem_call_log::CallRecord;
 use tandem_coordination::phones::DialogState;
-use tandem_dispatch::BuiltInRule;
-use tandem_model::{DispatchRule, DispatchRuleId, ReasonCode};
+use tandem_dispatch::{BuiltInRule, Entry};
+use tandem_model::{
+    BRIDGE_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, CallId, DispatchRule, DispatchRuleId, ReasonCode,
+};
 use tandem_rtp_io::Reservation;
 use tandem_rtp_proto::sdp;
 use tandem_sip_proto::Flow;
 use tandem_telemetry::instruments;
-use tokio::sync::oneshot;
 use tracing::Span;
 
 use super::copy::CopyState;
 use super::in_place::InPlace;
 use super::resume::TakeOver;
-use super::{CallFailover, arrival, fence};
+use super::{CallFailover, arrival, fence, resume};
 use crate::call::beep;
 use crate::call::details::DetailsWriter;
 use crate::call::inbound::intake;
@@ -29,80 +30,131 @@ use crate::call::script::CallScript;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::spans::CallSpans;
 use crate::call::{CallContext, Inbound, NewCall, Side};
+use crate::command::Restoration;
+use crate::command::orders::RoomBridge;
+use crate::facts::Facts;
 use crate::login::outbound_login;
 use crate::resumer::abandon;
-use crate::saved_call::SavedCall;
+use crate::saved_call::{SavedCall, last_carried};
 
-/// Adds the call, and sends its re-INVITE. `requester` is the running gateway that offers the call, if any.
+/// Adds the call, and sends its re-INVITE, or the BYE of a lost one.
 pub(super) fn restore(
-    mut saved: SavedCall,
+    saved: SavedCall,
     flow: Flow,
-    requester: Option<oneshot::Sender<OfferOutcome>>,
+    restoration: Restoration,
     cx: &mut CallContext<'_>,
 ) {
     let id = saved.record.id.clone();
+    let is_lost = matches!(restoration, Restoration::Lost { .. });
     cx.with_call_by_id(&id, |stale, cx| {
         // The call returns before this node has learned that it was away. The copy is that of the new epoch.
-        stale.failover.copy.disown();
+        if !is_lost {
+            stale.failover.copy.disown();
+        }
         fence::drop_call(stale, ReasonCode::TakenOver, cx);
     });
+    let outage = match restoration {
+        Restoration::TakeOver { outage, .. } | Restoration::Lost { outage } => Some(outage),
+        Restoration::HandOver(_) => None,
+    };
     let Some(side) = restore_side(&saved, flow, cx) else {
         // The gateway that offers a call keeps it, so there is no end to record.
-        let record = Some(saved.record).filter(|_| requester.is_none());
-        return abandon(cx.services, &id, record, saved.request.as_ref());
+        let record = outage.map(|_| saved.record);
+        return abandon(
+            cx.services,
+            &id,
+            record,
+            saved.request.as_ref(),
+            outage.unwrap_or_default(),
+        );
     };
-    let account = saved
-        .record
-        .verdict
-        .as_ref()
-        .and_then(|verdict| verdict.account.as_ref());
-    saved.facts.account = account.and_then(|id| {
-        cx.services
-            .plane
-            .catalog()
-            .accounts()
-            .by_id(id.as_str())
-            .cloned()
-    });
-    let is_account_deleted = account.is_some() && saved.facts.account.is_none();
-    let request = saved.request.as_ref().filter(|_| saved.has_login);
-    let login =
-        request.and_then(|request| outbound_login(request, cx.services.plane.vault()).ok()?);
-    cx.services.plane.calls().resume(saved.record.clone());
-    instruments::call_began();
-    tracing::debug!(call = %id, "a call of another process is taken over");
     let is_contested = cx.services.coordination.replication().is_contested(&id);
-    let mut attempts = Resumption::new(is_contested, cx.now);
-    if flow.transport.is_reliable() && saved.dialog.route_set.is_empty() {
-        attempts.await_reconnection();
-    }
-    // The rule of a caller in a room has had its turn, and may have been changed since.
-    let has_used_rule = saved.request.is_none() && saved.entry.is_some();
-    let script = CallScript::resumed(saved.script.take(), has_used_rule);
-    let saved_phone = saved.phone.take();
-    let relay = saved.relay;
-    let failover = CallFailover {
-        copy: CopyState::inherited(),
-        has_moved: saved.has_moved,
-        take_over: Some(Box::new(TakeOver::new(
-            attempts,
-            saved.session.clone(),
-            saved.session_expires.take(),
-        ))),
-        entry: saved.entry.take().map(Box::new),
-        room: saved.room.take(),
-        ..CallFailover::default()
-    };
-    let peer_addresses = std::mem::take(&mut saved.peer_addresses);
     // A process that still runs has the port, or is at another host that only shares this one's public address.
-    let is_port_vacant =
-        requester.is_none() && !cx.services.coordination.replication().is_contested(&id);
+    let is_port_vacant = matches!(restoration, Restoration::TakeOver { .. }) && !is_contested;
     let (in_place, former_port) = (is_port_vacant && !cx.is_full())
         .then(|| InPlace::reserve(&saved, flow, cx.node(), cx.now))
         .flatten()
         .unzip();
     let media = restore_media(&saved, former_port, flow, cx);
-    let call = restore_call(saved, side, media, flow, cx);
+    let has_passed_pin = has_passed_pin(&saved, cx);
+
+    let SavedCall {
+        record,
+        mut facts,
+        dialog,
+        session,
+        entry,
+        restrictions,
+        room,
+        has_moved,
+        request,
+        max_duration,
+        session_expires,
+        peer_addresses,
+        phone,
+        relay,
+        has_login,
+        script,
+        // These have been read above, or have chosen the flow.
+        has_passed_pin: _,
+        trust: _,
+        tls_name: _,
+    } = saved;
+    let account = record
+        .verdict
+        .as_ref()
+        .and_then(|verdict| verdict.account.as_ref());
+    let catalog = cx.services.plane.catalog();
+    facts.account = account.and_then(|id| catalog.accounts().by_id(id.as_str()).cloned());
+    let is_account_deleted = account.is_some() && facts.account.is_none();
+    let login = request.as_ref().filter(|_| has_login);
+    let login =
+        login.and_then(|request| outbound_login(request, cx.services.plane.vault()).ok()?);
+    // The rule of a caller in a room has had its turn, and may have been changed since.
+    let script = CallScript::resumed(script, request.is_none() && entry.is_some());
+
+    let mut attempts = Resumption::new(is_contested, cx.now);
+    if flow.transport.is_reliable() && dialog.route_set.is_empty() {
+        attempts.await_reconnection();
+    }
+    if let Restoration::TakeOver {
+        may_be_partition: true,
+        ..
+    } = restoration
+    {
+        attempts.probe_first();
+    }
+    let last_carried = last_carried(&record, outage.unwrap_or_default());
+    let take_over = TakeOver::new(
+        attempts,
+        session,
+        session_expires,
+        last_carried,
+        has_passed_pin,
+    );
+    let failover = CallFailover {
+        // The protocol has finished with a lost call.
+        copy: if is_lost {
+            CopyState::default()
+        } else {
+            CopyState::inherited()
+        },
+        has_moved,
+        take_over: Some(Box::new(take_over)),
+        bridge: entry
+            .as_ref()
+            .and_then(|entry| bridge_of(entry, &id))
+            .map(Box::new),
+        entry: entry.map(Box::new),
+        room,
+        restrictions: Some(Box::new(restrictions)),
+        ..CallFailover::default()
+    };
+
+    let call = restore_call(&record, max_duration, facts, side, media, flow, cx);
+    cx.services.plane.calls().resume(record);
+    instruments::call_began();
+    tracing::debug!(call = %id, is_lost, "a call of another process is restored");
     cx.add_call(call, |call, cx| {
         call.failover = failover;
         call.script = script;
@@ -110,7 +162,7 @@ pub(super) fn restore(
         call.final_status = 200;
         call.peer.add_addresses(&peer_addresses);
         call.peer.begin_dialog(call.side.dialog(), &call.facts);
-        let phone = Some(saved_phone.unwrap_or_default());
+        let phone = Some(phone.unwrap_or_default());
         call.peer
             .identify_phone(call.side.dialog(), &call.facts, phone, cx.services);
         if let Some(node) = relay {
@@ -121,17 +173,20 @@ pub(super) fn restore(
             call.requests.log_in(login);
         }
         trace::begun(call.profile(), &call.media, cx.services);
-        call.profile()
-            .report_dialog(DialogState::Confirmed, cx.services);
         // The responses of the peer must not queue behind a flood.
         cx.edge.verify_source(flow.peer.ip(), cx.now);
+        if is_lost {
+            return resume::end_lost(call, true, last_carried, cx);
+        }
+        call.profile()
+            .report_dialog(DialogState::Confirmed, cx.services);
         call.open_leg(cx);
         beep::listen(call.profile(), &call.media, cx.services);
         if let Some(in_place) = in_place {
             in_place.expect_audio(&call.media, flow, cx.services);
             call.failover.in_place = Some(Box::new(in_place));
         }
-        if let Some(requester) = requester {
+        if let Restoration::HandOver(requester) = restoration {
             arrival::begin(call, requester, cx);
         }
         call.drive(cx);
@@ -141,6 +196,25 @@ pub(super) fn restore(
             call.end(ReasonCode::AccountDisabled, cx);
         }
     });
+}
+
+/// `None` unless the call has had another party in its room.
+fn bridge_of(entry: &Entry, call: &CallId) -> Option<RoomBridge> {
+    entry.attributes.get(BRIDGED_CALL_ATTRIBUTE)?;
+    let id = entry.attributes.get(BRIDGE_ATTRIBUTE)?;
+    Some(RoomBridge::new(
+        entry.room.clone(),
+        id.clone(),
+        call.clone(),
+    ))
+}
+
+/// The PIN counts only while the rule that it has selected exists, because that names the room.
+fn has_passed_pin(saved: &SavedCall, cx: &CallContext<'_>) -> bool {
+    let verdict = saved.record.verdict.as_ref();
+    let rule = verdict.and_then(|verdict| verdict.rule.as_ref());
+    let catalog = cx.services.plane.catalog();
+    saved.has_passed_pin && rule.is_some_and(|id| catalog.dispatch_rule(id).is_some())
 }
 
 fn restore_side(saved: &SavedCall, flow: Flow, cx: &CallContext<'_>) -> Option<Side> {
@@ -170,7 +244,13 @@ fn restore_side(saved: &SavedCall, flow: Flow, cx: &CallContext<'_>) -> Option<S
     });
     let options = trunk.and_then(|trunk| trunk.spec.options.as_deref());
     let mut rule = rule.cloned().unwrap_or_else(blank_rule);
-    let routing = CallRouting::resume(&mut rule, &saved.facts.route_answer, &saved.record.id);
+    let answer = &saved.facts.route_answer;
+    // The routing callback of a rule is asked after that rule's PIN, so its turn is still to come.
+    let routing = if has_passed_pin(saved, cx) && answer.is_empty() {
+        CallRouting::default()
+    } else {
+        CallRouting::resume(&mut rule, answer, &saved.record.id)
+    };
     Some(Side::Inbound(Box::new(Inbound {
         dialog: dialog.with_host_name(cx.config.host_name(options, flow)),
         invite: None,
@@ -184,7 +264,9 @@ fn restore_side(saved: &SavedCall, flow: Flow, cx: &CallContext<'_>) -> Option<S
 }
 
 fn restore_call(
-    saved: SavedCall,
+    record: &CallRecord,
+    max_duration: Duration,
+    facts: Facts,
     side: Side,
     media: CallMedia,
     flow: Flow,
@@ -192,13 +274,13 @@ fn restore_call(
 ) -> NewCall {
     let age = tandem_telemetry::now()
         .unix_nanos
-        .saturating_sub(saved.record.times.started.unix_nanos);
+        .saturating_sub(record.times.started.unix_nanos);
     // An `Instant` means nothing in another process, so the start is derived from the wall clock.
     let began = cx
         .now
         .checked_sub(Duration::from_nanos(age))
         .unwrap_or(cx.now);
-    let ends_at = began + saved.max_duration;
+    let ends_at = began + max_duration;
     let (state_machine, direction) = match &side {
         Side::Inbound(_) => (
             Call::Inbound(InboundCall::resumed(
@@ -210,12 +292,12 @@ fn restore_call(
         Side::Outbound(_) => (Call::Outbound(OutboundCall::resumed(ends_at)), "outbound"),
     };
     NewCall {
-        spans: CallSpans::new(&saved.record.id, direction, &Span::none()),
-        id: saved.record.id,
+        spans: CallSpans::new(&record.id, direction, &Span::none()),
+        id: record.id.clone(),
         state_machine,
         side,
         flow,
-        facts: saved.facts,
+        facts,
         media,
         session: SessionRefresh::default(),
         began,

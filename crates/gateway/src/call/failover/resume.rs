@@ -1,9 +1,9 @@
 //! The re-INVITE that moves the peer of a restored call to this process (RFC 3261 §12.2, §14).
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use tandem_call::{Call, Resumption, ResumptionStep};
-use tandem_model::{CallId, ReasonCode};
+use tandem_model::{CallId, ReasonCode, Timestamp};
 use tandem_rtp_io::{Media, dtls_fingerprint};
 use tandem_rtp_proto::sdp::SavedSession;
 use tandem_sip_proto::{ALLOW, Dialog, DialogClient, DialogRequest, Endpoint, Method, glare_wait};
@@ -11,8 +11,9 @@ use tandem_telemetry::instruments;
 
 use super::fence;
 use super::reconnect::{Found, PhoneSearch};
-use crate::call::media::CallMedia;
+use crate::call::media::{CallMedia, probe};
 use crate::call::peer::CallPeer;
+use crate::call::ringing::bridge;
 use crate::call::{CallContext, LiveCall};
 use crate::services::Services;
 
@@ -22,12 +23,16 @@ pub(super) struct TakeOver {
     search: PhoneSearch,
     session: SavedSession,
     session_expires: Option<String>,
+    /// The end of the call, if it cannot be continued.
+    last_carried: Timestamp,
+    /// See [`SavedCall::has_passed_pin`](crate::saved_call::SavedCall::has_passed_pin).
+    has_passed_pin: bool,
 }
 
 /// The next work of a call that is being taken over.
 enum Step {
-    /// Send this re-INVITE. If that fails, give up.
-    Invite(DialogRequest),
+    /// Send this request. If that fails, give up.
+    Send(DialogRequest),
     /// End the call, with a BYE if the peer may still have the dialog.
     GiveUp { has_dialog: bool },
 }
@@ -37,12 +42,16 @@ impl TakeOver {
         attempts: Resumption,
         session: SavedSession,
         session_expires: Option<String>,
+        last_carried: Timestamp,
+        has_passed_pin: bool,
     ) -> Self {
         Self {
             attempts,
             search: PhoneSearch::default(),
             session,
             session_expires,
+            last_carried,
+            has_passed_pin,
         }
     }
 
@@ -80,6 +89,25 @@ impl TakeOver {
         }
         self.attempts
             .refused(status, glare_wait(is_caller, rand::random()), now);
+    }
+
+    /// Handles the final response to the OPTIONS that precedes a re-INVITE.
+    pub(super) fn handle_probe(
+        &mut self,
+        call: &CallId,
+        status: u16,
+        services: &Services,
+        now: Instant,
+    ) {
+        match status {
+            // A proxy has not reached the peer.
+            408 | 480 | 504 => {}
+            481 => {
+                services.coordination.copies().note_refusal(call);
+                self.attempts.refused(status, Duration::ZERO, now);
+            }
+            _ => self.attempts.probed(now),
+        }
     }
 
     /// Makes the offer with this node's media address. `None` without an RTP port.
@@ -129,9 +157,10 @@ impl TakeOver {
                 }
                 None
             }
+            ResumptionStep::Probe => Some(Step::Send(probe())),
             ResumptionStep::Invite => {
                 let invite = self.invite(media);
-                Some(invite.map_or(Step::GiveUp { has_dialog: true }, Step::Invite))
+                Some(invite.map_or(Step::GiveUp { has_dialog: true }, Step::Send))
             }
         }
     }
@@ -163,11 +192,12 @@ pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
         cx.endpoint,
         cx.now,
     );
+    let last_carried = take_over.last_carried;
     let has_dialog = match step {
         None => return,
         Some(Step::GiveUp { has_dialog }) => has_dialog,
-        Some(Step::Invite(invite)) => {
-            if call.ask(invite, cx.endpoint, cx.now) {
+        Some(Step::Send(request)) => {
+            if call.ask(request, cx.endpoint, cx.now) {
                 return;
             }
             true
@@ -176,14 +206,33 @@ pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     tracing::debug!(call = %call.id, has_dialog, "a take-over has failed");
     instruments::failover_call("failed");
     call.requests.withdraw_invite(cx.endpoint);
-    let replication = cx.services.coordination.replication();
-    // The former owner is only silent, and may still carry the call. A BYE would end it there too.
-    if replication.is_contested(&call.id) {
+    // Wherever the call is, it is over. Its other party need not wait until some node reports that.
+    if !has_dialog && let Some(bridge) = call.failover.take_bridge() {
+        bridge::leave_from_outside(bridge, cx);
+    }
+    // The former owner may still carry the call, and a BYE would end it there too. Or the peer gets another attempt.
+    if cx
+        .services
+        .coordination
+        .replication()
+        .must_give_back(&call.id)
+    {
         return fence::give_back(call, cx);
     }
+    end_lost(call, has_dialog, last_carried, cx);
+}
+
+/// Ends a call that no process has carried since `ended`, with a BYE if the peer may still have the dialog.
+pub(super) fn end_lost(
+    call: &mut LiveCall,
+    has_dialog: bool,
+    ended: Timestamp,
+    cx: &mut CallContext<'_>,
+) {
     if has_dialog {
         call.send_bye(ReasonCode::NodeLost, cx);
     }
+    call.details.note_earlier_end(ended);
     fence::drop_call(call, ReasonCode::NodeLost, cx);
 }
 
@@ -193,14 +242,18 @@ pub(super) fn complete_take_over(call: &mut LiveCall, cx: &mut CallContext<'_>) 
     // A phone may have come back from another address.
     call.media.trust_peer(call.peer.flow(), cx.services);
     call.media.with_leg(cx.services, Media::start);
-    call.failover.take_over = None;
+    let take_over = call.failover.take_over.take();
     let owner = call.profile().call_owner();
     let budgets = call.profile().toll_policy(&owner, cx.services).budgets();
     cx.services.coordination.usage().resume(&call.id, &budgets);
     cx.services.coordination.copies().confirm(&call.id);
-    // A caller without a room was dialling its PIN. Its digits were not saved, so it is asked again.
     if let (None, Call::Inbound(inbound)) = (&call.failover.entry, &mut call.state_machine) {
-        inbound.ask_pin();
+        // The digits of an incomplete PIN were not saved, so the caller is asked again.
+        if take_over.is_some_and(|take_over| take_over.has_passed_pin) {
+            inbound.continue_after_pin();
+        } else {
+            inbound.ask_pin();
+        }
     } else if let Some(input) = call.enter(cx) {
         call.handle_input(input, cx.now);
     }

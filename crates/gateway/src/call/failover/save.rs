@@ -4,10 +4,12 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use bytes::Bytes;
-use tandem_call_log::CallRecord;
+use tandem_call::Call;
+use tandem_call_log::{CallRecord, CallState};
+use tandem_coordination::outbound::{CallChange, SaveOutcome};
 use tandem_dispatch::Entry;
 use tandem_model::CallId;
-use tandem_rooms::SavedRoom;
+use tandem_rooms::{Restrictions, SavedParticipant, SavedRoom};
 use tandem_rtp_proto::Trust;
 use tandem_sip_proto::{Endpoint, Flow};
 
@@ -40,6 +42,45 @@ pub(crate) fn save_due(cx: &mut CallContext<'_>) {
             call.failover.copy.dequeue();
             save_now(call, cx);
         });
+    }
+}
+
+/// Saves a call at once if it has a change for which a request waits.
+pub(super) fn save_change(
+    id: &CallId,
+    change: CallChange,
+    cx: &mut CallContext<'_>,
+) -> SaveOutcome {
+    let slot = cx.calls.slot_of(id.as_str());
+    let outcome =
+        slot.and_then(|slot| cx.try_with_call(slot, |call, cx| save_if_changed(call, change, cx)));
+    outcome.unwrap_or_else(|| outcome_of_ended(id, cx))
+}
+
+fn outcome_of_ended(id: &CallId, cx: &CallContext<'_>) -> SaveOutcome {
+    match cx.services.plane.calls().get(id).map(|record| record.state) {
+        // A call that has moved leaves no trace here.
+        None if !cx.calls.knows(id.as_str()) => SaveOutcome::Moved,
+        None | Some(CallState::Ended) if cx.byes.is_pending(id) => SaveOutcome::Saved,
+        None | Some(CallState::Ended) => SaveOutcome::Closed,
+        // Its media leg has yet to close, and its end to be reported.
+        Some(_) => SaveOutcome::Pending,
+    }
+}
+
+fn save_if_changed(call: &mut LiveCall, change: CallChange, cx: &CallContext<'_>) -> SaveOutcome {
+    // No process continues such a call, and its first copy after the answer has every change.
+    if !call.is_answered() || call.media.trust() == Trust::Unconfirmed {
+        return SaveOutcome::Needless;
+    }
+    let CallChange::Participant(version) = change else {
+        return SaveOutcome::Pending;
+    };
+    let participant = call.participant.saved(cx.services);
+    if participant.is_some_and(|participant| participant.version >= version) && save_now(call, cx) {
+        SaveOutcome::Saved
+    } else {
+        SaveOutcome::Pending
     }
 }
 
@@ -103,46 +144,82 @@ fn ringing_facts(
 
 /// `None` if the call has no agreed media, or its participant was removed.
 fn answered_call(call: &mut LiveCall, node: LocalNode<'_>, now: Instant) -> Option<SavedCall> {
-    let session = call.media.session().save(call.media.local())?;
-    let dialog = call.side.dialog()?.save();
-    let relay = call.side.dialog()?.flow().relay();
     let record = node.services.plane.calls().get(&call.id)?;
-    let (request, targets) = match &call.side {
+    let (entry, restrictions) = if call.participant.exists() {
+        let (entry, restrictions) =
+            current_entry(call.profile(), &call.participant, &record, node)?;
+        (Some(entry), restrictions)
+    } else {
+        (None, Restrictions::default())
+    };
+    let LiveCall {
+        state_machine,
+        side,
+        requests,
+        peer,
+        facts,
+        media,
+        session,
+        participant,
+        script,
+        failover,
+        began,
+        // The record has these, or they follow from it.
+        id: _,
+        details: _,
+        status_callbacks: _,
+        final_status: _,
+        // These follow from the attributes of the participant, and from its room.
+        hold: _,
+        hold_music: _,
+        announcement: _,
+        // Local, and over in seconds. A hand-over waits for a transfer, and passes an end on.
+        dtmf: _,
+        info_keys: _,
+        end_request: _,
+        transfer: _,
+        referral: _,
+        // Local to this process.
+        slot: _,
+        deadline: _,
+        closing: _,
+        is_finished: _,
+        trunk_call: _,
+        spans: _,
+    } = call;
+    let dialog = side.dialog()?;
+    let relay = dialog.flow().relay();
+    let dialog = dialog.save();
+    let (request, targets) = match &*side {
         Side::Inbound(_) => (None, &[][..]),
         Side::Outbound(outbound) => (Some(outbound.request().clone()), outbound.addresses()),
     };
-    let mut peer_addresses = [targets, call.peer.addresses()].concat();
+    let mut peer_addresses = [targets, peer.addresses()].concat();
     peer_addresses.sort_unstable();
     peer_addresses.dedup();
     Some(SavedCall {
-        entry: if call.participant.exists() {
-            Some(current_entry(
-                call.profile(),
-                &call.participant,
-                &record,
-                node,
-            )?)
-        } else {
-            None
-        },
-        room: current_room(&call.participant, &record, node.services),
+        session: media.session().save(media.local())?,
+        has_passed_pin: entry.is_none()
+            && matches!(state_machine, Call::Inbound(inbound) if inbound.has_passed_pin()),
+        entry,
+        restrictions,
+        room: current_room(participant, &record, node.services),
         record,
-        facts: call.facts.clone(),
+        facts: facts.clone(),
         dialog,
-        session,
-        trust: call.media.trust(),
-        has_moved: call.failover.has_moved,
+        trust: media.trust(),
+        has_moved: failover.has_moved,
         request,
-        max_duration: call.state_machine.ends_at() - call.began,
-        session_expires: call.session.expires_value(),
+        max_duration: state_machine.ends_at() - *began,
+        session_expires: session.expires_value(),
         tls_name: node
             .resolver
-            .and_then(|resolver| resolver.locals().tls_name(call.peer.flow().name)),
+            .and_then(|resolver| resolver.locals().tls_name(peer.flow().name)),
         peer_addresses,
-        phone: call.peer.phone().map(PhoneRoute::save),
+        phone: peer.phone().map(PhoneRoute::save),
         relay,
-        has_login: !call.requests.has_no_login(),
-        script: call.script.save(now),
+        has_login: !requests.has_no_login(),
+        script: script.save(now),
     })
 }
 
@@ -167,23 +244,28 @@ fn current_entry(
     participant: &RoomParticipant,
     record: &CallRecord,
     node: LocalNode<'_>,
-) -> Option<Entry> {
-    let (name, metadata, attributes) = match participant {
-        RoomParticipant::Local(handle) => {
-            let info = node.services.rooms.participant_of(handle)?;
-            (info.name, info.metadata, info.attributes)
-        }
-        RoomParticipant::Remote(handle) => {
+) -> Option<(Entry, Restrictions)> {
+    let saved = match (participant.saved(node.services), participant) {
+        (Some(saved), _) => saved,
+        // An external server reports only the attributes.
+        (None, RoomParticipant::Remote(_)) => {
             let first = first_entry(call, node)?;
-            (first.name, first.metadata, handle.attributes())
+            SavedParticipant {
+                name: first.name,
+                metadata: first.metadata,
+                ..SavedParticipant::default()
+            }
         }
-        RoomParticipant::Absent | RoomParticipant::Removed(_) => return None,
+        (None, _) => return None,
     };
-    Some(Entry {
+    // Every call has attributes, so a participant without any has just been removed.
+    let attributes = Some(participant.attributes(node.services)).filter(|all| !all.is_empty())?;
+    let entry = Entry {
         room: record.room.clone()?,
         identity: record.identity.clone()?,
-        name,
-        metadata,
+        name: saved.name,
+        metadata: saved.metadata,
         attributes,
-    })
+    };
+    Some((entry, saved.restrictions))
 }

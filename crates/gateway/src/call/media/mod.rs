@@ -255,11 +255,19 @@ impl CallMedia {
             return None;
         }
         tracing::debug!(%call, ?silence, "a silent peer is asked whether it is still there");
-        Some(DialogRequest {
-            method: Method::Options,
-            headers: vec![("Accept".to_owned(), "application/sdp".to_owned())],
-            body: None,
-        })
+        Some(probe())
+    }
+
+    /// Sends no more RTP, but still notices that of the peer.
+    pub(super) fn stop_sending(&self, flow: Flow, services: &Services) {
+        // The connection of a WebRTC peer ends by itself when the peer has moved.
+        if let (Some(leg), Some(stream), None) = (self.leg, self.stream, self.session.webrtc()) {
+            let stream = AudioStream {
+                direction: Direction::RecvOnly,
+                ..self.reachable(stream, flow, services)
+            };
+            services.media.update(leg, stream);
+        }
     }
 
     /// Frees the port. Returns whether a leg will still report its statistics.
@@ -351,12 +359,7 @@ impl CallMedia {
         };
         let command_sender = node.command_sender.clone();
         resolver.look_up(destination, move |found| {
-            if command_sender
-                .post(GatewayCommand::MediaHost(slot.number(), name, found))
-                .is_err()
-            {
-                tracing::error!("the address of a media host was lost");
-            }
+            command_sender.reply(GatewayCommand::MediaHost(slot.number(), name, found));
         });
     }
 
@@ -539,4 +542,13 @@ pub(crate) fn ringback(tone: Dialtone) -> Signal {
         Dialtone::Jp => Ringback::Jp,
         Dialtone::Au => Ringback::Au,
     })
+}
+
+/// A request in the dialog that has no other effect than its response.
+pub(super) fn probe() -> DialogRequest {
+    DialogRequest {
+        method: Method::Options,
+        headers: vec![("Accept".to_owned(), "application/sdp".to_owned())],
+        body: None,
+    }
 }

@@ -63,6 +63,7 @@ pub(in crate::call) fn media_event(
         | MediaEvent::OtherPayloadType(_)
         | MediaEvent::Silent(_)
         | MediaEvent::Returned
+        | MediaEvent::Flowing(_)
         | MediaEvent::RelayLost
         | MediaEvent::WebRtcFailed
         | MediaEvent::Closed(_)

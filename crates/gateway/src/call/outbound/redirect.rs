@@ -132,9 +132,7 @@ impl Outbound {
         let command_sender = node.command_sender.clone();
         self.resolver.look_up(hop, move |found| {
             let command = GatewayCommand::Redirected(slot.number(), uri, found);
-            if command_sender.post(command).is_err() {
-                tracing::error!("the target of a redirection was lost");
-            }
+            command_sender.reply(command);
         });
     }
 }

@@ -42,9 +42,7 @@ impl Outbound {
                 _ = ended => return,
             };
             let command = GatewayCommand::NextTrunk(slot.number(), found.map(Box::new));
-            if sender.post(command).is_err() {
-                tracing::error!("the next trunk of a call was lost");
-            }
+            sender.reply(command);
         });
         true
     }

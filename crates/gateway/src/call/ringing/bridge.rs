@@ -1,17 +1,23 @@
 //! Lets two calls end together: see [`BRIDGE_ATTRIBUTE`].
 
-use tandem_model::BRIDGE_ATTRIBUTE;
+use std::time::Duration;
+
+use tandem_model::{BRIDGE_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, CallId};
 
 use crate::call::CallContext;
 use crate::call::room::RoomParticipant;
-use crate::command::orders::ReferredBridge;
+use crate::command::orders::RoomBridge;
 use crate::facts::Facts;
 use crate::services::Services;
 use crate::slot::Slot;
 
+/// How often the other party of an ended call is sought. It may be on its way into the room, like that call.
+const SEARCHES: usize = 5;
+const SEARCH_PAUSE: Duration = Duration::from_secs(1);
+
 /// Ends the other party of a failed transfer if the referrer has hung up. The room only learns of the failure from
 /// a target that has entered it.
-pub(super) fn end_abandoned(referrer: Slot, bridge: ReferredBridge, cx: &CallContext<'_>) {
+pub(super) fn end_abandoned(referrer: Slot, bridge: RoomBridge, cx: &CallContext<'_>) {
     if cx
         .calls
         .get(referrer)
@@ -19,15 +25,31 @@ pub(super) fn end_abandoned(referrer: Slot, bridge: ReferredBridge, cx: &CallCon
     {
         return;
     }
+    leave_from_outside(bridge, cx);
+}
+
+/// Ends the other party of a call that has ended outside its room. If that fails, the room ends it after a timeout.
+pub(crate) fn leave_from_outside(bridge: RoomBridge, cx: &CallContext<'_>) {
     let cluster = cx.cluster.clone();
-    cx.services
-        .coordination
-        .ringer()
-        .spawn_for_call(async move {
-            if let Err(error) = bridge.remove_last_call(&cluster).await {
-                tracing::warn!(%error, "the other party of a failed transfer could not be hung up");
+    let search = async move {
+        for _ in 0..SEARCHES {
+            match bridge.leave(&cluster).await {
+                Ok(true) => return,
+                Ok(false) => {}
+                Err(error) => tracing::debug!(%error, "the room of a bridge does not answer"),
             }
-        });
+            tokio::time::sleep(SEARCH_PAUSE).await;
+        }
+    };
+    cx.services.coordination.ringer().spawn_for_call(search);
+}
+
+/// The attributes of a callee in this bridge. It names its caller from the beginning, because that may be lost before the two meet.
+pub(super) fn attributes_of_callee(bridge: &str, caller: &CallId) -> [(Box<str>, Box<str>); 2] {
+    [
+        (BRIDGE_ATTRIBUTE.into(), bridge.into()),
+        (BRIDGED_CALL_ATTRIBUTE.into(), caller.as_str().into()),
+    ]
 }
 
 /// Puts a call into this bridge, in place of its former one.
@@ -49,7 +71,10 @@ pub(super) fn leave(
     services: &Services,
 ) {
     // In a blind transfer, phones hang up before the target is in the room. The target takes their place.
-    if facts.bridge.take().is_some() && !is_referring {
+    if is_referring {
+        participant.part(facts, services);
+    } else if facts.bridge.is_some() {
         participant.set_attributes(&[(BRIDGE_ATTRIBUTE, "")], services);
     }
+    facts.bridge = None;
 }

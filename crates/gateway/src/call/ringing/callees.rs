@@ -11,8 +11,8 @@ use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::parties::escaped;
 use tandem_dispatch::{BuiltInRule, emergency};
 use tandem_model::{
-    Account, BRIDGE_ATTRIBUTE, CallOrigin, Fallback, ForwardingReason, OutboundTrunkSpec,
-    PhoneNumber, RingPolicy, RingStrategy, RoomName, TrunkId, international, international_prefix,
+    Account, CallOrigin, Fallback, ForwardingReason, OutboundTrunkSpec, PhoneNumber, RingPolicy,
+    RingStrategy, RoomName, TrunkId, international, international_prefix,
 };
 use tandem_provisioning::Catalog;
 use tandem_twiml as twiml;
@@ -304,11 +304,10 @@ impl Callees<'_> {
         request.ends_with_asker = true;
         request.participant.caller_codec = self.codec.map(Box::from);
         request.participant.dialtone = None;
-        let bridge = self
-            .bridge
-            .clone()
-            .map(|bridge| (BRIDGE_ATTRIBUTE.into(), bridge));
-        request.participant.attributes.extend(bridge);
+        if let Some(bridge) = &self.bridge {
+            let attributes = super::bridge::attributes_of_callee(bridge, self.call.id);
+            request.participant.attributes.extend(attributes);
+        }
         request
     }
 

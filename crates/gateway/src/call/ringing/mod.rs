@@ -19,7 +19,7 @@ use tandem_coordination::outbound::{
     TransferError, Transferred,
 };
 use tandem_dispatch::BuiltInRule;
-use tandem_model::{BRIDGE_ATTRIBUTE, Fallback, ParticipantSid, ReasonCode, RoomName};
+use tandem_model::{Fallback, ParticipantSid, ReasonCode, RoomName};
 use tandem_rtp_io::Music;
 use tokio::sync::oneshot;
 
@@ -261,9 +261,8 @@ pub(super) fn ring_fallback_number(
         &mut call.facts,
         cx.services,
     );
-    let bridge = call.facts.bridge.clone();
-    let attribute = bridge.map(|bridge| (BRIDGE_ATTRIBUTE.into(), bridge));
-    request.participant.attributes.extend(attribute);
+    let attributes = bridge::attributes_of_callee(call.id.as_str(), &call.id);
+    request.participant.attributes.extend(attributes);
     request.participant.dialtone = None;
     request.ends_with_asker = true;
     let steps = vec![RingStep::All(vec![request])];
@@ -405,19 +404,25 @@ fn after_no_answer(
 }
 
 /// Stops the callees of an ended call, and lets the room end its other party.
-pub(super) fn end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<'_>) {
     cx.ringing.connecting.remove(call.slot);
     cx.ringing.callers.remove(call.slot);
     if let Some(target) = cx.ringing.moving.remove(call.slot) {
         cx.services.coordination.ringer().dismiss(target);
     }
-    let is_referring = call.referral.is_pending();
-    bridge::leave(
-        &mut call.participant,
-        &mut call.facts,
-        is_referring,
-        cx.services,
-    );
+    // A call that goes on at another gateway stays in its bridge.
+    if reason != ReasonCode::TakenOver {
+        let is_referring = call.referral.is_pending();
+        bridge::leave(
+            &mut call.participant,
+            &mut call.facts,
+            is_referring,
+            cx.services,
+        );
+        if let Some(bridge) = call.failover.take_bridge() {
+            bridge::leave_from_outside(bridge, cx);
+        }
+    }
     call.release_account(cx.services);
 }
 

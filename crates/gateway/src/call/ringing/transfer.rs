@@ -23,7 +23,7 @@ use crate::call::options::CallProfile;
 use crate::call::room::{RoomParticipant, move_room};
 use crate::call::{CallContext, LiveCall, authority};
 use crate::command::RingCommand;
-use crate::command::orders::{ReferredBridge, TransferOrder};
+use crate::command::orders::{RoomBridge, TransferOrder};
 use crate::record::steps::transfer_status;
 use crate::sip::headers;
 use crate::toll;
@@ -176,7 +176,7 @@ pub(crate) fn ring_referred(
         .facts
         .bridge
         .clone()
-        .map(|id| ReferredBridge::new(request.participant.room.clone(), id, call.id.clone()));
+        .map(|id| RoomBridge::new(request.participant.room.clone(), id, call.id.clone()));
     let referrer = call.slot;
     let handle =
         cx.services

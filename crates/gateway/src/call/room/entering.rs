@@ -56,6 +56,7 @@ impl LiveCall {
             client: None,
             room_config,
             former_room: self.failover.take_room(),
+            restrictions: self.failover.take_restrictions(),
             residency: self.facts.residency.clone(),
             replaces: entry::replaces(self.profile()),
             sink,
@@ -146,6 +147,8 @@ impl LiveCall {
     /// Notes that the room has admitted the call. The node of a remote room does not tell the room's id.
     pub(super) fn entered(&mut self, room: Option<&RoomSid>) {
         self.side.take_pending_join();
+        // From now on, the call leaves its bridge through its participant.
+        self.failover.take_bridge();
         let participant = self.participant.id();
         tracing::debug!(
             call = %self.id,

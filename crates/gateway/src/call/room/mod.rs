@@ -8,14 +8,17 @@ pub(super) mod move_room;
 pub(super) mod rpc;
 mod suffix;
 
-use tandem_model::{Attributes, CallId, ParticipantSid, ReasonCode};
-use tandem_rooms::{Data, Departure, ParticipantHandle, RelayedAudio, RemoteParticipant};
+use tandem_model::{Attributes, BRIDGED_CALL_ATTRIBUTE, CallId, ParticipantSid, ReasonCode};
+use tandem_rooms::{
+    Data, Departure, ParticipantHandle, RelayedAudio, RemoteParticipant, SavedParticipant,
+};
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::reason_phrase;
 
 use super::Side;
 use super::media::CallMedia;
 use super::options::CallProfile;
+use crate::facts::Facts;
 use crate::services::Services;
 
 /// The participant of a call. Outside a room, changes and messages are ignored.
@@ -65,6 +68,15 @@ impl RoomParticipant {
         }
     }
 
+    /// `None` outside a room, and in the room of an external server.
+    pub(super) fn saved(&self, services: &Services) -> Option<SavedParticipant> {
+        match self {
+            Self::Local(handle) => services.rooms.saved_participant(handle),
+            Self::Remote(handle) => handle.saved(),
+            Self::Absent | Self::Removed(_) => None,
+        }
+    }
+
     /// Like [`Self::attributes`], but without a copy if the room is on this node.
     pub(super) fn read_attributes<T: Default>(
         &self,
@@ -88,6 +100,13 @@ impl RoomParticipant {
             Self::Local(handle) => services.rooms.set_attributes(handle, attributes),
             Self::Remote(handle) => handle.set_attributes(attributes),
             Self::Absent | Self::Removed(_) => {}
+        }
+    }
+
+    /// Lets the other party of a bridge stay in the room without this call, which is about to leave on purpose.
+    pub(super) fn part(&mut self, facts: &Facts, services: &Services) {
+        if facts.bridge.is_some() {
+            self.set_attributes(&[(BRIDGED_CALL_ATTRIBUTE, "")], services);
         }
     }
 

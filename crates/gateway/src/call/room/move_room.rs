@@ -3,7 +3,7 @@
 use std::time::Instant;
 
 use tandem_coordination::outbound::{MoveError, MoveRequest};
-use tandem_model::RoomName;
+use tandem_model::{BRIDGED_CALL_ATTRIBUTE, RoomName};
 use tandem_rooms::{Entering, Join, JoinError, ParticipantKind, Replaces, RoomEvent};
 
 use super::announcement::Announcement;
@@ -92,6 +92,7 @@ fn change_room(
         }
         RoomParticipant::Removed(_) => return Err(MoveError::CallGone),
     };
+    attributes.remove(BRIDGED_CALL_ATTRIBUTE);
     // The new room announces its own recording.
     let is_announced = cx.config.recording_announcement.is_some();
     let announcement = Announcement::new(&mut attributes, is_announced);
@@ -106,6 +107,7 @@ fn change_room(
         client: None,
         room_config: None,
         former_room: None,
+        restrictions: tandem_rooms::Restrictions::default(),
         residency: call.facts.residency.clone(),
         replaces: Replaces::Anybody,
         sink: sink.clone(),
@@ -139,7 +141,8 @@ fn change_room(
             RoomParticipant::Remote(handle)
         }
     };
-    let former = std::mem::replace(&mut call.participant, participant);
+    let mut former = std::mem::replace(&mut call.participant, participant);
+    former.part(&call.facts, cx.services);
     call.participant.succeed(former, cx.services);
     let calls = cx.services.plane.calls();
     calls.update(&call.id, |record| record.room = Some(request.room));
@@ -153,6 +156,5 @@ fn change_room(
         call.announcement.call_activated(now);
     }
     call.save_soon(cx.failover, cx.services, now);
-    cx.fallback_calls.separate(call, cx.calls);
     Ok(())
 }

@@ -322,12 +322,7 @@ pub(super) fn look_up_referred(
             resolver,
             found,
         };
-        if command_sender
-            .post(GatewayCommand::Referred(Box::new(referred)))
-            .is_err()
-        {
-            tracing::error!("a transfer that a peer requested was lost");
-        }
+        command_sender.reply(GatewayCommand::Referred(Box::new(referred)));
     };
     let mut request = Box::new(request);
     let Ok(hop) = next_hop(&request) else {

@@ -16,7 +16,7 @@ use crate::command::orders::{CallOrder, Requester};
 use crate::sip::next_hop::{MAX_TARGETS, next_hop};
 use crate::slot::Slot;
 
-/// The calls that take part in a fallback to a number.
+/// The calls that take part in a fallback to a number, until the callee has answered.
 #[derive(Default)]
 pub(crate) struct FallbackCalls {
     roles: SparseSecondaryMap<Slot, FallbackRole>,
@@ -42,33 +42,6 @@ impl FallbackCalls {
             Some(&FallbackRole::Caller { callee }) => !calls.get(callee).is_some_and(has_answered),
             Some(FallbackRole::Callee { .. }) | None => false,
         }
-    }
-
-    /// Lets a caller and its answered callee end separately, once one of them has moved to another room.
-    pub(crate) fn separate(&mut self, moved: &LiveCall, calls: &CallTable) {
-        let other = match self.roles.get(moved.slot) {
-            Some(&FallbackRole::Caller { callee })
-                if calls.get(callee).is_some_and(has_answered) =>
-            {
-                callee
-            }
-            Some(&FallbackRole::Callee { caller }) if has_answered(moved) => caller,
-            Some(_) | None => return,
-        };
-        self.roles.remove(moved.slot);
-        self.roles.remove(other);
-    }
-
-    /// Forgets the pair that a call is in, and returns its other call.
-    fn unpair(&mut self, slot: Slot) -> Option<Slot> {
-        let other = match *self.roles.get(slot)? {
-            FallbackRole::Caller { callee } => callee,
-            FallbackRole::Callee { caller } => caller,
-            FallbackRole::LookingUp => return None,
-        };
-        self.roles.remove(slot);
-        self.roles.remove(other);
-        Some(other)
     }
 }
 
@@ -116,12 +89,7 @@ fn look_up(
             contacts: Vec::new(),
             referral: None,
         });
-        if command_sender
-            .post(GatewayCommand::FallbackCall(caller.number(), order))
-            .is_err()
-        {
-            tracing::error!("the call to a fallback number was lost");
-        }
+        command_sender.reply(GatewayCommand::FallbackCall(caller.number(), order));
     });
     pairs.roles.insert(caller, FallbackRole::LookingUp);
     true
@@ -184,18 +152,27 @@ pub(crate) fn begin(caller: Slot, order: CallOrder, cx: &mut CallContext<'_>) {
     roles.insert(callee, FallbackRole::Callee { caller });
 }
 
-/// Ends a fallback after the wait. If the callee has answered, the agents are withdrawn; otherwise its call is
-/// cancelled.
-pub(super) fn settle(caller: &LiveCall, cx: &mut CallContext<'_>) {
-    if let Some(&FallbackRole::Caller { callee }) = cx.fallback_calls.roles.get(caller.slot)
-        && cx.calls.get(callee).is_some_and(has_answered)
-    {
-        caller
-            .participant
-            .replace_agents(&caller.id, None, cx.services);
-    } else {
-        end(caller, ReasonCode::Cancelled, cx);
-    }
+/// Ends a fallback after the wait. If the callee has answered, the agents are withdrawn and the two calls form a bridge;
+/// otherwise its call is cancelled.
+pub(super) fn settle(caller: &mut LiveCall, cx: &mut CallContext<'_>) {
+    let callee = match cx.fallback_calls.roles.get(caller.slot) {
+        Some(&FallbackRole::Caller { callee })
+            if cx.calls.get(callee).is_some_and(has_answered) =>
+        {
+            callee
+        }
+        Some(_) | None => return end(caller, ReasonCode::Cancelled, cx),
+    };
+    cx.fallback_calls.roles.remove(caller.slot);
+    cx.fallback_calls.roles.remove(callee);
+    let id = caller.id.as_str();
+    bridge::join(id, &mut caller.participant, &mut caller.facts, cx.services);
+    cx.with_call(callee, |callee, cx| {
+        bridge::join(id, &mut callee.participant, &mut callee.facts, cx.services)
+    });
+    caller
+        .participant
+        .replace_agents(&caller.id, None, cx.services);
 }
 
 /// Ends the other call of a pair. A caller whose callee has not answered goes on waiting.
@@ -208,22 +185,13 @@ pub(crate) fn end(ended: &LiveCall, reason: ReasonCode, cx: &mut CallContext<'_>
     cx.fallback_calls.roles.remove(other);
     if has_failed {
         note_failure(other, cx);
+    } else if reason == ReasonCode::TakenOver {
+        // That reason would hide the end of the other call.
+        cx.with_call(other, |other, cx| other.end(ReasonCode::Cancelled, cx));
     } else if reason != ReasonCode::Transferred {
         // After a transfer, a third party has taken the place in the room.
         cx.with_call(other, |other, cx| other.end(reason, cx));
     }
-}
-
-/// Lets the room end a caller and its answered callee together, because one of them is about to leave this gateway.
-pub(crate) fn convert_to_bridge(call: &mut LiveCall, cx: &mut CallContext<'_>) {
-    let Some(other) = cx.fallback_calls.unpair(call.slot) else {
-        return;
-    };
-    let id = call.id.as_str();
-    bridge::join(id, &mut call.participant, &mut call.facts, cx.services);
-    cx.with_call(other, |other, cx| {
-        bridge::join(id, &mut other.participant, &mut other.facts, cx.services)
-    });
 }
 
 fn note_failure(caller: Slot, cx: &CallContext<'_>) {

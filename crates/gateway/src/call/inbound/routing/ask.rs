@@ -33,9 +33,7 @@ pub(super) fn ask(
     let sender = node.command_sender.clone();
     let on_done = move |result| {
         let command = GatewayCommand::Routed(slot, Box::new(RouteResponse(result)));
-        if sender.post(command).is_err() && !sender.is_closed() {
-            tracing::error!("the answer of a routing callback was lost");
-        }
+        sender.reply(command);
     };
     Ok(callbacks.send(request, timeout, MAX_ANSWER_LEN, on_done))
 }

@@ -1,5 +1,8 @@
 //! Nodes that run the real protocol in simulated time, and the checks of the invariants.
 
+mod requests;
+mod rooms;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::time::{Duration, Instant};
@@ -12,14 +15,18 @@ use tandem_failover::{
 };
 use tandem_model::{CallId, Residency};
 
+use self::requests::Requests;
+use self::rooms::Instance;
 use crate::calls::{Call, Calls, Manner};
 use crate::detector::{Detector, PROBE_INTERVAL, Probe};
-use crate::gateway::{Context, Gateway};
+use crate::gateway::{Context, Facts, Gateway};
 use crate::network::{Network, RegionId, peers_of, region_name, region_of, round_trip};
 
 const TICK: Duration = Duration::from_millis(50);
-/// Enough for the longest pause, an inquiry, two attempts and a media timeout.
-const SETTLE_TIME: Duration = Duration::from_secs(60);
+/// How often calls look for their rooms.
+const ROOM_TICK: Duration = Duration::from_millis(500);
+/// Enough for the longest pause, the attempts until `max_outage`, and the timeout of a bridge.
+const SETTLE_TIME: Duration = Duration::from_secs(100);
 
 pub(crate) fn is_gateway(node: NodeId) -> bool {
     node % 10 != 5
@@ -40,6 +47,12 @@ pub(crate) struct World {
     serial: u64,
     /// The calls whose last copy was destroyed by a fault, so that no node knows of them.
     erased_calls: BTreeSet<CallId>,
+    /// The oldest first.
+    rooms: Vec<Instance>,
+    follows_rooms_at: Instant,
+    requests: Requests,
+    /// The node that has last begun a take-over.
+    pub(crate) successor: Option<NodeId>,
 }
 
 #[derive(Default)]
@@ -106,6 +119,10 @@ impl World {
             events: BTreeMap::new(),
             serial: 0,
             erased_calls: BTreeSet::new(),
+            rooms: Vec::new(),
+            follows_rooms_at: now,
+            requests: Requests::default(),
+            successor: None,
         };
         for &node in layout {
             world.start(node);
@@ -189,13 +206,21 @@ impl World {
         }
     }
 
-    pub(crate) fn start_call(&mut self, node: NodeId, regions: &[RegionId], manner: Manner) {
+    pub(crate) fn start_call(
+        &mut self,
+        node: NodeId,
+        regions: &[RegionId],
+        manner: Manner,
+    ) -> CallId {
         let id = self.calls.add(Call {
             host: peers_of(region_of(node)),
             residency: Residency::within(regions.iter().copied().map(region_name)),
             manner,
+            has_bot: false,
+            bridge: None,
             follows: self.running(node).expect("a running node").process,
             sequence: 1,
+            accepted_sequence: 1,
             is_over: false,
             reporters: Vec::new(),
             unheard_reporters: BTreeSet::new(),
@@ -205,6 +230,15 @@ impl World {
         ));
         self.with_gateway(node, |gateway, cx| gateway.answer(&id, cx));
         self.advance(node);
+        id
+    }
+
+    /// Lets two calls end together.
+    pub(crate) fn bridge(&mut self, caller: &CallId, callee: &CallId) {
+        self.trace(format_args!("{caller} talks with {callee}"));
+        for id in [caller, callee] {
+            self.calls.get(id).bridge = Some(caller.clone());
+        }
     }
 
     pub(crate) fn hang_up(&mut self, id: &CallId) {
@@ -230,11 +264,13 @@ impl World {
             return;
         }
         for id in self.calls.ids() {
+            let now = self.now;
             let owner = self.running_mut(from).expect("a running node");
             let process = owner.process;
             let Some(copy) = owner.protocol.offer(&id, to) else {
                 continue;
             };
+            owner.gateway.freeze(&id, now);
             self.with_gateway(to, |gateway, cx| {
                 if let Some(orphan) = cx.protocol.adopt(&id, copy, process) {
                     gateway.resume(&orphan, cx);
@@ -268,6 +304,10 @@ impl World {
             let context = format!("seed {seed}, {id} at {carriers:?}: {call:?}");
             assert!(carriers.len() <= 1, "several owners: {context}");
             if let [carrier] = carriers[..] {
+                assert!(
+                    self.has_other_party(id, call),
+                    "alone in its bridge: {context}"
+                );
                 assert_eq!(
                     carrier, call.follows.node,
                     "the peer is elsewhere: {context}"
@@ -292,14 +332,17 @@ impl World {
         assert!(self.is_idle(), "seed {seed}: copies or requests remain");
     }
 
+    fn has_other_party(&self, id: &CallId, call: &Call) -> bool {
+        let mut others = self.calls.iter();
+        let other = others.find(|(other, one)| *other != id && one.bridge == call.bridge);
+        call.bridge.is_none() || other.is_some_and(|(id, other)| self.carries(other.follows, id))
+    }
+
     /// Whether the news of these reports of an end can have been lost: each reporter has failed, or was out of reach for a
     /// node that then tried the call.
     fn are_unheard(&self, call: &Call, reporters: &[Process]) -> bool {
-        reporters.iter().all(|process| {
-            let node = self.running(process.node);
-            let has_failed = node.is_none_or(|node| node.process != *process);
-            has_failed || call.unheard_reporters.contains(process)
-        })
+        let mut reporters = reporters.iter();
+        reporters.all(|process| !self.runs(*process) || call.unheard_reporters.contains(process))
     }
 
     /// Notes the reporters of a call's end that a node cannot ask as it tries the call.
@@ -311,21 +354,20 @@ impl World {
         }
     }
 
-    /// The calls that are on a disk, or in the memory of a process. An owner that its peer has left does not count.
+    /// The calls that are on a disk, or in the memory of a process. An owner that its peer has left does not count,
+    /// nor does its disk.
     fn known_calls(&mut self) -> BTreeSet<CallId> {
-        // No epoch is later than this one, so a node claims exactly the calls that it has.
-        let ids = self.calls.ids().into_iter();
-        let survey = Survey {
-            epochs: ids.map(|id| (id, u32::MAX)).collect(),
-            ..Survey::default()
-        };
         let mut known = BTreeSet::new();
-        for host in self.hosts.values_mut() {
-            let mut here: BTreeSet<CallId> = host.disk.copies().keys().cloned().collect();
-            if let Some(node) = &mut host.node {
-                let request = Request::Survey(survey.clone());
-                let report = node.protocol.handle_request(request, self.now);
-                here.extend(report.expect("a report").claimed);
+        for id in self.members() {
+            let mut here = self.claimed_at(id);
+            let host = &self.hosts[&id];
+            for (call, copy) in host.disk.copies() {
+                let accepted = self.calls.get(call).accepted_sequence;
+                if Facts::read(&copy.saved.facts).is_none_or(|facts| facts.sequence >= accepted) {
+                    here.insert(call.clone());
+                }
+            }
+            if let Some(node) = &host.node {
                 here.retain(|id| {
                     !node.gateway.carries(id) || self.calls.get(id).follows == node.process
                 });
@@ -333,6 +375,26 @@ impl World {
             known.extend(here);
         }
         known
+    }
+
+    /// The calls in the memory of a node, as their owner or as a standby.
+    fn claimed_at(&mut self, id: NodeId) -> BTreeSet<CallId> {
+        // No epoch is later than this one, so a node claims exactly the calls that it has.
+        let ids = self.calls.ids().into_iter();
+        let request = Request::Survey(Survey {
+            epochs: ids.map(|id| (id, u32::MAX)).collect(),
+            ..Survey::default()
+        });
+        let now = self.now;
+        let report = self.running_mut(id).map(|node| {
+            node.protocol
+                .handle_request(request, now)
+                .expect("a report")
+        });
+        report
+            .into_iter()
+            .flat_map(|report| report.claimed)
+            .collect()
     }
 
     fn note_erased(&mut self, known_before: &BTreeSet<CallId>) {
@@ -370,6 +432,10 @@ impl World {
         {
             self.now = entry.key().0;
             let (process, event) = entry.remove();
+            if self.now >= self.follows_rooms_at {
+                self.follows_rooms_at = self.now + ROOM_TICK;
+                self.follow_rooms();
+            }
             let Some(node) = self
                 .running(process.node)
                 .filter(|node| node.process == process)
@@ -454,6 +520,8 @@ impl World {
         if !protocol.is_disk_up_to_date() || protocol.own_calls() > 0 {
             host.disk.apply(protocol.next_disk_batch());
         }
+        let process = self.node(id).process;
+        self.follow_requests(process);
     }
 
     fn carry_out(&mut self, id: NodeId, output: Output) {
@@ -473,12 +541,12 @@ impl World {
                     orphan.id, orphan.take_overs
                 ));
                 self.note_unheard(id, &orphan.id);
+                self.successor = Some(id);
                 self.with_gateway(id, |gateway, cx| gateway.resume(&orphan, cx));
             }
             Output::ReportLost(call) => {
                 self.trace(format_args!("{id} reports {} as lost", call.id));
-                let process = self.node(id).process;
-                self.calls.get(&call.id).reporters.push(process);
+                self.with_gateway(id, |gateway, cx| gateway.report_lost(&call, cx));
             }
             Output::Advise(call, advice) => {
                 self.trace(format_args!("{id} advises {call}: {advice:?}"));
@@ -557,7 +625,12 @@ impl World {
     fn handle_request(&mut self, id: NodeId, from: Process, number: u64, request: Request) {
         let now = self.now;
         let Request::Survey(survey) = request else {
-            let report = self.node(id).protocol.handle_request(request, now).ok();
+            let node = self.node(id);
+            let standby = node.process;
+            let report = node.protocol.handle_request(request.clone(), now).ok();
+            if let (Request::Store { batch, .. }, Some(_)) = (&request, &report) {
+                self.requests.note_stored(standby, batch);
+            }
             return self.reply(id, from, number, report);
         };
         let mut open_probes = 0;
@@ -660,6 +733,19 @@ impl World {
     fn next_serial(&mut self) -> u64 {
         self.serial += 1;
         self.serial
+    }
+
+    fn runs(&self, process: Process) -> bool {
+        let node = self.running(process.node);
+        node.is_some_and(|node| node.process == process)
+    }
+
+    /// Whether a process is awake, and the peer of the call has accepted it.
+    fn carries(&self, process: Process, id: &CallId) -> bool {
+        let node = self
+            .running(process.node)
+            .filter(|node| node.process == process);
+        self.is_awake(process.node) && node.is_some_and(|node| node.gateway.carries(id))
     }
 
     fn running(&self, id: NodeId) -> Option<&Node> {

@@ -1,0 +1,25 @@
+//! The order to a gateway to save what a request has done to a call.
+
+/// What a request has done to a call.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum CallChange {
+    /// It has ended the call.
+    End,
+    /// It has changed the call's participant, which has this version now.
+    Participant(u32),
+}
+
+/// The gateway's answer to the order to save a change.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum SaveOutcome {
+    /// No process would continue the call, because it is not answered yet.
+    Needless,
+    /// The change is on its way to the copies.
+    Saved,
+    /// The call has ended, and the peer has answered its BYE.
+    Closed,
+    /// The call lacks the change so far.
+    Pending,
+    /// The call has left this gateway, perhaps without the change.
+    Moved,
+}

@@ -1,0 +1,148 @@
+//! Calls that end together: see [`BRIDGE_ATTRIBUTE`].
+//!
+//! A gateway takes an ended call out of its bridge, and the room then removes the other party. After a failure that may never
+//! happen. So each call also names its other party in an attribute, which goes with it into its copy and into every later room.
+
+use std::time::{Duration, Instant};
+
+use tandem_model::{BRIDGE_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE};
+
+use super::Room;
+use crate::participant::Participant;
+use crate::{Notification, RemovalReason};
+
+/// How long a call waits for the other party of its bridge. The gateway that takes that party over may wait 30 s for a
+/// phone to reconnect, and enters the room only then.
+pub const BRIDGE_TIMEOUT: Duration = Duration::from_secs(45);
+
+impl Room {
+    /// Takes a call out of its bridge that has ended outside this room, as during a take-over. Returns whether the room
+    /// had another call of the bridge.
+    pub fn leave_bridge(&mut self, bridge: &str, call: &str, now: Instant) -> bool {
+        let is_ended = |one: &&Participant| one.call_id() == Some(call);
+        let has_other_call = self.members_of(bridge).any(|one| !is_ended(&one));
+        // Its former gateway may not have left yet.
+        let ended = self.members_of(bridge).find(is_ended);
+        if let Some(ended) = ended.map(|one| one.sid().clone()) {
+            let _ = self.set_attributes(&ended, &[(BRIDGE_ATTRIBUTE, "")]);
+        } else {
+            self.end_bridge_if_alone(Some(bridge));
+        }
+        self.handle_timeout(now);
+        has_other_call
+    }
+
+    /// Whether [`Self::handle_timeout`] must run about once a second, because a call waits for its other party.
+    #[must_use]
+    pub fn has_broken_bridge(&self) -> bool {
+        let mut participants = self.participants.iter();
+        participants.any(|one| self.misses_other_party(one))
+    }
+
+    /// Ends the bridges whose other party has been missing for [`BRIDGE_TIMEOUT`].
+    pub(super) fn end_broken_bridges(&mut self, now: Instant) {
+        let mut overdue = Vec::new();
+        for index in 0..self.participants.len() {
+            if !self.misses_other_party(&self.participants[index]) {
+                continue;
+            }
+            let participant = &mut self.participants[index];
+            if now >= participant.note_alone(now) + BRIDGE_TIMEOUT {
+                overdue.extend(participant.bridge().map(str::to_owned));
+            }
+        }
+        for bridge in overdue {
+            self.end_bridge_if_alone(Some(&bridge));
+        }
+    }
+
+    /// Lets a call that has joined a bridge, and the other party of that, name each other.
+    pub(super) fn pair(&mut self, index: usize) {
+        for other in self.other_parties(index) {
+            for (one, partner) in [(index, other), (other, index)] {
+                let call = self.participants[partner].call_id().map(str::to_owned);
+                self.set_bridged_call(one, &call.unwrap_or_default());
+            }
+        }
+    }
+
+    /// Lets the other party of a call stay without it, because the call is about to leave the room on purpose.
+    pub(super) fn unpair(&mut self, index: usize) {
+        for other in self.other_parties(index) {
+            self.set_bridged_call(other, "");
+        }
+    }
+
+    /// Removes the last party of a bridge that another call has left: one call, or a referrer and its transfer target.
+    pub(super) fn end_bridge_if_alone(&mut self, bridge: Option<&str>) {
+        let Some(bridge) = bridge.filter(|bridge| !self.has_two_parties(bridge)) else {
+            return;
+        };
+        for index in 0..self.participants.len() {
+            let staying = &self.participants[index];
+            if staying.bridge() == Some(bridge) && staying.outlasts_bridge() {
+                let sid = staying.sid().clone();
+                self.outputs.notify(sid, Notification::BridgeEnded);
+                self.set_bridged_call(index, "");
+            }
+        }
+        // Each removal changes the indexes, so the search starts again.
+        while let Some(index) = self
+            .participants
+            .iter()
+            .position(|one| one.bridge() == Some(bridge) && !one.outlasts_bridge())
+        {
+            self.remove_at(index, RemovalReason::BridgeEnded);
+        }
+    }
+
+    fn set_bridged_call(&mut self, index: usize, call: &str) {
+        let participant = &mut self.participants[index];
+        participant.forget_alone();
+        if participant.bridged_call().unwrap_or_default() != call {
+            participant.merge_attributes(&[(BRIDGED_CALL_ATTRIBUTE, call)]);
+            participant.mark_changed();
+            // The gateways save their calls again.
+            self.revision += 1;
+            self.announce_change(index);
+        }
+    }
+
+    fn misses_other_party(&self, participant: &Participant) -> bool {
+        let bridge = participant.bridged_call().and(participant.bridge());
+        bridge.is_some_and(|bridge| !self.has_two_parties(bridge))
+    }
+
+    /// The indexes of the other calls in the bridge of a call, without its referrer and its transfer target.
+    fn other_parties(&self, index: usize) -> Vec<usize> {
+        let own = &self.participants[index];
+        let Some(bridge) = own.bridge() else {
+            return Vec::new();
+        };
+        let is_other_party = |other: &usize| {
+            let one = &self.participants[*other];
+            let is_same_party = one.is_referred_by(own) || own.is_referred_by(one);
+            *other != index && one.bridge() == Some(bridge) && !is_same_party
+        };
+        (0..self.participants.len())
+            .filter(is_other_party)
+            .collect()
+    }
+
+    /// A transfer target is not counted beside its referrer.
+    fn has_two_parties(&self, bridge: &str) -> bool {
+        self.members_of(bridge)
+            .filter(|one| {
+                !self
+                    .members_of(bridge)
+                    .any(|other| one.is_referred_by(other))
+            })
+            .nth(1)
+            .is_some()
+    }
+
+    fn members_of(&self, bridge: &str) -> impl Iterator<Item = &Participant> {
+        let participants = self.participants.iter();
+        participants.filter(move |one| one.bridge() == Some(bridge))
+    }
+}

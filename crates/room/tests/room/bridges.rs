@@ -1,0 +1,107 @@
+//! Calls that end together, also when one of them vanishes.
+
+use std::time::Duration;
+
+use tandem_model::{BRIDGE_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, RoomConfig};
+use tandem_room::{BRIDGE_TIMEOUT, Departure, Profile};
+
+use crate::support::{Observed, audio, phone, sid};
+
+const SECOND: Duration = Duration::from_secs(1);
+
+fn leg(id: usize, call: &str) -> Profile {
+    let attributes = [("sip.callID", call), (BRIDGE_ATTRIBUTE, "b")];
+    Profile {
+        attributes: attributes
+            .map(|(name, value)| (name.into(), value.into()))
+            .into(),
+        ..phone(id)
+    }
+}
+
+fn room_with(legs: impl IntoIterator<Item = Profile>) -> Observed {
+    let mut room = Observed::new("r", &RoomConfig::default());
+    for (id, leg) in (1..).zip(legs) {
+        room.join(leg, vec![audio(id)]).expect("joined");
+    }
+    room
+}
+
+fn conversation() -> Observed {
+    room_with([leg(1, "caller"), leg(2, "callee")])
+}
+
+fn lose_callee(room: &mut Observed) {
+    let now = room.now;
+    room.change(|room| room.leave(&sid(2), Departure::Rejoining, now));
+}
+
+fn has_caller(room: &Observed) -> bool {
+    room.room.identity(&sid(1)).is_some()
+}
+
+#[test]
+fn call_ends_when_its_other_party_stays_away() {
+    let mut room = conversation();
+    lose_callee(&mut room);
+    room.wait(BRIDGE_TIMEOUT - SECOND);
+    assert!(has_caller(&room) && room.room.has_broken_bridge());
+    room.wait(SECOND);
+    assert!(!has_caller(&room));
+}
+
+#[test]
+fn other_party_that_returns_restarts_the_timeout() {
+    let mut room = conversation();
+    lose_callee(&mut room);
+    room.wait(BRIDGE_TIMEOUT - SECOND);
+    room.join(leg(3, "callee"), vec![audio(3)]).expect("joined");
+    assert!(!room.room.has_broken_bridge());
+    room.leave(&sid(3));
+    room.wait(BRIDGE_TIMEOUT - SECOND);
+    assert!(has_caller(&room));
+}
+
+#[test]
+fn resumed_call_misses_its_other_party_in_a_new_room() {
+    let attributes = conversation().room.attributes(&sid(1)).cloned();
+    let attributes = attributes.expect("a participant");
+    assert_eq!(&*attributes[BRIDGED_CALL_ATTRIBUTE], "callee");
+    let mut room = room_with([Profile {
+        attributes,
+        ..phone(1)
+    }]);
+    room.wait(SECOND);
+    room.wait(BRIDGE_TIMEOUT);
+    assert!(!has_caller(&room));
+}
+
+#[test]
+fn call_that_never_had_another_party_stays() {
+    let room = room_with([leg(1, "caller")]);
+    assert!(!room.room.has_broken_bridge());
+}
+
+#[test]
+fn call_stays_after_its_other_party_has_moved_on_purpose() {
+    let mut room = conversation();
+    room.change(|room| room.set_attributes(&sid(2), &[(BRIDGED_CALL_ATTRIBUTE, "")]))
+        .expect("known");
+    room.leave(&sid(2));
+    room.wait(BRIDGE_TIMEOUT);
+    assert!(has_caller(&room));
+}
+
+#[test]
+fn call_that_has_ended_outside_ends_its_bridge_at_once() {
+    for has_left in [false, true] {
+        let mut room = conversation();
+        if has_left {
+            lose_callee(&mut room);
+        }
+        let now = room.now;
+        assert!(!room.change(|room| room.leave_bridge("another", "callee", now)));
+        assert!(room.change(|room| room.leave_bridge("b", "callee", now)));
+        assert!(!has_caller(&room));
+    }
+}
