@@ -45,11 +45,18 @@ def regional_address(world, region):
 
 @contextlib.contextmanager
 def worker(world, region, events_file, key=DEV_KEY):
+    """Runs a worker that connects to any gateway of its region."""
+    with regional_address(world, region) as url, worker_at(url, world, region, events_file, key):
+        yield
+
+
+@contextlib.contextmanager
+def worker_at(url, world, region, events_file, key=DEV_KEY):
     """Runs a worker at the phones' host of a region. Its agents share its process group, and end with it."""
     assert PYTHON.exists(), f"{PYTHON} does not exist: run tests/setup"
     # Real agents have machines of their own. Here each takes a sixth of a core, and must not starve the nodes.
     command = ["nice", "-n", "15", PYTHON, "-B", ROOT / "tests/agents/agent.py", "start"]
-    with regional_address(world, region) as url, contextlib.ExitStack() as stack:
+    with contextlib.ExitStack() as stack:
         environment = worker_environment(url, events_file) | key.variables(url)
         with world.phone_hosts[region].inside():
             stack.enter_context(program(command, world.folder / f"worker-{region}.log", environment))
