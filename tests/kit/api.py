@@ -134,7 +134,7 @@ class Api:
         until(f"{self} is ready", lambda: self.get("/readyz"))
 
     def calls(self, which):
-        return self.api("Admin/ListCalls", {"which": which, "limit": 1000}).get("calls", [])
+        return self.api("Admin/ListCalls", {"which": which, "limit": 10_000}).get("calls", [])
 
     def try_write(self, **options):
         """Tries once to create an inbound trunk, and returns the answer."""
@@ -145,11 +145,11 @@ class Api:
         # Each attempt has a new number, because a failed attempt may have been recorded.
         return self.insist("SIP/CreateSIPInboundTrunk", new_trunk)["sip_trunk_id"]
 
-    def add_route(self):
-        """Creates an inbound trunk with a dispatch rule, and returns the trunk."""
+    def add_route(self, attributes=None):
+        """Creates an inbound trunk with a dispatch rule that sets these attributes, and returns the trunk."""
         trunk = self.insist("SIP/CreateSIPInboundTrunk", new_trunk)
         rule = {"trunk_ids": [trunk["sip_trunk_id"]], "rule": {"dispatch_rule_individual": {"room_prefix": "call-"}}}
-        self.apply([{"dispatch_rule": {"name": trunk["name"], **rule}}])
+        self.apply([{"dispatch_rule": {"name": trunk["name"], "attributes": attributes or {}, **rule}}])
         return trunk
 
     def route_by_callee(self):

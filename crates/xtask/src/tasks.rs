@@ -198,6 +198,16 @@ const GROUPS: &[Group] = &[
                 "The gaps in 100 calls when a host or a region falls silent; needs root or sudo",
             ),
             Task::script(
+                "long balancer",
+                "tests/regions/balancer",
+                "An agent behind HAProxy while hosts lose power; needs root or sudo",
+            ),
+            Task::script(
+                "long nemesis",
+                "tests/regions/nemesis",
+                "Ten minutes of mixed calls and overlapping faults from a `SEED`, and an audit; needs root or sudo",
+            ),
+            Task::script(
                 "long records",
                 "tests/telemetry/records",
                 "100,000 calls on three nodes that restart, crash and are lost; `postgres` chooses that database",

@@ -1,0 +1,145 @@
+"""Compares the books of carriers with a cluster's records, figures and webhooks."""
+import collections
+import json
+import threading
+import time
+
+from callers import CallEnds
+from kit.wait import until
+
+# How long a leg may go on after its end is due, while a node can reach it.
+MAX_OVERSTAY_SECONDS = 60
+# The audio of a call may be on its way when its end is reported.
+MAX_LATE_AUDIO_SECONDS = 2
+MAX_FIGURE_DEVIATION = 0.01
+# Longer than `failover.max_outage` and the timeout of an empty room together.
+SETTLE_SECONDS = 120
+SAMPLE_SECONDS = 0.25
+IDLE_GAUGES = ["tandem_calls_active", "tandem_participants", "tandem_rooms", "tandem_rtp_legs", "tandem_failover_copies"]
+PEER_HANGUPS = ("caller-hangup", "callee-hangup")
+
+End = collections.namedtuple("End", "reported_at call")
+
+
+class Ends(CallEnds):
+    """Keeps the ends of each call by Call-ID. A repeated delivery of the same body counts once."""
+
+    def __init__(self, world):
+        super().__init__(world)
+        self.on_event = self.keep
+        self.bodies = collections.defaultdict(dict)
+
+    def keep(self, event):
+        self.bodies[event["call"]["sipCallId"]].setdefault(json.dumps(event), End(time.time(), event["call"]))
+
+    def of(self, leg):
+        return list(self.bodies[leg.dialog.call_id].values())
+
+
+class Audit:
+    """Watches calls from now on. Legs with the same caller are one conversation."""
+
+    def __init__(self, world, carriers, ends):
+        self.world = world
+        self.carriers = carriers
+        self.ends = ends
+        self.hung_up = set()
+        self.overstays = collections.Counter()
+        self.violations = 0
+        threading.Thread(target=self.watch, daemon=True).start()
+
+    def legs(self):
+        return [leg for carrier in self.carriers for leg in list(carrier.legs.values()) if leg.answered_at]
+
+    def expect_end(self, leg):
+        """Notes that the cluster has acknowledged a request to hang a leg up."""
+        leg.note("HangUpCall is acknowledged")
+        self.hung_up.add(leg)
+
+    def overdue(self):
+        """Returns the live legs whose partner has ended, that were hung up by a request, or whose end has been reported."""
+        legs = self.legs()
+        ended_callers = {leg.caller for leg in legs if leg.ended_at}
+        return [leg for leg in legs if leg.is_live() and (leg.caller in ended_callers or leg in self.hung_up or self.ends.of(leg))]
+
+    def watch(self):
+        while True:
+            time.sleep(SAMPLE_SECONDS)
+            for leg in self.overdue():
+                if any(leg.admits(node.ip) and self.world.reaches(node, leg.carrier.host) for node in self.world.nodes):
+                    self.overstays[leg] += SAMPLE_SECONDS
+
+    def conclude(self):
+        """Ends the remaining calls, prints what does not agree, and returns how much that is. All faults must be mended."""
+        self.settle("the overdue legs end", lambda: all(self.overstays[leg] > MAX_OVERSTAY_SECONDS for leg in self.overdue()))
+        overdue = self.overdue()
+        for leg in self.legs():
+            if leg not in overdue:
+                leg.hang_up()
+        self.settle("nothing is left over", lambda: not self.leftovers() and all(map(self.ends.of, self.legs())))
+        for leftover in self.leftovers():
+            self.report(leftover)
+
+        records = {record["sip_call_id"]: record for record in self.world.nodes[0].calls("all")}
+        for leg in self.legs():
+            self.check_leg(leg, records.get(leg.dialog.call_id))
+        self.check_figures(list(records.values()))
+        reasons = collections.Counter(record.get("reason") for record in records.values())
+        print(f"{len(self.legs())} answered legs: {dict(reasons)}")
+        for leg, seconds in self.overstays.most_common(1):
+            print(f"the longest that a leg has gone on after its end was due: {seconds:.1f} s")
+            self.tell_conversation(leg)
+        return self.violations
+
+    def settle(self, expectation, attempt):
+        try:
+            until(expectation, attempt, SETTLE_SECONDS)
+        except AssertionError as error:
+            self.report(error)
+
+    def leftovers(self):
+        values = {(node, gauge): node.metric(gauge) for node in self.world.nodes for gauge in IDLE_GAUGES}
+        return [f"{node} has {gauge} {value:.0f}" for (node, gauge), value in values.items() if value]
+
+    def check_leg(self, leg, record):
+        ends = self.ends.of(leg)
+        if self.overstays[leg] > MAX_OVERSTAY_SECONDS:
+            self.report(f"a leg has gone on for {self.overstays[leg]:.0f} s after its end was due", leg)
+        if len(ends) != 1 or not record:
+            self.report(f"a call has {len(ends)} ends and {'a' if record else 'no'} record", leg)
+            return
+        (end,) = ends
+        if (leg.heard_at or 0) > end.reported_at + MAX_LATE_AUDIO_SECONDS:
+            self.report("a call has had audio after its end", leg)
+        if end.call["reason"] != record.get("reason"):
+            self.report(f"the record has the reason {record.get('reason')}, and the webhook another", leg)
+        if record.get("reason") in PEER_HANGUPS and leg.ended_by != "carrier":
+            self.report("the record blames a peer that has not hung up", leg)
+
+    def check_figures(self, records):
+        figures = self.world.nodes[-1].api("Admin/GetCallStats", {})["total"]["figures"]
+        expected = {
+            "answered": sum("answered_at" in record for record in records),
+            "minutes": sum(record.get("duration_seconds", 0) for record in records) / 60,
+        }
+        for name, value in expected.items():
+            print(f"{name}: {float(figures[name]):.1f} in the figures, {value:.1f} in the records")
+            if abs(float(figures[name]) - value) > MAX_FIGURE_DEVIATION * value:
+                self.report(f"the figure `{name}` differs from the records")
+
+    def report(self, violation, leg=None):
+        self.violations += 1
+        print(f"VIOLATION: {violation}")
+        if leg:
+            self.tell_conversation(leg)
+
+    def tell_conversation(self, leg):
+        for party in self.legs():
+            if party.caller == leg.caller:
+                self.tell_story(party)
+
+    def tell_story(self, leg):
+        print(f"  {leg.dialog.call_id} in {leg.carrier.host.region}{', behind NAT' if leg.nat_peer else ''}")
+        ends = [(end.reported_at, f"call_ended of {end.call['callId']}: {end.call['reason']}") for end in self.ends.of(leg)]
+        for at, text in sorted(leg.story + ends):
+            print(f"    {time.strftime('%X', time.localtime(at))} {text}")

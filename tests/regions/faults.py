@@ -1,0 +1,121 @@
+"""Faults that may overlap, in a world whose nodes have small disks of their own."""
+import contextlib
+import os
+import shutil
+import subprocess
+import threading
+import time
+
+from network import LIBC, check_libc
+from world import World
+
+CLONE_NEWNS = 0x20000
+DISK_BYTES = 600 * 2**20
+FILLER_BLOCK = bytes(4096)
+
+
+def mount(*arguments):
+    subprocess.run(["mount", *map(str, arguments)], check=True)
+
+
+class FaultyWorld(World):
+    """A world with faults. Each is a `with` block, at whose end it is mended. Create it before any thread."""
+
+    def create_nodes(self):
+        check_libc(LIBC.unshare(CLONE_NEWNS))
+        mount("--make-rprivate", "/")
+        nodes = super().create_nodes()
+        for node in nodes:
+            node.storage.mkdir()
+            mount("-t", "tmpfs", "-o", f"size={DISK_BYTES},mode=700", "disk", node.storage)
+            self.cleanup.callback(subprocess.run, ["umount", "--lazy", node.storage])
+        self.cuts = []
+        self.cuts_lock = threading.Lock()
+        self.paused = set()
+        return nodes
+
+    def reaches(self, node, host):
+        """Whether a node runs, and has a link to a host."""
+        return node.is_running() and node not in self.paused and self.network.link(node, host).max_bytes > 0
+
+    def change_cuts(self, change, cut):
+        with self.cuts_lock:
+            change(cut)
+            self.network.heal()
+            for apply in self.cuts:
+                apply()
+
+    @contextlib.contextmanager
+    def cut(self, apply):
+        self.change_cuts(self.cuts.append, apply)
+        yield
+        self.change_cuts(self.cuts.remove, apply)
+
+    @contextlib.contextmanager
+    def killed(self, node):
+        node.kill()
+        yield
+        node.start()
+
+    @contextlib.contextmanager
+    def stopped(self, node):
+        node.stop()
+        yield
+        node.start()
+
+    @contextlib.contextmanager
+    def pause(self, node):
+        self.paused.add(node)
+        node.pause()
+        yield
+        node.resume()
+        self.paused.remove(node)
+
+    @contextlib.contextmanager
+    def without_power(self, node):
+        with self.isolated(node):
+            node.kill()
+            yield
+        node.start()
+
+    def isolated(self, node):
+        return self.cut(lambda: self.network.cut(node))
+
+    def region_isolated(self, node):
+        """Cuts the node's region off, together with its callers."""
+        return self.cut(lambda: self.network.cut_region(node.region))
+
+    def link_broken(self, node):
+        """Cuts the link to the next node of the layout."""
+        other = self.nodes[(self.nodes.index(node) + 1) % len(self.nodes)]
+        return self.cut(lambda: self.network.cut_between(node, other))
+
+    @contextlib.contextmanager
+    def disk_full(self, node):
+        filler = node.storage / "filler"
+        mount("-o", f"remount,size={shutil.disk_usage(node.storage).used + 2**20}", node.storage)
+        with open(filler, "wb", buffering=0) as file, contextlib.suppress(OSError):
+            while True:
+                file.write(FILLER_BLOCK)
+        yield
+        mount("-o", f"remount,size={DISK_BYTES}", node.storage)
+        os.unlink(filler)
+        # A node whose log could not be written stops, and its supervisor starts it again.
+        if not node.is_running():
+            node.start()
+
+    @contextlib.contextmanager
+    def drained(self, node):
+        node.ask("Admin/Drain", {"hand_over": True})
+        yield
+        while not node.ask("Admin/Undrain", {}):
+            time.sleep(1)
+
+    @contextlib.contextmanager
+    def rotation(self, node):
+        """Asks for a new vault key and a new authority, which a cluster without a leader refuses."""
+        node.ask("Admin/RotateVaultKey", {})
+        yield
+        node.ask("Admin/RotateAuthority", {})
+
+    FAULTS = [killed, stopped, pause, without_power, isolated, region_isolated, link_broken, disk_full, drained, rotation]
