@@ -119,7 +119,7 @@ class Audit:
     def check_figures(self, records):
         figures = self.world.nodes[-1].api("Admin/GetCallStats", {})["total"]["figures"]
         expected = {
-            "answered": sum("answered_at" in record for record in records),
+            "answered": sum(bool(record.get("answered_at")) for record in records),
             "minutes": sum(record.get("duration_seconds", 0) for record in records) / 60,
         }
         for name, value in expected.items():
