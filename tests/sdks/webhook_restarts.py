@@ -133,7 +133,8 @@ def check(load, receiver):
 async def main(folder, restarts, calls):
     os.environ.update(LIVEKIT_API_KEY=KEY, LIVEKIT_API_SECRET=SECRET, ROOM="web")
     receiver, load = Receiver(), Load()
-    with Node(folder, {"rtp.media_timeout": "5s", "webhooks.urls": [await receiver.start()], "webhooks.attempts": 100}) as node:
+    settings = {"rtp.media_timeout": "5s", "failover.max_outage": "8s", "webhooks.urls": [await receiver.start()], "webhooks.attempts": 100}
+    with Node(folder, settings) as node:
         node.route_by_callee()
         client = Client("ben")
         await client.join(node.url.replace("http", "ws"))
@@ -144,7 +145,7 @@ async def main(folder, restarts, calls):
             await stop_under_load(node, load, receiver, calls, stop)
             await asyncio.to_thread(node.start)
             await asyncio.to_thread(node.await_ready)
-        # The last process has left calls, whose callers have gone. They end when their re-INVITEs have failed.
+        # The last process has left calls, whose callers have gone. They end when their re-INVITEs have failed until `max_outage`.
         await until("the calls have ended", lambda: all(events[-1:] == CALL_EVENTS[-1:] for name, events in receiver.events.items() if name.startswith("call-")))
         pending = {"filter": {"state": "pending"}, "limit": 1}
         await until("all are delivered", lambda: not node.api("Admin/ListWebhookEvents", pending)["events"])

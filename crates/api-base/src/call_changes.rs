@@ -38,6 +38,17 @@ impl CallChanges {
         Ok(self.replication.flush(None, call, CallChange::End).await?)
     }
 
+    /// Waits until the copies of a call of this node have its present script, streams and room.
+    ///
+    /// # Errors
+    /// As [`Self::flush`].
+    pub async fn flush_facts(&self, call: &CallId) -> Result<(), ApiError> {
+        Ok(self
+            .replication
+            .flush(None, call, CallChange::Facts)
+            .await?)
+    }
+
     /// Waits until the copies of all these calls have their changes.
     ///
     /// # Errors

@@ -116,11 +116,12 @@ impl Calls {
             change: Some(ScriptChange::Replace(verbs)),
             owner: Some(owner),
         });
-        changed.await.map(drop).map_err(|refusal| match refusal {
+        changed.await.map_err(|refusal| match refusal {
             ScriptRefusal::UnknownCall => not_found(),
             ScriptRefusal::GatewayBusy => ApiError::new(Code::Unavailable, refusal.to_string()),
             ScriptRefusal::Script(error) => Fault::NotInProgress.with_text(error.to_string()),
-        })
+        })?;
+        self.call_changes.flush_facts(call).await
     }
 
     /// The first outbound trunk that lists a number, preferring those that the key may use.

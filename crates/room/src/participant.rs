@@ -248,7 +248,11 @@ impl Participant {
     }
 
     pub(crate) fn is_recorded_call(&self) -> bool {
-        self.attribute(RECORDING_ATTRIBUTE) == Some("true") && self.is_answered_call()
+        self.requests_recording() && self.is_answered_call()
+    }
+
+    pub(crate) fn requests_recording(&self) -> bool {
+        self.attribute(RECORDING_ATTRIBUTE) == Some("true")
     }
 
     fn attribute(&self, name: &str) -> Option<&str> {

@@ -5,7 +5,7 @@ use tandem_api_base::auth::Grant;
 use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
 use tandem_call_log::CallState;
-use tandem_model::CallId;
+use tandem_model::{CallId, ReasonCode};
 use tandem_wire::admin::{HangUpCallRequest, HangUpCallResponse};
 
 use super::CallLogService;
@@ -28,7 +28,10 @@ impl CallLogService {
             return Ok(reply.await?.read::<HangUpCallResponse>()?.into());
         };
         let was_live = record.state != CallState::Ended;
-        if was_live {
+        // A request that is repeated after `not-copied` finds the call ended here, while a standby may still continue it.
+        let was_hung_up =
+            record.reason == Some(ReasonCode::Removed) && record.times.answered.is_some();
+        if was_live || was_hung_up {
             self.call_changes.hang_up(&id).await?;
         }
         Ok(HangUpCallResponse { was_live }.into())

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use tandem_api_base::call_changes::CallChanges;
 use tandem_api_base::forward::other_nodes::unknown_call;
 use tandem_api_base::rooms::room_unreachable;
 use tandem_api_base::{ApiError, Code, Handles};
@@ -19,6 +20,7 @@ pub(super) struct CallScripts {
     plane: ControlPlane,
     rooms: Cluster,
     gateway: Arc<LocalGateway>,
+    call_changes: CallChanges,
 }
 
 impl CallScripts {
@@ -27,6 +29,7 @@ impl CallScripts {
             plane: handles.plane.clone(),
             rooms: handles.rooms.clone(),
             gateway: handles.coordination.gateway().clone(),
+            call_changes: CallChanges::new(handles),
         }
     }
 
@@ -103,12 +106,18 @@ impl CallScripts {
         change: Option<ScriptChange>,
     ) -> Result<Vec<StreamSpec>, ApiError> {
         let call = self.live_call(room, call);
+        let call = call.ok_or_else(|| refused(ScriptRefusal::UnknownCall))?;
+        let is_change = change.is_some();
         let request = ScriptRequest {
-            call: call.ok_or_else(|| refused(ScriptRefusal::UnknownCall))?,
+            call: call.clone(),
             change,
             owner: None,
         };
-        self.gateway.change_script(request).await.map_err(refused)
+        let streams = self.gateway.change_script(request).await.map_err(refused)?;
+        if is_change {
+            self.call_changes.flush_facts(&call).await?;
+        }
+        Ok(streams)
     }
 
     /// The record must name the room, because the requester's grant is for that room alone.

@@ -14,6 +14,7 @@ mod transfer;
 use std::sync::Arc;
 
 use tandem_api_base::Handles;
+use tandem_api_base::call_changes::CallChanges;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::keys::LimitsByKey;
 use tandem_api_base::secrets::Secrets;
@@ -26,6 +27,7 @@ use tandem_rooms::Cluster;
 pub struct CallService {
     plane: ControlPlane,
     gateway: Arc<LocalGateway>,
+    call_changes: CallChanges,
     outbound: Arc<Outbound>,
     ringer: Arc<Ringer>,
     rooms: Cluster,
@@ -41,6 +43,7 @@ impl CallService {
         Self {
             plane: handles.plane.clone(),
             gateway: handles.coordination.gateway().clone(),
+            call_changes: CallChanges::new(handles),
             outbound: handles.coordination.outbound().clone(),
             ringer: handles.coordination.ringer().clone(),
             rooms: handles.rooms.clone(),

@@ -62,7 +62,7 @@ impl CallService {
             None
         };
         let moved = self.gateway.move_call(MoveRequest {
-            call,
+            call: call.clone(),
             room_region: host.and_then(|host| host.region),
             room: destination,
             identity: participant.identity,
@@ -71,7 +71,10 @@ impl CallService {
             attributes: Some(participant.attributes),
         });
         match moved.await {
-            Ok(()) => Ok(Response {}.into()),
+            Ok(()) => {
+                self.call_changes.flush_facts(&call).await?;
+                Ok(Response {}.into())
+            }
             // The call is at another gateway, which need not be the node of its room.
             Err(MoveError::UnknownCall) => {
                 let unknown = failed(MoveError::UnknownCall);

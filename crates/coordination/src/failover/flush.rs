@@ -81,6 +81,7 @@ impl Replication {
             call_id: call.to_string(),
             participant_version: match change {
                 CallChange::End => None,
+                CallChange::Facts => Some(0),
                 CallChange::Participant(version) => Some(version),
             },
         });

@@ -5,6 +5,8 @@
 pub enum CallChange {
     /// It has ended the call.
     End,
+    /// It has changed what the gateway itself keeps: the call's script, its streams or its room.
+    Facts,
     /// It has changed the call's participant, which has this version now.
     Participant(u32),
 }

@@ -14,6 +14,8 @@ use crate::{Notification, RemovalReason};
 /// How long a call waits for the other party of its bridge. The gateway that takes that party over may wait 30 s for a
 /// phone to reconnect, and enters the room only then.
 pub const BRIDGE_TIMEOUT: Duration = Duration::from_secs(45);
+/// How many ended calls a room remembers for their other parties.
+const MAX_ENDED_CALLS: usize = 16;
 
 impl Room {
     /// Takes a call out of its bridge that has ended outside this room, as during a take-over. Returns whether the room
@@ -21,6 +23,7 @@ impl Room {
     pub fn leave_bridge(&mut self, bridge: &str, call: &str, now: Instant) -> bool {
         let is_ended = |one: &&Participant| one.call_id() == Some(call);
         let has_other_call = self.members_of(bridge).any(|one| !is_ended(&one));
+        self.note_ended_call(call);
         // Its former gateway may not have left yet.
         let ended = self.members_of(bridge).find(is_ended);
         if let Some(ended) = ended.map(|one| one.sid().clone()) {
@@ -39,21 +42,38 @@ impl Room {
         participants.any(|one| self.misses_other_party(one))
     }
 
-    /// Ends the bridges whose other party has been missing for [`BRIDGE_TIMEOUT`].
+    /// Ends the bridges whose other party has ended, or has been missing for [`BRIDGE_TIMEOUT`].
     pub(super) fn end_broken_bridges(&mut self, now: Instant) {
         let mut overdue = Vec::new();
         for index in 0..self.participants.len() {
             if !self.misses_other_party(&self.participants[index]) {
                 continue;
             }
+            let other_party = self.participants[index].bridged_call();
+            let has_ended = other_party.is_some_and(|call| self.has_ended(call));
             let participant = &mut self.participants[index];
-            if now >= participant.note_alone(now) + BRIDGE_TIMEOUT {
+            if has_ended || now >= participant.note_alone(now) + BRIDGE_TIMEOUT {
                 overdue.extend(participant.bridge().map(str::to_owned));
             }
         }
         for bridge in overdue {
             self.end_bridge_if_alone(Some(&bridge));
         }
+    }
+
+    /// Remembers a call that has left its bridge, in case its other party is between two gateways.
+    pub(super) fn note_ended_call(&mut self, call: &str) {
+        if self.ended_calls.len() >= MAX_ENDED_CALLS {
+            self.ended_calls.pop_front();
+        }
+        self.ended_calls.push_back(call.into());
+    }
+
+    /// A call that is still in the room may only be between two bridges.
+    fn has_ended(&self, call: &str) -> bool {
+        let mut participants = self.participants.iter();
+        self.ended_calls.iter().any(|ended| **ended == *call)
+            && !participants.any(|one| one.call_id() == Some(call))
     }
 
     /// Lets a call that has joined a bridge, and the other party of that, name each other.
@@ -81,9 +101,9 @@ impl Room {
         for index in 0..self.participants.len() {
             let staying = &self.participants[index];
             if staying.bridge() == Some(bridge) && staying.outlasts_bridge() {
+                // Its gateway may have failed, so this is repeated until the call has left the bridge.
                 let sid = staying.sid().clone();
                 self.outputs.notify(sid, Notification::BridgeEnded);
-                self.set_bridged_call(index, "");
             }
         }
         // Each removal changes the indexes, so the search starts again.

@@ -6,7 +6,7 @@ mod other_party;
 mod report;
 mod subject;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 
 use std::time::{Duration, Instant};
 
@@ -55,6 +55,8 @@ pub struct Room {
     /// A subject is the target of a recording, such as the room, a participant or a track.
     known_subjects: BTreeSet<Subject>,
     halted_recordings: HaltedRecordings,
+    /// The last calls that have left their bridges.
+    ended_calls: VecDeque<Box<str>>,
     /// `None` while a participant other than an agent or a recorder is in the room.
     empty_since: Option<Instant>,
     has_been_entered: bool,
@@ -120,6 +122,7 @@ impl Room {
             egress: config.egress.clone(),
             known_subjects: BTreeSet::new(),
             halted_recordings: HaltedRecordings::default(),
+            ended_calls: VecDeque::new(),
             empty_since: Some(now),
             has_been_entered: false,
             has_had_client_track: false,
@@ -272,8 +275,10 @@ impl Room {
         let index = self.position(participant).ok_or(UnknownParticipant)?;
         let participant = &mut self.participants[index];
         let bridge = participant.bridge().map(str::to_owned);
+        let was_recorded = participant.requests_recording();
         participant.merge_attributes(changes);
         participant.mark_changed();
+        let has_withdrawn_recording = was_recorded && !participant.requests_recording();
         let has_other_bridge = participant.bridge() != bridge.as_deref();
         let left = bridge.filter(|_| has_other_bridge);
         if left.is_some() {
@@ -285,6 +290,13 @@ impl Room {
             .bridge()
             .filter(|_| has_answered)
             .map(str::to_owned);
+        let has_ended = left.is_some() && participant.bridge().is_none();
+        if has_ended && let Some(call) = participant.call_id().map(str::to_owned) {
+            self.note_ended_call(&call);
+        }
+        if has_withdrawn_recording {
+            self.forget_halts_of_call(index);
+        }
         self.announce_change(index);
         if has_other_bridge {
             self.pair(index);

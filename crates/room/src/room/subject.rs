@@ -66,7 +66,8 @@ impl Room {
         self.halted_recordings.get(&self.lasting_name(subject)?)
     }
 
-    /// Notes that the automatic recording of a subject is paused or stopped, or runs again. A stop is final.
+    /// Notes that the automatic recording of a subject is paused or stopped, or runs again. A stop lasts until the call
+    /// withdraws its request.
     pub fn set_halt(&mut self, subject: &Subject, halt: Option<Halt>) {
         let known = self.halt_of(subject);
         let is_news = known != halt && known != Some(Halt::Stopped);
@@ -89,6 +90,20 @@ impl Room {
                 participant.mark_changed();
             }
         }
+    }
+
+    /// Lets a call be recorded anew, once it requests that again.
+    pub(super) fn forget_halts_of_call(&mut self, index: usize) {
+        let sid = self.participants[index].sid();
+        for subject in [
+            Subject::Call(sid.clone()),
+            Subject::CallSpeaker(sid.clone()),
+        ] {
+            if let Some(name) = self.lasting_name(&subject) {
+                self.halted_recordings.remove(&name);
+            }
+        }
+        self.revision += 1;
     }
 
     /// Takes the halted recordings of another instance, which one of its callers has brought.

@@ -105,3 +105,38 @@ fn call_that_has_ended_outside_ends_its_bridge_at_once() {
         assert!(!has_caller(&room));
     }
 }
+
+fn hang_up_callee(room: &mut Observed) {
+    room.change(|room| room.set_attributes(&sid(2), &[(BRIDGE_ATTRIBUTE, "")]))
+        .expect("known");
+    room.leave(&sid(2));
+}
+
+#[test]
+fn resumed_call_learns_that_its_other_party_has_ended() {
+    let mut room = conversation();
+    let attributes = room.room.attributes(&sid(1)).cloned();
+    hang_up_callee(&mut room);
+    let resumed = Profile {
+        attributes: attributes.expect("a participant"),
+        ..phone(1)
+    };
+    room.join(resumed, vec![audio(1)]).expect("joined");
+    room.wait(SECOND);
+    assert!(!has_caller(&room));
+}
+
+#[test]
+fn call_that_outlasts_its_bridge_is_told_until_it_leaves_that() {
+    let mut caller = leg(1, "caller");
+    caller
+        .attributes
+        .insert("sip.outlastsBridge".into(), "true".into());
+    let mut room = room_with([caller, leg(2, "callee")]);
+    hang_up_callee(&mut room);
+    room.wait(SECOND);
+    assert!(has_caller(&room) && room.room.has_broken_bridge());
+    room.change(|room| room.set_attributes(&sid(1), &[(BRIDGE_ATTRIBUTE, "")]))
+        .expect("known");
+    assert!(!room.room.has_broken_bridge());
+}

@@ -1,7 +1,7 @@
 //! Recordings that stay paused or stopped when their call joins again.
 
 use tandem_model::{Residency, RoomConfig, RoomSid};
-use tandem_room::{Halt, Profile, SavedRoom, Subject};
+use tandem_room::{Halt, Profile, Room, SavedRoom, Subject};
 
 use crate::support::{Observed, audio, phone, sid};
 
@@ -51,4 +51,21 @@ fn outdated_copy_restarts_no_recording() {
     room.inherit_halts(&lost_room(&[Some(Halt::Paused)]));
     room.inherit_halts(&lost_room(&[]));
     assert_eq!(room.halt_of(&Subject::Call(sid(2))), Some(Halt::Stopped));
+}
+
+#[test]
+fn call_that_requests_a_recording_anew_gets_one() {
+    let mut room = room_with(1, "first").room;
+    let subject = Subject::Call(sid(1));
+    let request = |room: &mut Room, value| {
+        let changed = room.set_attributes(&sid(1), &[("sip.recording", value)]);
+        changed.expect("a participant");
+    };
+    request(&mut room, "true");
+    room.set_halt(&subject, Some(Halt::Stopped));
+    request(&mut room, "true");
+    assert_eq!(room.halt_of(&subject), Some(Halt::Stopped));
+    request(&mut room, "");
+    request(&mut room, "true");
+    assert_eq!(room.halt_of(&subject), None);
 }

@@ -73,11 +73,15 @@ fn save_if_changed(call: &mut LiveCall, change: CallChange, cx: &CallContext<'_>
     if !call.is_answered() || call.media.trust() == Trust::Unconfirmed {
         return SaveOutcome::Needless;
     }
-    let CallChange::Participant(version) = change else {
-        return SaveOutcome::Pending;
+    let has_change = match change {
+        CallChange::End => false,
+        CallChange::Facts => true,
+        CallChange::Participant(version) => {
+            let participant = call.participant.saved(cx.services);
+            participant.is_some_and(|participant| participant.version >= version)
+        }
     };
-    let participant = call.participant.saved(cx.services);
-    if participant.is_some_and(|participant| participant.version >= version) && save_now(call, cx) {
+    if has_change && save_now(call, cx) {
         SaveOutcome::Saved
     } else {
         SaveOutcome::Pending
