@@ -119,11 +119,11 @@ class BookkeepingCarrier(RegionalPhone):
         super().__init__(world, region)
         threading.Thread(target=self.exchange_audio, daemon=True).start()
 
-    def dial(self, gateway, number, caller, is_behind_nat=False):
-        """Calls a number, and returns the leg once it is answered or has ended."""
+    def dial(self, gateway, number, caller, is_behind_nat=False, seconds=DIAL_SECONDS):
+        """Calls a number, and returns the leg once it is answered, or has ended after `seconds`."""
         dialog = self.dialog_to(number, f"<sip:{caller}@{self.ip}>", gateway=gateway.sip_address)
         leg = self.legs[dialog.call_id] = Leg(self, dialog, caller, is_behind_nat)
-        if leg.request("INVITE", DIAL_SECONDS, leg.stream.sdp) != 200:
+        if leg.request("INVITE", seconds, leg.stream.sdp) != 200:
             leg.end("carrier")
         return leg
 

@@ -1,8 +1,9 @@
 """Calls outlive their host and their region, and each of them ends once."""
 import time
 
+from books import BookkeepingCarrier
 from callers import WEBHOOKS, CallEnds, Callers
-from kit.wait import until
+from kit.wait import DEADLINE_SECONDS, until
 from world import ALL_ROLES, GATEWAY, World
 
 LAYOUT = {11: ALL_ROLES, 21: GATEWAY, 31: GATEWAY, 32: GATEWAY}
@@ -81,4 +82,23 @@ def lost_region():
         ends.expect(moving, "caller-hangup")
 
 
-TESTS = [lost_region, paused_host]
+def forwarded_call():
+    """A caller hangs up as its gateway loses power. The paid leg to the number ends too."""
+    with World(LAYOUT) as world, BookkeepingCarrier(world, "ap") as carrier:
+        trunk = {"name": "carrier", "address": carrier.address, "numbers": ["+4930111"]}
+        trunk = world[11].insist("SIP/CreateSIPOutboundTrunk", lambda: {"trunk": trunk})
+        route = world[11].add_route({"tandem.route.forward": "number:+4930222", "tandem.route.trunk": trunk["sip_trunk_id"]})
+        world.await_same_revision()
+        caller = carrier.dial(world[31], route["name"], "+4930333", seconds=DEADLINE_SECONDS)
+        until("both legs have audio", lambda: [bool(leg.heard_at) for leg in list(carrier.legs.values())] == [True, True])
+        # The answer shows that the standbys have the present state of both calls.
+        room = world[31].calls("live")[0]["room_name"]
+        for participant in world[31].api("RoomService/ListParticipants", {"room": room})["participants"]:
+            world[31].insist("RoomService/UpdateParticipant", lambda: {"room": room, "identity": participant["identity"], "name": "x"})
+
+        power_off(world, world[31])
+        caller.end("carrier")
+        until("the callee is hung up", lambda: all(leg.ended_at for leg in carrier.legs.values()))
+
+
+TESTS = [lost_region, paused_host, forwarded_call]
