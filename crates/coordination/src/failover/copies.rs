@@ -31,6 +31,7 @@ pub struct CallCopies {
     is_node_removed: AtomicBool,
     /// The version of the protocol when the writer has begun its last write.
     written_version: AtomicU64,
+    is_writing: AtomicBool,
 }
 
 impl CallCopies {
@@ -43,6 +44,7 @@ impl CallCopies {
             continued: Mutex::default(),
             is_node_removed: AtomicBool::new(false),
             written_version: AtomicU64::new(0),
+            is_writing: AtomicBool::new(false),
         }
     }
 
@@ -132,13 +134,20 @@ impl CallCopies {
     pub(super) fn has_passed(&self, id: &CallId, barrier: Barrier, is_closed: bool) -> bool {
         let protocol = self.protocol();
         // Not every version has a change for the disk. And a busy gateway always has some that the disk lacks.
-        let is_written = protocol.is_disk_up_to_date()
-            || self.written_version.load(Ordering::Relaxed) >= barrier.version;
+        let is_idle = protocol.is_disk_up_to_date() && !self.is_writing.load(Ordering::Relaxed);
+        let is_written = is_idle || self.written_version.load(Ordering::Relaxed) >= barrier.version;
         is_written && protocol.has_passed(id, barrier, is_closed, Instant::now())
     }
 
-    pub(super) fn note_written(&self, version: u64) {
+    /// Runs a write to the disk. The protocol counts a batch as written as soon as it has handed that out.
+    pub(super) fn while_writing<T>(&self, write: impl FnOnce() -> T) -> T {
+        self.is_writing.store(true, Ordering::Relaxed);
+        let version = self.protocol().version();
+        let result = write();
+        // After a failure there is no journal, so it has nothing outdated either.
         self.written_version.store(version, Ordering::Relaxed);
+        self.is_writing.store(false, Ordering::Relaxed);
+        result
     }
 
     /// See [`Protocol::offer`].

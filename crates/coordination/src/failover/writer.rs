@@ -23,10 +23,7 @@ pub(super) fn run(copies: &CallCopies, mut journal: Journal, stop: &watch::Recei
     loop {
         let is_stopping = is_stopped();
         let written_at = Instant::now();
-        let version = copies.protocol().version();
-        let result = journal.write(copies);
-        // After a failure there is no journal, so it has nothing outdated either.
-        copies.note_written(version);
+        let result = copies.while_writing(|| journal.write(copies));
         // Reported once, because the write is tried again every second.
         if let Err(error) = &result
             && !has_failed
