@@ -31,6 +31,7 @@ enum PeerMedia {
 struct HeldEnd {
     reason: ReasonCode,
     since: Instant,
+    asked_at: Instant,
     /// Whether the peer has shown by SIP that it talks to this process.
     is_confirmed: bool,
 }
@@ -44,6 +45,7 @@ impl EndGuard {
         self.held = Some(HeldEnd {
             reason,
             since: now,
+            asked_at: now,
             is_confirmed: false,
         });
         true
@@ -60,14 +62,16 @@ impl EndGuard {
         let Some(held) = &mut self.held else {
             return false;
         };
+        // After a pause, this may run before anything else has noticed it.
+        let has_paused = now > std::mem::replace(&mut held.asked_at, now) + MEDIA_PROOF;
         match standing {
             Standing::Certain => true,
-            Standing::InDoubt => {
+            Standing::InDoubt if !has_paused => {
                 let has_media = self.media == PeerMedia::Flowing && now >= held.since + MEDIA_PROOF;
                 held.is_confirmed || has_media
             }
             // This process may have just woken up, and then all that it has seen of the peer is old.
-            Standing::Asking | Standing::Moved => {
+            Standing::InDoubt | Standing::Asking | Standing::Moved => {
                 held.since = now;
                 held.is_confirmed = false;
                 false
@@ -159,12 +163,14 @@ mod tests {
 
     #[test]
     fn signs_from_before_a_pause_prove_nothing() {
-        let now = Instant::now();
-        let mut guard = holding(now);
-        guard.handle_request();
-        let awake = now + 10 * MEDIA_PROOF;
-        assert!(!guard.may_end(Asking, awake));
-        assert!(!guard.may_end(InDoubt, awake));
+        for standing in [Asking, InDoubt] {
+            let now = Instant::now();
+            let mut guard = holding(now);
+            guard.handle_request();
+            let awake = now + 10 * MEDIA_PROOF;
+            assert!(!guard.may_end(standing, awake));
+            assert!(!guard.may_end(InDoubt, awake));
+        }
     }
 
     #[test]

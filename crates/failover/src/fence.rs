@@ -18,6 +18,8 @@ const QUESTION_TIMEOUT: Duration = Duration::from_secs(2);
 const QUESTION_PAUSE: Duration = Duration::from_millis(100);
 /// The pause after a question without an answer.
 const RETRY_PAUSE: Duration = Duration::from_millis(500);
+/// Ends that wait are examined with each lease, and take a longer gap for a pause of the process.
+const MAX_RENEWAL_INTERVAL: Duration = Duration::from_millis(500);
 /// How long calls stay in doubt because of one node that does not answer.
 const MAX_DOUBT: Duration = Duration::from_secs(3600);
 
@@ -222,7 +224,7 @@ impl Fence {
         }
     }
 
-    /// Renews the lease four times in its duration.
+    /// Renews the lease at least four times in its duration.
     pub(crate) fn renew(
         &mut self,
         own: &OwnCalls,
@@ -239,7 +241,7 @@ impl Fence {
         if self.renews_at.is_some_and(|at| now < at) {
             return;
         }
-        self.renews_at = Some(now + duration / 4);
+        self.renews_at = Some(now + MAX_RENEWAL_INTERVAL.min(duration / 4));
         if !self.is_asking(self.pause_round) {
             self.lease = Some(now + duration);
         }
