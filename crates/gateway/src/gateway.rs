@@ -463,11 +463,11 @@ impl TransactionUser for Gateway {
             GatewayCommand::Referred(referred) => refer_in::begin_referred(*referred, cx),
             GatewayCommand::Recorder(id, found) => route::recorder(&id, found, cx),
             GatewayCommand::Abandoned(id) => cx.with_call_by_id(&id, placing::abandon),
-            GatewayCommand::HangUp(id) => {
-                cx.with_call_by_id(&id, |call, cx| call.end(ReasonCode::Removed, cx))
-            }
+            GatewayCommand::HangUp(id) => cx.with_call_by_id(&id, |call, cx| {
+                failover::end_on_order(call, ReasonCode::Removed, cx)
+            }),
             GatewayCommand::CutOff(id, reason) => {
-                cx.with_call_by_id(&id, |call, cx| call.end(reason, cx))
+                cx.with_call_by_id(&id, |call, cx| failover::end_on_order(call, reason, cx))
             }
             GatewayCommand::HangUpAll => hand_over::hang_up_all(cx),
             GatewayCommand::LeaveAll(ending, requester) => {

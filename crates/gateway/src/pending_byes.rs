@@ -13,6 +13,7 @@ use tracing::Span;
 use crate::login::Origin;
 use crate::owner::Owner;
 use crate::phone_route::PhoneRoute;
+use crate::saved_call::SKIPPED_REQUESTS;
 
 /// Maximum number of pending BYEs. Further ones are sent, too, but challenges to them are not answered.
 const MAX_PENDING: usize = 16_384;
@@ -21,6 +22,10 @@ const MAX_PENDING: usize = 16_384;
 const FOLLOW_TIMEOUT: Duration = Duration::from_secs(32);
 /// How often such a BYE looks for a new binding.
 const FOLLOW_INTERVAL: Duration = Duration::from_millis(250);
+/// How often a BYE is sent anew after timer F. With three, it outlasts an outage of two minutes.
+const MAX_REPETITIONS: u8 = 3;
+/// More CSeq numbers than the standbys of a call use up in vain until `max_outage`.
+pub(crate) const MAX_SKIPPED_REQUESTS: u32 = 256 * SKIPPED_REQUESTS;
 
 /// The parts of a call that its BYE keeps.
 pub(crate) struct PendingBye {
@@ -30,6 +35,8 @@ pub(crate) struct PendingBye {
     origin: Option<Origin>,
     /// Present if the peer is the phone of an account.
     follower: Option<Box<Follower>>,
+    /// Present if the peer has acknowledged the call, and so has no forged address.
+    repeater: Option<Box<Repeater>>,
     /// Ends with the response.
     _span: Span,
 }
@@ -41,6 +48,12 @@ struct Follower {
     until: Instant,
     /// Whether the last BYE has failed, so that no response is to come.
     has_failed: bool,
+}
+
+/// Repeats a BYE that has not ended its dialog. A carrier without session timers would charge for the call for hours.
+struct Repeater {
+    bye: DialogRequest,
+    repetitions: u8,
 }
 
 impl PendingBye {
@@ -57,6 +70,7 @@ impl PendingBye {
             requests,
             origin,
             follower: None,
+            repeater: None,
             _span: span,
         }
     }
@@ -71,10 +85,36 @@ impl PendingBye {
         }));
     }
 
+    /// Has this BYE sent again if it times out, or is refused as out of order.
+    pub(crate) fn insist(&mut self, bye: DialogRequest) {
+        self.repeater = Some(Box::new(Repeater {
+            bye,
+            repetitions: 0,
+        }));
+    }
+
+    /// A shutdown waits only for the first attempt.
     fn awaits_response(&self) -> bool {
-        self.follower
+        let has_failed = self.follower.as_ref().is_some_and(|one| one.has_failed);
+        let is_repeated = self
+            .repeater
             .as_ref()
-            .is_none_or(|follower| !follower.has_failed)
+            .is_some_and(|one| one.repetitions > 0);
+        !has_failed && !is_repeated
+    }
+
+    /// Sends the BYE above the CSeq numbers that standbys may have used (RFC 3261 §12.2.2). Returns whether it was sent.
+    fn repeat_ahead(&mut self, endpoint: &mut Endpoint, now: Instant) -> bool {
+        let repeater = self.repeater.as_mut();
+        let Some(repeater) = repeater.filter(|one| one.repetitions < MAX_REPETITIONS) else {
+            return false;
+        };
+        tracing::debug!(call = %self.call, "a BYE is sent again");
+        repeater.repetitions += 1;
+        self.dialog.skip(MAX_SKIPPED_REQUESTS);
+        let bye = repeater.bye.clone();
+        let sent = self.requests.ask(&mut self.dialog, bye, endpoint, now);
+        sent.is_ok()
     }
 
     /// Looks for a new flow of the phone. Returns `false` when the BYE is given up.
@@ -186,8 +226,8 @@ impl PendingByes {
         self.notify_waiters();
     }
 
-    /// A BYE got a response. A challenge is answered, within the bounds of [`tandem_sip_proto::digest::DigestClient`]; any
-    /// other final response ends the dialog.
+    /// A BYE got a response. A challenge is answered, within the bounds of [`tandem_sip_proto::digest::DigestClient`]. After
+    /// a first 500 it is repeated, and any other final response ends the dialog.
     pub(crate) fn handle_response(
         &mut self,
         owner: u64,
@@ -206,13 +246,18 @@ impl PendingByes {
         {
             pending.requests.log_in(login);
         }
+        let may_be_out_of_order = response.status() == 500 && pending.awaits_response();
         let outcome =
             pending
                 .requests
                 .handle_response(tx, response, &mut pending.dialog, endpoint, now);
-        if outcome.is_some() {
-            self.remove(owner);
+        if outcome.is_none() {
+            return;
         }
+        if may_be_out_of_order && pending.repeat_ahead(endpoint, now) {
+            return self.notify_waiters();
+        }
+        self.remove(owner);
     }
 
     /// A BYE got no response, although its transaction has repeated it.
@@ -224,18 +269,21 @@ impl PendingByes {
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
+        // Repetitions leave half of the room to first attempts.
+        let may_repeat = failure == Failure::Timeout && self.by_owner.len() < MAX_PENDING / 2;
         let Some(pending) = self.by_owner.get_mut(&owner) else {
             return;
         };
         if pending.requests.handle_failure(tx, failure).is_none() {
             return;
         }
-        let Some(follower) = &mut pending.follower else {
+        if let Some(follower) = &mut pending.follower {
+            follower.has_failed = true;
+            if follower.route.fall_back(&mut pending.dialog) {
+                pending.repeat(endpoint, now);
+            }
+        } else if !may_repeat || !pending.repeat_ahead(endpoint, now) {
             return self.remove(owner);
-        };
-        follower.has_failed = true;
-        if follower.route.fall_back(&mut pending.dialog) {
-            pending.repeat(endpoint, now);
         }
         self.notify_waiters();
     }

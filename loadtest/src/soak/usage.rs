@@ -10,9 +10,9 @@ use crate::cpu::Meter;
 
 /// The node sets its gauges once a second.
 const GAUGE_INTERVAL: Duration = Duration::from_secs(1);
-/// The timeout until the node has released all resources. A transaction without a response lasts 32 s, and begins up to
+/// The timeout until the node has released all resources. A BYE without a response is repeated for 128 s, and begins up to
 /// 10 s after a phone has vanished.
-const SETTLE_TIMEOUT: Duration = Duration::from_secs(90);
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(186);
 
 /// Resources that a node holds.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Debug)]

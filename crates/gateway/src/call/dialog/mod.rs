@@ -6,6 +6,7 @@ mod sender;
 
 use tandem_call::Input;
 use tandem_model::{CallId, ReasonCode};
+use tandem_rtp_proto::Trust;
 use tandem_sip_proto::{ClientTx, DialogRequest, Failure, Flow, Message, Method, Reply};
 use tandem_telemetry::spans;
 
@@ -135,6 +136,9 @@ impl LiveCall {
         );
         if let Some(route) = self.peer.phone() {
             pending.follow(route.clone(), bye.clone(), cx.now);
+        }
+        if self.media.trust() != Trust::Unconfirmed {
+            pending.insist(bye.clone());
         }
         cx.byes.send(owner, pending, bye, cx.endpoint, cx.now);
     }

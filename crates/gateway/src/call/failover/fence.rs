@@ -13,10 +13,8 @@ use super::CallFailover;
 use crate::call::media::probe;
 use crate::call::room::events;
 use crate::call::{CallContext, LiveCall, script};
-use crate::saved_call::SKIPPED_REQUESTS;
+use crate::pending_byes::MAX_SKIPPED_REQUESTS;
 
-/// More epochs than the standbys of a call use up in vain until `max_outage`.
-const MAX_TRIED_EPOCHS: u32 = 256;
 /// How long a removed node waits for a sign of the peer, before it leaves the end of a call to its cluster.
 const REMOVED_NODE_TIMEOUT: Duration = Duration::from_secs(3);
 
@@ -166,7 +164,7 @@ fn continue_suspended(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     if held_in_doubt.is_some()
         && let Some(dialog) = call.side.dialog()
     {
-        dialog.skip(MAX_TRIED_EPOCHS * SKIPPED_REQUESTS);
+        dialog.skip(MAX_SKIPPED_REQUESTS);
     }
     if let Some(checkpoint) = suspension.take_room_move() {
         events::follow_room(call, *checkpoint, cx);

@@ -39,6 +39,7 @@ use self::custody::Custody;
 use self::in_place::{InPlace, Sequel};
 use self::lease::{Lease, Suspension};
 use self::resume::TakeOver;
+pub(crate) use self::resume::end_on_order;
 use self::unanswered::Unanswered;
 use super::media::CallMedia;
 use super::session_timer::SessionRefresh;

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use tandem_call::{Call, Resumption, ResumptionStep};
+use tandem_call::{Call, Input, Resumption, ResumptionStep};
 use tandem_model::{CallId, ReasonCode, Timestamp};
 use tandem_rtp_io::{Media, dtls_fingerprint};
 use tandem_rtp_proto::sdp::SavedSession;
@@ -27,6 +27,8 @@ pub(super) struct TakeOver {
     last_carried: Timestamp,
     /// See [`SavedCall::has_passed_pin`](crate::saved_call::SavedCall::has_passed_pin).
     has_passed_pin: bool,
+    /// An end that was ordered meanwhile.
+    deferred_end: Option<ReasonCode>,
 }
 
 /// The next work of a call that is being taken over.
@@ -52,6 +54,7 @@ impl TakeOver {
             session_expires,
             last_carried,
             has_passed_pin,
+            deferred_end: None,
         }
     }
 
@@ -222,6 +225,15 @@ pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     end_lost(call, has_dialog, last_carried, cx);
 }
 
+/// Ends a call on an order. One that is being taken over may still be its former owner's, so it ends only once its peer has
+/// accepted this gateway.
+pub(crate) fn end_on_order(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<'_>) {
+    match &mut call.failover.take_over {
+        Some(take_over) => take_over.deferred_end = Some(reason),
+        None => call.end(reason, cx),
+    }
+}
+
 /// Ends a call that no process has carried since `ended`, with a BYE if the peer may still have the dialog.
 pub(super) fn end_lost(
     call: &mut LiveCall,
@@ -247,7 +259,12 @@ pub(super) fn complete_take_over(call: &mut LiveCall, cx: &mut CallContext<'_>) 
     let budgets = call.profile().toll_policy(&owner, cx.services).budgets();
     cx.services.coordination.usage().resume(&call.id, &budgets);
     cx.services.coordination.copies().confirm(&call.id);
-    if let (None, Call::Inbound(inbound)) = (&call.failover.entry, &mut call.state_machine) {
+    if let Some(reason) = take_over
+        .as_ref()
+        .and_then(|take_over| take_over.deferred_end)
+    {
+        call.handle_input(Input::HangupRequested(reason), cx.now);
+    } else if let (None, Call::Inbound(inbound)) = (&call.failover.entry, &mut call.state_machine) {
         // The digits of an incomplete PIN were not saved, so the caller is asked again.
         if take_over.is_some_and(|take_over| take_over.has_passed_pin) {
             inbound.continue_after_pin();
