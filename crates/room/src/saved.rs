@@ -4,7 +4,7 @@ use tandem_model::{Residency, RoomConfig, RoomSid, Timestamp};
 
 use crate::{Dispatch, HaltedRecordings, JobRecord, Permissions};
 
-/// What API clients have forbidden a caller or a stream. By default, nothing.
+/// The mute and the permissions of a caller or a stream. By default, nothing is forbidden.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct Restrictions {
     /// Unlike the flag of a shown track, this is not set by a hold.

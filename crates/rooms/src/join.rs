@@ -39,7 +39,7 @@ pub struct Join {
     pub room_config: Option<Box<RoomConfig>>,
     /// The room as a caller has known it before it lost its node. A new instance continues it, with its agents.
     pub former_room: Option<Arc<SavedRoom>>,
-    /// Those that a caller or a stream has had before it lost its room or its gateway.
+    /// The mute and the permissions that a caller or a stream has had before it lost its room or its gateway.
     pub restrictions: Restrictions,
     pub replaces: Replaces,
     /// The regions in which the room may be while this participant is in it.

@@ -1,6 +1,6 @@
 //! The order to a gateway to save what a request has done to a call.
 
-/// What a request has done to a call.
+/// The change that a request has made to a call.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum CallChange {
     /// It has ended the call.

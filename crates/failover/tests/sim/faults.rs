@@ -99,7 +99,7 @@ fn cut(world: &mut World, is_meant: impl Fn(NodeId, NodeId) -> bool) {
     }
 }
 
-/// What a schedule has beside single calls and single faults.
+/// The features of a schedule beside single calls and single faults.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Mix {
     /// Nothing. The seeds that have found a fault in this way depend on that.

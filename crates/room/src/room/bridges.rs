@@ -81,7 +81,9 @@ impl Room {
         for other in self.other_parties(index) {
             for (one, partner) in [(index, other), (other, index)] {
                 let call = self.participants[partner].call_id().map(str::to_owned);
-                self.set_bridged_call(one, &call.unwrap_or_default());
+                let call = call.unwrap_or_default();
+                self.ended_calls.retain(|ended| **ended != *call);
+                self.set_bridged_call(one, &call);
             }
         }
     }

@@ -100,7 +100,7 @@ fn call_that_has_ended_outside_ends_its_bridge_at_once() {
             lose_callee(&mut room);
         }
         let now = room.now;
-        assert!(!room.change(|room| room.leave_bridge("another", "callee", now)));
+        assert!(!room.change(|room| room.leave_bridge("another", "stranger", now)));
         assert!(room.change(|room| room.leave_bridge("b", "callee", now)));
         assert!(!has_caller(&room));
     }
@@ -119,11 +119,11 @@ fn resumed_call_learns_that_its_other_party_has_ended() {
     hang_up_callee(&mut room);
     let resumed = Profile {
         attributes: attributes.expect("a participant"),
-        ..phone(1)
+        ..phone(3)
     };
-    room.join(resumed, vec![audio(1)]).expect("joined");
+    room.join(resumed, vec![audio(3)]).expect("joined");
     room.wait(SECOND);
-    assert!(!has_caller(&room));
+    assert_eq!(room.room.participant_count(), 0);
 }
 
 #[test]

@@ -12,7 +12,7 @@ use crate::{ChangedCalls, ChangedRooms, RecorderSink, RecordingRequest};
 /// The parts of a room that may need a recording now.
 pub struct NewSubjects {
     pub subjects: Vec<Subject>,
-    /// Those of `subjects` whose recordings must begin paused.
+    /// The part of `subjects` whose recordings must begin paused.
     pub paused: Vec<Subject>,
     pub room: RoomSnapshot,
     /// LiveKit's `RoomEgress` of the room.

@@ -4370,7 +4370,7 @@ pub struct EnterRequest {
     #[prost(message, optional, tag = "48")]
     pub restrictions: ::core::option::Option<Restrictions>,
 }
-/// What API clients have forbidden a caller. Absent for nothing.
+/// The mute and the permissions of a caller. Absent if nothing is forbidden.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Restrictions {
     #[prost(bool, tag = "1")]
