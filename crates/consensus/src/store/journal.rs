@@ -241,12 +241,13 @@ impl Journal {
         // The gap is stored before the next file exists, so that a crash cannot leave a hole that is never fetched.
         gaps.write(&self.dir)?;
         let emptied = mem::replace(&mut *current, CurrentFile::open(&self.dir, revision.0 + 1)?);
-        self.gaps.send_replace(gaps);
         if emptied.bytes == 0 {
             // The file is empty because no envelope was recorded since the last snapshot from another node. Readers do
             // not need it: `last` is still lower.
             fs::remove_file(path_of(&self.dir, first))?;
         }
+        // Only now, because the fetched envelopes go into a file with the name of the removed one.
+        self.gaps.send_replace(gaps);
         self.last.store(revision.0, Ordering::Release);
         Ok(())
     }
