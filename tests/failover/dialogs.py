@@ -110,6 +110,7 @@ def two_nodes(stack):
     assert second.ip in invite["Contact"] and f"c=IN IP4 {second.ip}" in invite, invite
     callee.reply(407, {"Proxy-Authenticate": 'Digest realm="peer", nonce="1"'})
     assert 'username="tandem"' in callee.reply()
+    holding.sdp += "a=sendonly\r\n"
     holding.reply(491)
     assert "a=sendrecv" in holding.reply()
     gone.reply(481)

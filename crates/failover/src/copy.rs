@@ -37,6 +37,8 @@ pub struct CallCopy {
     pub saved: Saved,
     /// Nodes that may still have the call or a copy of an earlier epoch, the latest last.
     pub parties: Vec<NodeId>,
+    /// Whether the call is over, and only its BYE lacks a response: see [`Protocol::save_bye`](crate::Protocol::save_bye).
+    pub is_bye: bool,
 }
 
 impl CallCopy {

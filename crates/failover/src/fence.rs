@@ -20,6 +20,9 @@ const QUESTION_PAUSE: Duration = Duration::from_millis(100);
 const RETRY_PAUSE: Duration = Duration::from_millis(500);
 /// Ends that wait are examined with each lease, and take a longer gap for a pause of the process.
 const MAX_RENEWAL_INTERVAL: Duration = Duration::from_millis(500);
+/// How long calls wait for answers after a pause in which they may have been reported as lost. Connections, and even
+/// certificates, may have to be renewed first.
+const RETURN_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long calls stay in doubt because of one node that does not answer.
 const MAX_DOUBT: Duration = Duration::from_secs(3600);
 
@@ -47,6 +50,8 @@ pub(crate) struct Fence {
     round: u64,
     /// The round that the lease waits for.
     pause_round: u64,
+    /// Until this instant, a question that has failed still counts as open.
+    insists_until: Option<Instant>,
     advanced_at: Option<Instant>,
     lease: Option<Instant>,
     /// `None` if the gateway needs the next lease at once.
@@ -148,9 +153,14 @@ impl Fence {
     }
 
     /// Whether this process has not run for longer than a lease lasts. Each call of `advance` must follow one of this.
-    pub(crate) fn notice_pause(&mut self, lease: Duration, now: Instant) -> bool {
-        let before = self.advanced_at.replace(now);
-        before.is_some_and(|before| now > before + lease)
+    pub(crate) fn notice_pause(&mut self, lease: Duration, config: &Config, now: Instant) -> bool {
+        let pause = now - self.advanced_at.replace(now).unwrap_or(now);
+        self.insists_until.take_if(|until| now >= *until);
+        // A BYE that has waited in a socket meanwhile does not show that the end is still news.
+        if pause > config.max_outage {
+            self.insists_until = Some(now + RETURN_TIMEOUT);
+        }
+        pause > lease
     }
 
     /// Gives no further lease until a round has finished.
@@ -310,6 +320,9 @@ impl Fence {
     fn is_asking(&self, round: u64) -> bool {
         let questions = self.questions.values();
         let mut questions = questions.filter(|question| !question.is_dead);
-        questions.any(|question| question.miss.is_none() && question.finished_round < round)
+        questions.any(|question| match question.miss {
+            None => question.finished_round < round,
+            Some(_) => self.insists_until.is_some(),
+        })
     }
 }

@@ -6,10 +6,12 @@ use std::time::{Duration, Instant};
 use tandem_model::{CallId, Region};
 
 use crate::copy::Contents;
-use crate::{Batch, CallCopy, CopyMap, NodeId, Process, Recovered};
+use crate::{Batch, CallCopy, CopyMap, LostCall, NodeId, Process, Recovered};
 
 /// The most replicas without copies that are kept. They still show which calls of their owners have ended.
 const MAX_EMPTY_REPLICAS: usize = 256;
+/// The most time between two findings that counts as witnessed. After a longer gap, this process has not been running.
+const MAX_WITNESS_GAP: Duration = Duration::from_secs(8);
 
 /// The replicas of this process. The call limit of each owner bounds them.
 #[derive(Default)]
@@ -28,6 +30,10 @@ pub(crate) struct Replica {
     earlier_outage: Duration,
     /// Whether an inquiry has found the owner failed since `heard_at`.
     has_failed: bool,
+    /// The part of the outage in which witnesses have missed the owner too.
+    witnessed_outage: Duration,
+    /// The time of the last finding, if a witness has confirmed it.
+    witnessed_at: Option<Instant>,
     /// The calls whose take-over has failed in this outage, each with the last cause and the number of attempts.
     setbacks: BTreeMap<CallId, (Setback, u32)>,
 }
@@ -72,27 +78,30 @@ impl HeldCopies {
         Ok(())
     }
 
-    /// Adds the calls of the last process of the node `own`, which may have been moved to another region since.
+    /// Adds the calls of the last process of the node `own`, which may have been moved to another region since. Returns the
+    /// BYEs that were still pending there.
     pub(crate) fn recover(
         &mut self,
         own: NodeId,
         region: Option<&Region>,
         recovered: Recovered,
         now: Instant,
-    ) {
+    ) -> Vec<LostCall> {
         let mut contents = recovered.contents;
         contents.owner.node = own;
         let copies = contents.copies.into_iter();
         contents.copies = copies
             .map(|(id, copy)| (id, copy.for_region(region)))
             .collect();
-        let replica = Replica {
+        let mut replica = Replica {
             rank: contents.line.len(),
             contents,
             earlier_outage: recovered.age,
             ..Replica::new(now)
         };
+        let byes = replica.take_byes();
         self.0.insert(replica.owner(), replica);
+        byes
     }
 
     /// Drops the copies of terms before this one.
@@ -170,6 +179,8 @@ impl Replica {
             heard_at: now,
             earlier_outage: Duration::ZERO,
             has_failed: false,
+            witnessed_outage: Duration::ZERO,
+            witnessed_at: None,
             setbacks: BTreeMap::new(),
         }
     }
@@ -249,14 +260,33 @@ impl Replica {
         self.has_failed
     }
 
-    pub(crate) fn note_failure(&mut self) {
+    pub(crate) fn note_failure(&mut self, is_witnessed: bool, now: Instant) {
         self.has_failed = true;
+        if is_witnessed && let Some(last) = self.witnessed_at {
+            self.witnessed_outage += MAX_WITNESS_GAP.min(now - last);
+        }
+        self.witnessed_at = is_witnessed.then_some(now);
+    }
+
+    /// The outage without the time in which this node was cut off or paused itself. The owner may have worked then.
+    pub(crate) fn witnessed_outage(&self) -> Duration {
+        self.witnessed_outage
+    }
+
+    /// Removes the copies of BYEs, and returns those that can be sent from here.
+    pub(crate) fn take_byes(&mut self) -> Vec<LostCall> {
+        let epochs = self.rank().saturating_add(1);
+        let byes = self.contents.copies.extract_if(.., |_, copy| copy.is_bye);
+        byes.filter_map(|(id, copy)| LostCall::reported(id, copy, epochs))
+            .collect()
     }
 
     /// Ends the outage. After the next one, every call is tried again.
     pub(crate) fn hear_owner(&mut self, now: Instant) {
         self.heard_at = now;
         self.has_failed = false;
+        self.witnessed_outage = Duration::ZERO;
+        self.witnessed_at = None;
         self.setbacks.clear();
     }
 

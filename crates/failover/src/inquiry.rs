@@ -13,7 +13,8 @@ use crate::{Asker, Config, Health, Members, NodeId, Outgoing, Report, Request, S
 const NEAR_WITNESSES: usize = 3;
 /// The witnesses that a standby in another region asks in third regions.
 const THIRD_REGION_WITNESSES: usize = 2;
-/// After an outage of this length, a witness in the standby's own region is enough: the third region may be lost too.
+/// After an outage of this length, a witness in the standby's own region is enough for a re-INVITE: the third region may be
+/// lost too.
 const THIRD_REGION_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long the answers of an inquiry count. Longer than its slowest request takes.
 const LIFETIME: Duration = Duration::from_secs(3);
@@ -59,9 +60,9 @@ pub(crate) struct Failure {
     pub(crate) silent: BTreeSet<NodeId>,
     /// The calls that other nodes take care of, or may.
     pub(crate) claimed: BTreeSet<CallId>,
-    /// Whether another node has answered, so that this one is not cut off from all.
-    pub(crate) has_witness: bool,
-    /// Whether none has, although some may be running. The peers may then be out of reach too.
+    /// Whether a witness has answered that does not share a broken link with this node.
+    pub(crate) is_witnessed: bool,
+    /// Whether no node has answered, although some may be running. The peers may then be out of reach too.
     pub(crate) is_cut_off: bool,
     /// Whether a node that may have copies has yet to answer. That delays no re-INVITE, but every end.
     pub(crate) is_provisional: bool,
@@ -194,7 +195,8 @@ impl Inquiry {
             let outage = replica.outage(now);
             // The failure detector counts intervals, so that a pause of this node does not make another one silent.
             let is_silent = outage >= config.silence_timeout && !members.is_alive(owner);
-            if !is_silent || !self.is_witnessed(owner, members, outage) {
+            let wants_third_region = outage < THIRD_REGION_TIMEOUT;
+            if !is_silent || !self.is_witnessed(owner, members, wants_third_region) {
                 return None;
             }
         } else if !silent.is_empty()
@@ -204,6 +206,7 @@ impl Inquiry {
             // A witness may yet reach the silent standby.
             return None;
         }
+        let is_witnessed = has_witness && self.is_witnessed(owner, members, true);
         let owner = if is_owner_silent {
             OwnerState::Silent
         } else if !self.has_missed(owner) || members.get(owner).is_none() {
@@ -218,7 +221,7 @@ impl Inquiry {
             owner,
             silent,
             claimed: self.claimed(replica),
-            has_witness,
+            is_witnessed,
             is_cut_off,
             is_provisional: self.is_provisional(replica, members),
         }))
@@ -248,7 +251,7 @@ impl Inquiry {
     /// Without a witness, silence may mean that this node is cut off. Between regions, a witness in this node's own
     /// region shares its broken link, so one in a third region is preferred. If no witness exists, as in a cluster of
     /// two, the peers decide alone.
-    fn is_witnessed(&self, owner: NodeId, members: &Members, outage: Duration) -> bool {
+    fn is_witnessed(&self, owner: NodeId, members: &Members, wants_third_region: bool) -> bool {
         let mut agreeing = self.reports().map(|(node, _)| node);
         let mut possible = candidates(owner, members);
         if members.is_near(owner) {
@@ -260,7 +263,7 @@ impl Inquiry {
             .filter(|node| region_of(*node, members) != lost)
             .collect();
         let has_third_region = possible.iter().any(|node| !members.is_near(*node));
-        if has_third_region && outage < THIRD_REGION_TIMEOUT {
+        if has_third_region && wants_third_region {
             return agreeing.any(|node| !members.is_near(node));
         }
         agreeing.next().is_some() || possible.is_empty()

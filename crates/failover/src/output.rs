@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use tandem_model::CallId;
 
-use crate::{NodeId, Outgoing, Saved};
+use crate::{CallCopy, NodeId, Outgoing, Saved};
 
 pub(crate) type Outputs = VecDeque<Output>;
 
@@ -16,7 +16,7 @@ pub enum Output {
     Send(Box<Outgoing>),
     /// Restore a call, and send its re-INVITE.
     Resume(Orphan),
-    /// Hang up a call that no process continues, and report its end.
+    /// Hang up a call that no process continues, and report its end unless that has been done.
     ReportLost(LostCall),
     /// Pass advice to a call.
     Advise(CallId, Advice),
@@ -56,6 +56,22 @@ pub struct LostCall {
     pub take_overs: u32,
     /// As [`Orphan::outage`].
     pub outage: Duration,
+    /// Whether another process has reported the end, so that only the BYE is left to send.
+    pub is_reported: bool,
+}
+
+impl LostCall {
+    /// A call that needs only a BYE, this many epochs after that of its copy. `None` if the copy is an outline.
+    pub(crate) fn reported(id: CallId, copy: CallCopy, epochs: u32) -> Option<Self> {
+        let epoch = copy.epoch.saturating_add(epochs);
+        copy.has_facts().then(|| Self {
+            id,
+            take_overs: epoch.saturating_sub(copy.saved_epoch),
+            saved: copy.saved,
+            outage: Duration::ZERO,
+            is_reported: true,
+        })
+    }
 }
 
 /// News for a call at this node.

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use tandem_model::CallId;
 
-use crate::fates::Fates;
+use crate::fates::{Fate, Fates};
 use crate::held::{HeldCopies, Replica};
 use crate::own::{OwnCall, OwnCalls, State};
 use crate::standbys::Standbys;
@@ -27,6 +27,16 @@ enum Answer {
     Claimed,
     Superseded,
     Lost,
+}
+
+impl From<Fate> for Answer {
+    fn from(fate: Fate) -> Self {
+        if fate.kind == NoticeKind::Lost {
+            Self::Lost
+        } else {
+            Self::Superseded
+        }
+    }
 }
 
 impl Knowledge<'_> {
@@ -60,8 +70,7 @@ impl Knowledge<'_> {
     fn answer_owner(&self, id: &CallId, epoch: u32) -> Answer {
         let copy = self.held.latest(id).map(|(_, copy)| copy);
         match self.fates.after(id, epoch) {
-            Some(fate) if fate.kind == NoticeKind::Lost => Answer::Lost,
-            Some(_) => Answer::Superseded,
+            Some(fate) => fate.into(),
             // A restarted node has forgotten its take-overs, but has their calls on its disk.
             None if copy.is_some_and(|copy| copy.supersedes(epoch)) => Answer::Superseded,
             None if self.own.get(id).is_some() || copy.is_some() => Answer::Claimed,
@@ -91,8 +100,8 @@ impl Knowledge<'_> {
                 Answer::Claimed
             };
         }
-        if self.fates.after(id, epoch).is_some() {
-            return Answer::Superseded;
+        if let Some(fate) = self.fates.after(id, epoch) {
+            return fate.into();
         }
         match self.held.latest(id) {
             Some((_, copy)) if copy.supersedes(epoch) => Answer::Superseded,

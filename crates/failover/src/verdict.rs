@@ -121,8 +121,10 @@ impl Case<'_> {
         let is_host_lost = self.members.is_near(self.replica.owner().node)
             && !ahead.any(|node| self.failure.silent.contains(node));
         let is_refused = self.replica.setback(id) == Some(Setback::Refused);
-        let has_evidence = self.failure.has_witness && (is_host_lost || is_refused);
-        (has_evidence && self.is_too_old()) || self.replica.outage(self.now) > MAX_UNKNOWN_OUTAGE
+        let has_evidence = self.failure.is_witnessed && (is_host_lost || is_refused);
+        let is_too_old =
+            self.is_too_old() && self.replica.witnessed_outage() >= self.config.max_outage;
+        (has_evidence && is_too_old) || self.replica.outage(self.now) > MAX_UNKNOWN_OUTAGE
     }
 
     fn is_too_old(&self) -> bool {
@@ -168,13 +170,16 @@ mod tests {
         if let Some(setback) = setback {
             replica.note_setback(&id, setback);
         }
+        for second in 0..=seconds.min(100) {
+            replica.note_failure(true, began + Duration::from_secs(second));
+        }
         let case = Case {
             replica,
             failure: &Failure {
                 owner: state,
                 silent: BTreeSet::new(),
                 claimed: BTreeSet::new(),
-                has_witness: true,
+                is_witnessed: true,
                 is_cut_off: false,
                 is_provisional: false,
             },

@@ -120,7 +120,7 @@ impl Gateway {
                 delayed: DelayedRequests::default(),
                 phones: Phones::new(Arc::clone(&config), services.clone(), sender.clone()),
                 lookups: Lookups::new(Arc::clone(services.coordination.phones())),
-                byes: PendingByes::default(),
+                byes: PendingByes::new(services.coordination.clone()),
                 failover: Failover::default(),
                 fallback_calls: FallbackCalls::default(),
                 ringing: Ringing::default(),

@@ -4,6 +4,7 @@ use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
+use tandem_coordination::Coordination;
 use tandem_model::CallId;
 use tandem_sip_proto::digest::Login;
 use tandem_sip_proto::{ClientTx, Dialog, DialogClient, DialogRequest, Endpoint, Failure, Message};
@@ -37,6 +38,8 @@ pub(crate) struct PendingBye {
     follower: Option<Box<Follower>>,
     /// Present if the peer has acknowledged the call, and so has no forged address.
     repeater: Option<Box<Repeater>>,
+    /// The id of the copy from which other processes send the BYE if this one fails.
+    copy: Option<CallId>,
     /// Ends with the response.
     _span: Span,
 }
@@ -71,6 +74,7 @@ impl PendingBye {
             origin,
             follower: None,
             repeater: None,
+            copy: None,
             _span: span,
         }
     }
@@ -91,6 +95,17 @@ impl PendingBye {
             bye,
             repetitions: 0,
         }));
+    }
+
+    /// Has this BYE remove its copy when it is answered or given up.
+    pub(crate) fn set_copy(&mut self, copy: Option<CallId>) {
+        self.copy = copy;
+    }
+
+    fn end(self, coordination: &Coordination) {
+        if let Some(copy) = &self.copy {
+            coordination.copies().end_bye(copy);
+        }
     }
 
     /// A shutdown waits only for the first attempt.
@@ -145,8 +160,8 @@ impl PendingBye {
 }
 
 /// All pending BYEs, by their owners.
-#[derive(Default)]
 pub(crate) struct PendingByes {
+    coordination: Coordination,
     by_owner: HashMap<u64, PendingBye, RandomState>,
     count: u32,
     /// When the BYEs that follow their phones are examined next; `None` without any.
@@ -156,6 +171,16 @@ pub(crate) struct PendingByes {
 }
 
 impl PendingByes {
+    pub(crate) fn new(coordination: Coordination) -> Self {
+        Self {
+            coordination,
+            by_owner: HashMap::default(),
+            count: 0,
+            follows_at: None,
+            waiters: Vec::new(),
+        }
+    }
+
     /// Notifies the waiter when no BYE is pending any more.
     pub(crate) fn notify_when_done(&mut self, waiter: oneshot::Sender<()>) {
         self.waiters.push(waiter);
@@ -168,7 +193,9 @@ impl PendingByes {
     }
 
     fn remove(&mut self, owner: u64) {
-        self.by_owner.remove(&owner);
+        if let Some(pending) = self.by_owner.remove(&owner) {
+            pending.end(&self.coordination);
+        }
         self.notify_waiters();
     }
 
@@ -199,12 +226,13 @@ impl PendingByes {
         let sent = pending
             .requests
             .ask(&mut pending.dialog, bye, endpoint, now);
-        if sent.is_ok() && self.by_owner.len() < MAX_PENDING {
-            if pending.follower.is_some() {
-                self.follows_at.get_or_insert(now + FOLLOW_INTERVAL);
-            }
-            self.by_owner.insert(owner, pending);
+        if sent.is_err() || self.by_owner.len() >= MAX_PENDING {
+            return pending.end(&self.coordination);
         }
+        if pending.follower.is_some() {
+            self.follows_at.get_or_insert(now + FOLLOW_INTERVAL);
+        }
+        self.by_owner.insert(owner, pending);
     }
 
     pub(crate) fn poll_timeout(&self) -> Option<Instant> {
@@ -216,8 +244,12 @@ impl PendingByes {
         if self.follows_at.is_none_or(|at| at > now) {
             return;
         }
-        self.by_owner
-            .retain(|_, pending| pending.keep_following(endpoint, now));
+        let given_up = self
+            .by_owner
+            .extract_if(|_, pending| !pending.keep_following(endpoint, now));
+        for (_, pending) in given_up {
+            pending.end(&self.coordination);
+        }
         let has_followers = self
             .by_owner
             .values()

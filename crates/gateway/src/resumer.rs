@@ -69,6 +69,14 @@ impl Resumer {
         }
     }
 
+    /// Hangs up a call whose end another process has reported. A call that was still ringing has no dialog, and is left alone.
+    fn send_bye(&self, id: &CallId, facts: Bytes, take_overs: u32) {
+        let saved = from_wire::call(id, facts);
+        if !saved.is_some_and(|saved| self.restore(saved, take_overs, Restoration::Reported)) {
+            tracing::debug!(call = %id, "the BYE of another process cannot be sent from here");
+        }
+    }
+
     /// Returns `false` if this node has no listener for the call's peer, or is too busy.
     fn restore(&self, mut saved: SavedCall, take_overs: u32, restoration: Restoration) -> bool {
         saved.skip_take_overs(take_overs);
@@ -112,7 +120,11 @@ impl Resume for Resumer {
             saved,
             take_overs,
             outage,
+            is_reported,
         } = call;
+        if is_reported {
+            return self.send_bye(&id, saved.facts, take_overs);
+        }
         instruments::failover_call("lost");
         let lost = if saved.facts.is_empty() {
             outline::record(&id, saved.outline).map(|record| (record, None))

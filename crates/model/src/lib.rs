@@ -83,8 +83,8 @@ pub use revision::{Revision, Stamps, Timestamp};
 pub use role::{Role, UnknownRole};
 pub use room::{
     AGENT_DIALLED_ATTRIBUTE, ANNOUNCEMENT_ATTRIBUTE, AgentDispatch, BRIDGE_ATTRIBUTE,
-    BRIDGED_CALL_ATTRIBUTE, InvalidRoomName, OUTLASTS_BRIDGE_ATTRIBUTE, RECORDING_ATTRIBUTE,
-    REFERRER_ATTRIBUTE, RESERVED_ATTRIBUTES, RoomConfig, RoomName,
+    BRIDGE_WAIT_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, InvalidRoomName, OUTLASTS_BRIDGE_ATTRIBUTE,
+    RECORDING_ATTRIBUTE, REFERRER_ATTRIBUTE, RESERVED_ATTRIBUTES, RoomConfig, RoomName,
 };
 pub use route::{CountryRoute, CountryRouteSpec, Destination, RoutePolicy};
 pub use route_set::{PrefixRoute, RouteSet, RouteSetSpec, RouteTarget};

@@ -1,9 +1,9 @@
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use tandem_model::{
-    BRIDGE_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, CallStatus, EARLY_MEDIA_ATTRIBUTE, Hold,
-    OUTLASTS_BRIDGE_ATTRIBUTE, OtherParty, ParticipantSid, RECORDING_ATTRIBUTE, REFERRER_ATTRIBUTE,
-    TrackId, is_listening,
+    BRIDGE_ATTRIBUTE, BRIDGE_WAIT_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, CallStatus,
+    EARLY_MEDIA_ATTRIBUTE, Hold, OUTLASTS_BRIDGE_ATTRIBUTE, OtherParty, ParticipantSid,
+    RECORDING_ATTRIBUTE, REFERRER_ATTRIBUTE, TrackId, is_listening,
 };
 
 use crate::output::Outputs;
@@ -33,8 +33,8 @@ pub(crate) struct Participant {
     knows_agent: bool,
     /// The last [`Notification::OtherParty`].
     other_party: OtherParty,
-    /// Since when the room has lacked the other party of this call's bridge.
-    alone_since: Option<Instant>,
+    /// Since when the room has lacked the other party of this call's bridge, and how long the call had waited in earlier rooms.
+    alone_since: Option<(Instant, Duration)>,
 }
 
 impl Participant {
@@ -291,9 +291,18 @@ impl Participant {
         self.version += 1;
     }
 
-    /// Returns since when the other party of the bridge has been missing.
-    pub(crate) fn note_alone(&mut self, now: Instant) -> Instant {
-        *self.alone_since.get_or_insert(now)
+    /// Returns how long the other party of the bridge has been missing.
+    pub(crate) fn note_alone(&mut self, now: Instant) -> Duration {
+        let saved = self.saved_wait();
+        let (since, earlier) = *self.alone_since.get_or_insert((now, saved));
+        earlier.saturating_add(now - since)
+    }
+
+    /// The wait for the other party that the attributes show.
+    pub(crate) fn saved_wait(&self) -> Duration {
+        let seconds = self.attribute(BRIDGE_WAIT_ATTRIBUTE);
+        let seconds = seconds.and_then(|seconds| seconds.parse().ok());
+        Duration::from_secs(seconds.unwrap_or_default())
     }
 
     pub(crate) fn forget_alone(&mut self) {

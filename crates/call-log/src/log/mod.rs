@@ -77,10 +77,10 @@ impl CallLog {
         live.insert(record.id.clone(), Box::new(record));
     }
 
-    /// Adds the record of a call that another process has begun.
+    /// Adds the record of a call that another process has begun. There is no event, because that process may keep the call:
+    /// [`Self::tell`] sends [`CallEvent::Resumed`] once it has moved.
     pub fn resume(&self, record: CallRecord) {
         let mut live = self.shard(&record.id);
-        self.inner.events.send(CallEvent::Resumed, &record);
         if record.times.answered.is_some() {
             self.store(RecordChange::Opened, &record);
         }

@@ -71,6 +71,21 @@ impl CallCopies {
         end
     }
 
+    /// Copies the BYE that is about to be sent in a call. Returns the id for [`Self::end_bye`]; `None` if the call has no copy.
+    #[must_use]
+    pub fn save_bye(&self, call: &CallId) -> Option<CallId> {
+        let bye = CallId::from_random(rand::random());
+        let is_saved = self.protocol().save_bye(call, &bye);
+        self.wake();
+        is_saved.then_some(bye)
+    }
+
+    /// See [`Protocol::end_bye`].
+    pub fn end_bye(&self, bye: &CallId) {
+        self.protocol().end_bye(bye);
+        self.wake();
+    }
+
     /// Notes that the peer of an orphan has accepted this process. The former owner is told to drop the call.
     pub fn confirm(&self, id: &CallId) {
         tracing::debug!(call = %id, "take-over confirmed by the peer");

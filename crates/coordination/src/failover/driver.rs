@@ -144,7 +144,7 @@ impl Driver {
                     orphans.push(Inherited::Orphan(orphan));
                 }
                 Output::ReportLost(call) => {
-                    tracing::debug!(call = %call.id, "a call is reported as lost");
+                    tracing::debug!(call = %call.id, call.is_reported, "a call is hung up as lost");
                     orphans.push(Inherited::Lost(call));
                 }
                 Output::Advise(call, advice) => {

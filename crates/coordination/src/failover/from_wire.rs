@@ -47,6 +47,7 @@ fn call_copy(copy: wire::CallCopy) -> Result<CallCopy, Unopened> {
             outline: copy.outline,
         },
         parties: copy.parties,
+        is_bye: copy.is_bye,
     })
 }
 

@@ -42,6 +42,7 @@ fn call_copy(copy: CallCopy) -> wire::CallCopy {
         residency: copy.saved.residency.names(),
         outline: copy.saved.outline,
         parties: copy.parties,
+        is_bye: copy.is_bye,
     }
 }
 

@@ -20,8 +20,8 @@ use crate::report::Knowledge;
 use crate::standbys::Standbys;
 use crate::watchdog::Watchdog;
 use crate::{
-    Batch, Config, Member, Members, NodeId, Output, Process, Protection, Recovered, Report,
-    Request, Saved, StaleTerm, Standing, Survey, Topic,
+    Batch, CallCopy, Config, Member, Members, NodeId, Output, Process, Protection, Recovered,
+    Report, Request, Saved, StaleTerm, Standing, Survey, Topic,
 };
 
 pub use take_over::End;
@@ -92,7 +92,9 @@ impl Protocol {
     pub fn recover(&mut self, mut recovered: Recovered, now: Instant) {
         self.fates = std::mem::take(&mut recovered.fates);
         let region = self.members.region.as_ref();
-        self.held.recover(self.process.node, region, recovered, now);
+        let byes = self.held.recover(self.process.node, region, recovered, now);
+        self.outputs
+            .extend(byes.into_iter().map(Output::ReportLost));
     }
 
     /// Does all that is due.
@@ -322,7 +324,7 @@ impl Protocol {
         self.doubt_missed_standbys(now);
         // The lease lapses well before a standby acts on a pause.
         let lease = self.config.silence_timeout / 2;
-        if self.fence.notice_pause(lease, now) {
+        if self.fence.notice_pause(lease, &self.config, now) {
             let overdue = self.standbys.overdue(self.config.silence_timeout, now);
             let round = self.fence.ask(overdue, self.own.version(), now);
             self.fence.withhold_lease(round, now);
@@ -350,6 +352,31 @@ impl Protocol {
     /// Replaces the state of a call. Returns whether it differs.
     pub fn save(&mut self, id: &CallId, saved: Saved) -> bool {
         self.own.save(id, saved)
+    }
+
+    /// Copies a call once more, under the new id `bye`, while its BYE waits for a response. If this process fails before
+    /// [`Self::end_bye`], others send the BYE. Returns `false` for a call without a copy.
+    ///
+    /// Under its own id the call must be missing, because that tells a standby with an older copy that it has ended.
+    pub fn save_bye(&mut self, call: &CallId, bye: &CallId) -> bool {
+        let Some(call) = self.own.get(call) else {
+            return false;
+        };
+        let copy = CallCopy {
+            is_bye: true,
+            ..call.copy.clone()
+        };
+        let pending = OwnCall {
+            copy,
+            ..OwnCall::default()
+        };
+        self.own.insert(bye, pending);
+        true
+    }
+
+    /// Removes the copies of a BYE that has been answered, or given up.
+    pub fn end_bye(&mut self, bye: &CallId) {
+        self.own.remove(bye);
     }
 
     /// Asks the nodes that may have taken a call over. Until they have answered, it is [`Standing::Asking`].

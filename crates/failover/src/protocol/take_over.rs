@@ -208,9 +208,16 @@ impl Protocol {
         let Some((owner, inquiry)) = self.watchdog.inquiry(number) else {
             return;
         };
-        let superseded = report.as_ref().map(|report| report.superseded.clone());
+        let Report {
+            superseded, lost, ..
+        } = report.clone().unwrap_or_default();
         inquiry.handle_reply(node, report, now);
-        for id in &superseded.unwrap_or_default() {
+        if owner.node == self.process.node {
+            for id in &lost {
+                self.repeat_bye(id);
+            }
+        }
+        for id in &superseded {
             if let Some(replica) = self.held.get_mut(owner) {
                 replica.remove(id);
             }
@@ -222,6 +229,19 @@ impl Protocol {
                 self.withdraw(id);
             }
         }
+    }
+
+    /// Hangs up a call of this node's last process that another node has reported as lost. A peer behind NAT has not got the
+    /// BYE of that node.
+    fn repeat_bye(&mut self, id: &CallId) {
+        // An attempt of this process ends by the peer's answer.
+        if self.own.get(id).is_some() {
+            return;
+        }
+        let recovered = self.held.recovered(self.process.node);
+        let copy = recovered.and_then(|replica| replica.copies().get(id));
+        let bye = copy.and_then(|copy| LostCall::reported(id.clone(), copy.clone(), 1));
+        self.outputs.extend(bye.map(Output::ReportLost));
     }
 
     /// Stops the re-INVITEs for the calls of an owner that has been heard again.
@@ -252,7 +272,11 @@ impl Protocol {
         let Some(replica) = self.held.get_mut(owner) else {
             return;
         };
-        replica.note_failure();
+        replica.note_failure(failure.is_witnessed, now);
+        // A second BYE does no harm, so no standby waits for another.
+        let byes = replica.take_byes();
+        self.outputs
+            .extend(byes.into_iter().map(Output::ReportLost));
         let case = Case {
             replica,
             failure,
@@ -341,6 +365,7 @@ impl Protocol {
                 take_overs: copy.epoch.saturating_sub(copy.saved_epoch),
                 outage,
                 saved: copy.saved,
+                is_reported: false,
             }));
             return true;
         }
@@ -450,6 +475,9 @@ impl Protocol {
             kind: *kind,
         };
         let Some(call) = self.own.get(id) else {
+            if *kind == NoticeKind::Lost {
+                self.repeat_bye(id);
+            }
             if *kind != NoticeKind::Tried {
                 self.correct(from, id, *epoch);
                 self.record(id, fate);

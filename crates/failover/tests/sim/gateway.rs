@@ -136,7 +136,9 @@ impl Gateway {
         if let Some(facts) = Facts::read(&call.saved.facts) {
             self.send_bye(&call.id, facts.skip(call.take_overs), cx);
         }
-        cx.calls.get(&call.id).reporters.push(self.process);
+        if !call.is_reported {
+            cx.calls.get(&call.id).reporters.push(self.process);
+        }
     }
 
     pub(crate) fn advise(&mut self, id: &CallId, advice: Advice, cx: &mut Context<'_>) {

@@ -197,6 +197,50 @@ fn restarted_standby_remembers_its_take_overs() {
 }
 
 #[test]
+fn standby_does_not_count_its_own_absence() {
+    let mut world = World::new(1, &[11, 12, 15]);
+    let id = world.start_call(11, &[], calls::Manner::Accepts);
+    world.run_for(seconds(2));
+    Fault::Isolate(12).inject(&mut world);
+    world.run_for(seconds(5));
+    world.hang_up(&id);
+    world.run_for(seconds(65));
+    Fault::Pause(11, seconds(20)).inject(&mut world);
+    world.network.heal();
+    world.run_for(seconds(30));
+    assert_eq!(world.calls.ends(), [1]);
+}
+
+#[test]
+fn isolated_region_gives_up_no_call_of_another() {
+    let mut world = World::new(1, PAIRS);
+    let id = world.start_call(31, &[], calls::Manner::Accepts);
+    world.run_for(seconds(2));
+    Fault::CutRegion(2).inject(&mut world);
+    world.hang_up(&id);
+    // The peer now answers the standby, with 481.
+    world.calls.get(&id).host = network::peers_of(2);
+    world.run_for(seconds(90));
+    assert_eq!(world.calls.ends(), [1]);
+    world.heal_and_check();
+}
+
+#[test]
+fn restarted_owner_hangs_up_a_lost_call_behind_nat() {
+    let mut world = World::new(1, PAIRS);
+    let id = world.start_call(31, &[], calls::Manner::Deaf);
+    world.run_for(seconds(2));
+    Fault::PowerOff(31).inject(&mut world);
+    world.run_for(seconds(75));
+    assert_eq!(world.calls.ends(), [1]);
+    assert!(!world.calls.get(&id).is_over);
+    Fault::Restart(31).inject(&mut world);
+    world.run_for(seconds(5));
+    assert!(world.calls.get(&id).is_over);
+    world.heal_and_check();
+}
+
+#[test]
 fn refused_call_of_a_crashed_owner_ends_soon() {
     let mut world = World::new(1, PAIRS);
     world.start_call(31, &[], calls::Manner::Refuses);

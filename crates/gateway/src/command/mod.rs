@@ -185,6 +185,8 @@ pub(crate) enum Restoration {
     HandOver(oneshot::Sender<OfferOutcome>),
     /// No process has continued it, and its peer only gets a BYE.
     Lost { outage: Duration },
+    /// Its end has been reported, but its peer may lack the BYE.
+    Reported,
 }
 
 /// A step in the hand-over of this gateway's calls, as in [`MovableCalls`](tandem_coordination::failover::MovableCalls).

@@ -4,7 +4,10 @@ use tandem_coordination::outbound::{
     CallFailed, MoveError, MoveRequest, NotTaken, OutboundRequest, OwnAddresses, ScriptOutcome,
     ScriptRequest, TransferError, TransferRequest, Transferred,
 };
-use tandem_model::{CallId, ParticipantSid, ReasonCode, RoomName};
+use tandem_model::{
+    Attributes, BRIDGE_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, CallId, ParticipantSid, ReasonCode,
+    RoomName,
+};
 use tandem_rooms::{Cluster, NodeUnreachable};
 use tandem_sip_io::{LookupResult, Resolver};
 use tandem_sip_proto::{Flow, ForkTarget, Invitation, ReferRequest, Replaces};
@@ -177,6 +180,13 @@ pub struct RoomBridge {
 impl RoomBridge {
     pub(crate) fn new(room: RoomName, id: Box<str>, call: CallId) -> Self {
         Self { room, id, call }
+    }
+
+    /// `None` unless a participant with these attributes has had another party in its room.
+    pub(crate) fn of(room: &RoomName, attributes: &Attributes, call: &CallId) -> Option<Self> {
+        attributes.get(BRIDGED_CALL_ATTRIBUTE)?;
+        let id = attributes.get(BRIDGE_ATTRIBUTE)?;
+        Some(Self::new(room.clone(), id.clone(), call.clone()))
     }
 
     /// Takes the call out of the bridge, which ends the other party. Returns whether that was in the room.

@@ -10,7 +10,7 @@ use tandem_test_kit::{Phone, talk_until, until};
 
 use crate::cluster::{Cluster, create_rule_everywhere};
 use crate::receiver::Receiver;
-use crate::support::{Node, read_response, send, write_node_config};
+use crate::support::{Node, post, read_response, send, write_node_config};
 use crate::toll_fraud::{CREATE, Carrier, bearer};
 use crate::{direct, reason};
 
@@ -96,6 +96,24 @@ fn call_that_cannot_be_continued_gets_a_bye() {
     let _node = Node::serve(&config);
     let bye = anna.expect("BYE", |message| message.method() == Method::Bye);
     assert!(reason(&bye).contains("node-lost"));
+}
+
+#[test]
+fn unanswered_bye_outlives_its_gateway() {
+    let mut cluster = Cluster::start();
+    create_rule_everywhere(&cluster, &direct("echo", ""));
+    let mut anna = Phone::new(cluster.sip(0), "anna", "100", Codec::Pcmu, 440.0);
+    anna.call();
+    expect_echo(&mut anna);
+    // The answer comes when the standby has the change. The phone does not respond to the BYE.
+    let path = "/twirp/livekit.RoomService/DeleteRoom";
+    let (status, answer) =
+        post(cluster.http(0), path, &json!({"room": "echo"})).expect("an answer");
+    assert_eq!(status, 200, "{answer}");
+    cluster.kill(0);
+    anna.expect("the BYE of a standby", |message| {
+        message.method() == Method::Bye && reason(message).contains("node-lost")
+    });
 }
 
 #[test]

@@ -5,15 +5,17 @@
 
 use std::time::{Duration, Instant};
 
-use tandem_model::{BRIDGE_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE};
+use tandem_model::{BRIDGE_ATTRIBUTE, BRIDGE_WAIT_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE};
 
 use super::Room;
 use crate::participant::Participant;
 use crate::{Notification, RemovalReason};
 
-/// How long a call waits for the other party of its bridge. The gateway that takes that party over may wait 30 s for a
-/// phone to reconnect, and enters the room only then.
-pub const BRIDGE_TIMEOUT: Duration = Duration::from_secs(45);
+/// How long a call waits for the other party of its bridge, in all of its rooms together. The gateway that takes that party over
+/// may wait 30 s for a phone to reconnect, and enters the room only then.
+pub const BRIDGE_TIMEOUT: Duration = Duration::from_secs(35);
+/// How often the wait is written to [`BRIDGE_WAIT_ATTRIBUTE`]. An ordinary take-over is faster.
+const WAIT_STEP: Duration = Duration::from_secs(2);
 /// How many ended calls a room remembers for their other parties.
 const MAX_ENDED_CALLS: usize = 16;
 
@@ -52,8 +54,12 @@ impl Room {
             let other_party = self.participants[index].bridged_call();
             let has_ended = other_party.is_some_and(|call| self.has_ended(call));
             let participant = &mut self.participants[index];
-            if has_ended || now >= participant.note_alone(now) + BRIDGE_TIMEOUT {
+            let waited = participant.note_alone(now);
+            if has_ended || waited >= BRIDGE_TIMEOUT {
                 overdue.extend(participant.bridge().map(str::to_owned));
+            } else if waited >= participant.saved_wait() + WAIT_STEP {
+                let seconds = waited.as_secs().to_string();
+                self.save_attributes(index, &[(BRIDGE_WAIT_ATTRIBUTE, &seconds)]);
             }
         }
         for bridge in overdue {
@@ -121,13 +127,20 @@ impl Room {
     fn set_bridged_call(&mut self, index: usize, call: &str) {
         let participant = &mut self.participants[index];
         participant.forget_alone();
-        if participant.bridged_call().unwrap_or_default() != call {
-            participant.merge_attributes(&[(BRIDGED_CALL_ATTRIBUTE, call)]);
-            participant.mark_changed();
-            // The gateways save their calls again.
-            self.revision += 1;
-            self.announce_change(index);
+        let has_waited = !participant.saved_wait().is_zero();
+        if has_waited || participant.bridged_call().unwrap_or_default() != call {
+            let changes = [(BRIDGED_CALL_ATTRIBUTE, call), (BRIDGE_WAIT_ATTRIBUTE, "")];
+            self.save_attributes(index, &changes);
         }
+    }
+
+    /// Changes the attributes of a call, and has its gateway save it again.
+    fn save_attributes(&mut self, index: usize, changes: &[(&str, &str)]) {
+        let participant = &mut self.participants[index];
+        participant.merge_attributes(changes);
+        participant.mark_changed();
+        self.revision += 1;
+        self.announce_change(index);
     }
 
     fn misses_other_party(&self, participant: &Participant) -> bool {

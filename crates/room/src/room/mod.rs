@@ -11,8 +11,8 @@ use std::collections::{BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
 
 use tandem_model::{
-    AGENT_DIALLED_ATTRIBUTE, Attributes, BRIDGED_CALL_ATTRIBUTE, DispatchId, EARLY_MEDIA_ATTRIBUTE,
-    ParticipantSid, RoomConfig, RoomName, RoomSid, Sealed, Timestamp,
+    AGENT_DIALLED_ATTRIBUTE, Attributes, BRIDGE_WAIT_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, DispatchId,
+    EARLY_MEDIA_ATTRIBUTE, ParticipantSid, RoomConfig, RoomName, RoomSid, Sealed, Timestamp,
 };
 
 pub use bridges::BRIDGE_TIMEOUT;
@@ -282,7 +282,9 @@ impl Room {
         let has_other_bridge = participant.bridge() != bridge.as_deref();
         let left = bridge.filter(|_| has_other_bridge);
         if left.is_some() {
-            participant.merge_attributes(&[(BRIDGED_CALL_ATTRIBUTE, "")]);
+            participant.forget_alone();
+            participant
+                .merge_attributes(&[(BRIDGED_CALL_ATTRIBUTE, ""), (BRIDGE_WAIT_ATTRIBUTE, "")]);
         }
         // A callee that has rung in the room joins its bridge with the answer. Its caller may have hung up by then.
         let has_answered = changes.contains(&(EARLY_MEDIA_ATTRIBUTE, ""));

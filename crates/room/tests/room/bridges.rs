@@ -77,6 +77,24 @@ fn resumed_call_misses_its_other_party_in_a_new_room() {
 }
 
 #[test]
+fn wait_goes_on_in_a_new_room() {
+    let mut former = conversation();
+    lose_callee(&mut former);
+    former.wait(SECOND);
+    former.wait(20 * SECOND);
+    let attributes = former.room.attributes(&sid(1)).cloned();
+    let mut room = room_with([Profile {
+        attributes: attributes.expect("a participant"),
+        ..phone(1)
+    }]);
+    room.wait(SECOND);
+    room.wait(BRIDGE_TIMEOUT - 22 * SECOND);
+    assert!(has_caller(&room));
+    room.wait(2 * SECOND);
+    assert!(!has_caller(&room));
+}
+
+#[test]
 fn call_that_never_had_another_party_stays() {
     let room = room_with([leg(1, "caller")]);
     assert!(!room.room.has_broken_bridge());

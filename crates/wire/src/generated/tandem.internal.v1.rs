@@ -2817,6 +2817,9 @@ pub struct CallCopy {
     /// Nodes that may still have the call or a copy of an earlier epoch.
     #[prost(uint64, repeated, tag = "6")]
     pub parties: ::prost::alloc::vec::Vec<u64>,
+    /// The call is over, and its BYE has no response yet. Such a copy has an id of its own.
+    #[prost(bool, tag = "7")]
+    pub is_bye: bool,
 }
 /// Enough to report the end of a call outside its residency. It must never have personal data.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -140,6 +140,7 @@ impl LiveCall {
         if self.media.trust() != Trust::Unconfirmed {
             pending.insist(bye.clone());
         }
+        pending.set_copy(self.failover.save_bye(&self.id, cx.services));
         cx.byes.send(owner, pending, bye, cx.endpoint, cx.now);
     }
 

@@ -13,6 +13,7 @@ use super::CallFailover;
 use crate::call::media::probe;
 use crate::call::room::events;
 use crate::call::{CallContext, LiveCall, script};
+use crate::command::orders::RoomBridge;
 use crate::pending_byes::MAX_SKIPPED_REQUESTS;
 
 /// How long a removed node waits for a sign of the peer, before it leaves the end of a call to its cluster.
@@ -48,6 +49,23 @@ fn hold_end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     script::end(call, cx.node());
     if !call.failover.end_guard.has_media() {
         send_probe(call, cx);
+        step_out_of_bridge(call, cx);
+    }
+}
+
+/// Takes a silent call out of its room, so that its other party waits for it no longer than for one that is lost. The bridge
+/// stays, because the call may go on at another gateway.
+fn step_out_of_bridge(call: &mut LiveCall, cx: &CallContext<'_>) {
+    // The target of a transfer takes the call's place.
+    if call.referral.is_pending() {
+        return;
+    }
+    let record = cx.services.plane.calls().get(&call.id);
+    let room = record.and_then(|record| record.room);
+    let attributes = call.participant.attributes(cx.services);
+    if let Some(bridge) = room.and_then(|room| RoomBridge::of(&room, &attributes, &call.id)) {
+        call.failover.bridge = Some(Box::new(bridge));
+        call.participant.step_out(cx.services);
     }
 }
 

@@ -97,7 +97,7 @@ pub(super) struct CallFailover {
     room: Option<Arc<SavedRoom>>,
     /// The mute and the permissions with which it enters.
     restrictions: Option<Box<Restrictions>>,
-    /// The bridge in which a resumed call has another party, until its room has admitted it.
+    /// The bridge in which the call has another party, while it is outside its room: before it is resumed, or while its end waits.
     bridge: Option<Box<RoomBridge>>,
     arrival: Option<Box<Arrival>>,
     in_place: Option<Box<InPlace>>,
@@ -216,6 +216,14 @@ impl CallFailover {
             self.suspension.begin(slot, &mut thread.lease);
             services.coordination.copies().question(call);
         }
+    }
+
+    /// Copies the BYE that is about to be sent, and returns the id of the copy. `None` unless the call was saved as answered.
+    pub(super) fn save_bye(&self, call: &CallId, services: &Services) -> Option<CallId> {
+        if !self.copy.exists() || self.copy.shows_ringing() {
+            return None;
+        }
+        services.coordination.copies().save_bye(call)
     }
 
     /// Notes a request of the peer in the dialog.

@@ -6,10 +6,8 @@ use std::time::Duration;
 use tandem_call::{Call, InboundCall, OutboundCall, Resumption};
 use tandem_call_log::CallRecord;
 use tandem_coordination::phones::DialogState;
-use tandem_dispatch::{BuiltInRule, Entry};
-use tandem_model::{
-    BRIDGE_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, CallId, DispatchRule, DispatchRuleId, ReasonCode,
-};
+use tandem_dispatch::BuiltInRule;
+use tandem_model::{DispatchRule, DispatchRuleId, ReasonCode};
 use tandem_rtp_io::Reservation;
 use tandem_rtp_proto::sdp;
 use tandem_sip_proto::Flow;
@@ -45,7 +43,8 @@ pub(super) fn restore(
     cx: &mut CallContext<'_>,
 ) {
     let id = saved.record.id.clone();
-    let is_lost = matches!(restoration, Restoration::Lost { .. });
+    let is_reported = matches!(restoration, Restoration::Reported);
+    let is_lost = is_reported || matches!(restoration, Restoration::Lost { .. });
     cx.with_call_by_id(&id, |stale, cx| {
         // The call returns before this node has learned that it was away. The copy is that of the new epoch.
         if !is_lost {
@@ -55,7 +54,7 @@ pub(super) fn restore(
     });
     let outage = match restoration {
         Restoration::TakeOver { outage, .. } | Restoration::Lost { outage } => Some(outage),
-        Restoration::HandOver(_) => None,
+        Restoration::HandOver(_) | Restoration::Reported => None,
     };
     let Some(side) = restore_side(&saved, flow, cx) else {
         // The gateway that offers a call keeps it, so there is no end to record.
@@ -143,7 +142,7 @@ pub(super) fn restore(
         take_over: Some(Box::new(take_over)),
         bridge: entry
             .as_ref()
-            .and_then(|entry| bridge_of(entry, &id))
+            .and_then(|entry| RoomBridge::of(&entry.room, &entry.attributes, &id))
             .map(Box::new),
         entry: entry.map(Box::new),
         room,
@@ -152,7 +151,9 @@ pub(super) fn restore(
     };
 
     let call = restore_call(&record, max_duration, facts, side, media, flow, cx);
-    cx.services.plane.calls().resume(record);
+    if !is_reported {
+        cx.services.plane.calls().resume(record);
+    }
     instruments::call_began();
     tracing::debug!(call = %id, is_lost, "a call of another process is restored");
     cx.add_call(call, |call, cx| {
@@ -175,6 +176,10 @@ pub(super) fn restore(
         trace::begun(call.profile(), &call.media, cx.services);
         // The responses of the peer must not queue behind a flood.
         cx.edge.verify_source(flow.peer.ip(), cx.now);
+        if is_reported {
+            call.send_bye(ReasonCode::NodeLost, cx);
+            return fence::drop_call(call, ReasonCode::TakenOver, cx);
+        }
         if is_lost {
             return resume::end_lost(call, true, last_carried, cx);
         }
@@ -196,17 +201,6 @@ pub(super) fn restore(
             call.end(ReasonCode::AccountDisabled, cx);
         }
     });
-}
-
-/// `None` unless the call has had another party in its room.
-fn bridge_of(entry: &Entry, call: &CallId) -> Option<RoomBridge> {
-    entry.attributes.get(BRIDGED_CALL_ATTRIBUTE)?;
-    let id = entry.attributes.get(BRIDGE_ATTRIBUTE)?;
-    Some(RoomBridge::new(
-        entry.room.clone(),
-        id.clone(),
-        call.clone(),
-    ))
 }
 
 /// The PIN counts only while the rule that it has selected exists, because that names the room.

@@ -3,6 +3,7 @@
 use std::time::{Duration, Instant};
 
 use tandem_call::{Call, Input, Resumption, ResumptionStep};
+use tandem_call_log::CallEvent;
 use tandem_model::{CallId, ReasonCode, Timestamp};
 use tandem_rtp_io::{Media, dtls_fingerprint};
 use tandem_rtp_proto::sdp::SavedSession;
@@ -250,6 +251,8 @@ pub(super) fn end_lost(
 
 /// Enters the room only now, so that a call that has ended, or that stays with its former owner, never appears there.
 pub(super) fn complete_take_over(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+    // Not earlier: after a crash, the webhooks of this node report each call that they know as lost.
+    cx.services.plane.calls().tell(&call.id, CallEvent::Resumed);
     cx.services.notice(&call.id, ReasonCode::TakenOver);
     // A phone may have come back from another address.
     call.media.trust_peer(call.peer.flow(), cx.services);

@@ -179,7 +179,17 @@ impl RoomParticipant {
             self.set_attributes(&outcome, services);
         }
         let is_reached = matches!(side, Side::Inbound(_)) || (200..300).contains(&final_status);
-        let departure = departure(reason, is_reached);
+        self.leave(departure(reason, is_reached), services);
+    }
+
+    /// Leaves the room like a call that goes on at another gateway, and keeps the attributes for the record.
+    pub(super) fn step_out(&mut self, services: &Services) {
+        let attributes = self.attributes(services);
+        self.leave(Departure::Rejoining, services);
+        *self = Self::Removed(attributes);
+    }
+
+    fn leave(&mut self, departure: Departure, services: &Services) {
         match std::mem::take(self) {
             Self::Local(handle) => services.rooms.depart(&handle, departure),
             Self::Remote(handle) => handle.depart(departure),
