@@ -4,6 +4,7 @@ use std::thread;
 
 use crate::build::{CARGO, build_and_lint, restore_dependencies};
 use crate::changes::Changes;
+use crate::load;
 use crate::report::Report;
 use crate::shell::{self, command};
 use crate::step::Step;
@@ -239,7 +240,13 @@ fn run_tests(report: &Report) {
         scope.spawn(|| check_files(report));
         report.run(&rust);
     });
-    report.run(&step("peers"));
+    // On one core, the media threads of three tests would leave the SDKs no time to start.
+    let one_at_a_time: &[&str] = if load::is_busy() {
+        &["--test-threads", "1"]
+    } else {
+        &[]
+    };
+    report.run(&step("peers").with_arguments(one_at_a_time));
     // These mostly wait for calls.
     report.run_side_by_side(&[
         &[suite("phones")],

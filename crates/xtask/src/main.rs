@@ -11,6 +11,7 @@
 mod build;
 mod changes;
 mod checks;
+mod load;
 mod output;
 mod report;
 mod shell;
