@@ -1,6 +1,6 @@
 //! The copy of a call, and the batches in which changes of copies are stored and sent.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -11,6 +11,8 @@ use crate::{NodeId, Notice, Process};
 
 /// The most nodes that a copy names as its parties: those of about three take-overs.
 const MAX_PARTIES: usize = 8;
+/// The most ends of a node's last process that are remembered: more than it has in its last second.
+const MAX_LAST_ENDS: usize = 8_192;
 
 /// Copies by the id of their call.
 pub type CopyMap = BTreeMap<CallId, CallCopy>;
@@ -98,6 +100,8 @@ pub struct Recovered {
     /// The sum of the batches.
     pub(crate) contents: Contents,
     pub(crate) fates: Fates,
+    /// The calls that have ended or moved last, the oldest first.
+    pub(crate) last_ends: VecDeque<CallId>,
     /// The time since the last batch was written.
     pub age: Duration,
 }
@@ -114,6 +118,9 @@ impl Recovered {
             self.fates.record(id, Fate { epoch, kind });
             self.fates.persist(id, Fate { epoch, kind });
         }
+        self.last_ends.extend(batch.ended.iter().cloned());
+        let excess = self.last_ends.len().saturating_sub(MAX_LAST_ENDS);
+        self.last_ends.drain(..excess);
         self.contents.apply(batch);
     }
 

@@ -93,7 +93,8 @@ impl Replication {
             others.filter(|(_, member)| member.is_gateway && member.health != Health::Dead);
         let asked = gateways.map(|(node, _)| self.ask(node, survey.clone(), RECOVERY_TIMEOUT));
         for (_, report) in join_all(asked).await.into_iter().flatten() {
-            self.copies.add_continued(report.claimed);
+            let continued = self.copies.protocol().continued_elsewhere(report);
+            self.copies.add_continued(continued);
         }
     }
 

@@ -53,6 +53,8 @@ pub struct Protocol {
     leftovers: Leftovers,
     watchdog: Watchdog,
     fates: Fates,
+    /// The calls that this node's last process has removed from its disk shortly before its end.
+    ended_before: BTreeSet<CallId>,
     notices: Notices,
     /// Cleared when the process shuts down.
     takes_over: bool,
@@ -75,6 +77,7 @@ impl Protocol {
             leftovers: Leftovers::default(),
             watchdog: Watchdog::default(),
             fates: Fates::default(),
+            ended_before: BTreeSet::new(),
             notices: Notices::default(),
             takes_over: true,
             outputs: Outputs::new(),
@@ -91,10 +94,23 @@ impl Protocol {
     /// their other standbys: it continues or ends those that no other node does.
     pub fn recover(&mut self, mut recovered: Recovered, now: Instant) {
         self.fates = std::mem::take(&mut recovered.fates);
+        self.ended_before = recovered.last_ends.drain(..).collect();
         let region = self.members.region.as_ref();
         let byes = self.held.recover(self.process.node, region, recovered, now);
         self.outputs
             .extend(byes.into_iter().map(Output::ReportLost));
+    }
+
+    /// The calls of this node's last process whose ends another node reports, by that node's answer to a survey.
+    ///
+    /// A mere copy of a call that has ended here does not count. Its standby drops it as soon as it asks this node.
+    #[must_use]
+    pub fn continued_elsewhere(&self, report: Report) -> Vec<CallId> {
+        let has_moved: BTreeSet<CallId> = report.superseded.into_iter().collect();
+        let claimed = report.claimed.into_iter();
+        claimed
+            .filter(|id| has_moved.contains(id) || !self.ended_before.contains(id))
+            .collect()
     }
 
     /// Does all that is due.
@@ -478,5 +494,28 @@ impl Protocol {
         self.own.is_up_to_date(Place::Disk)
             && self.leftovers.is_up_to_date(recovered)
             && self.fates.is_written()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn outdated_copy_does_not_continue_an_ended_call() {
+        let [ended, moved, unwritten] = [1, 2, 3].map(CallId::from_random);
+        let mut recovered = Recovered::default();
+        recovered.apply(Batch {
+            ended: vec![ended.clone(), moved.clone()],
+            ..Batch::default()
+        });
+        let mut protocol = Protocol::new(Process::default(), Config::default());
+        protocol.recover(recovered, Instant::now());
+        let report = Report {
+            claimed: vec![ended, moved.clone(), unwritten.clone()],
+            superseded: vec![moved.clone()],
+            ..Report::default()
+        };
+        assert_eq!(protocol.continued_elsewhere(report), [moved, unwritten]);
     }
 }
