@@ -5,7 +5,7 @@ mod tests;
 
 use std::ops::RangeInclusive;
 
-use crate::tone::power;
+use crate::tone::{mean_power, power, share};
 
 /// Ringback and busy tones have 400 or 425 Hz (ITU-T E.180), and a fax machine answers with 2,100 Hz (ITU-T T.30).
 const PITCHES_HZ: RangeInclusive<f32> = 433.0..=2_050.0;
@@ -25,6 +25,12 @@ const MAX_FADING_FRAMES: u16 = 4;
 const FRAMES_PER_GAP: u16 = 5;
 /// Frames of silence that end a beep: 100 ms.
 const SILENT_FRAMES: u16 = 5;
+/// Some machines beep at 440 Hz, but the networks of France and China ring and are busy at 440 and 450 Hz (ITU-T E.180 Supplement 2).
+const NETWORK_PITCHES_HZ: RangeInclusive<f32> = 433.0..=462.0;
+/// The most frames of a beep at such a pitch: 800 ms. Ringback sounds for a second or more.
+const MAX_FRAMES_AT_NETWORK_PITCH: u16 = 40;
+/// Frames of silence that end it: 600 ms. A busy tone repeats sooner.
+const SILENT_FRAMES_AT_NETWORK_PITCH: u16 = 30;
 
 /// Detects the beep of an answering machine.
 #[derive(Default)]
@@ -47,16 +53,15 @@ struct Tone {
 }
 
 impl BeepDetector {
-    /// Takes 20 ms of audio at `rate` hertz; no samples mean silence. Returns `true` 100 ms after the end of a beep.
+    /// Takes 20 ms of audio at `rate` hertz; no samples mean silence. Returns `true` 100 ms after the end of a beep,
+    /// or 600 ms if a busy tone has its pitch.
     pub fn detect(&mut self, samples: &[i16], rate: u32) -> bool {
         let mean = mean_power(samples);
         if let Some(tone) = &mut self.tone
             && mean <= tone.power * SILENCE_SHARE
         {
             tone.silent_frames += 1;
-            let ended = self
-                .tone
-                .take_if(|tone| tone.silent_frames >= SILENT_FRAMES);
+            let ended = self.tone.take_if(|tone| tone.has_ended());
             return ended.is_some_and(|tone| tone.is_beep());
         }
         match pure_pitch(samples, mean, rate) {
@@ -101,19 +106,25 @@ impl BeepDetector {
 }
 
 impl Tone {
+    fn has_ended(&self) -> bool {
+        let silence = if NETWORK_PITCHES_HZ.contains(&self.hertz) {
+            SILENT_FRAMES_AT_NETWORK_PITCH
+        } else {
+            SILENT_FRAMES
+        };
+        self.silent_frames >= silence
+    }
+
     fn is_beep(&self) -> bool {
         let is_steady = self.gaps <= self.frames / FRAMES_PER_GAP;
+        let is_ringback =
+            NETWORK_PITCHES_HZ.contains(&self.hertz) && self.frames > MAX_FRAMES_AT_NETWORK_PITCH;
         is_steady
+            && !is_ringback
             && PITCHES_HZ.contains(&self.hertz)
             && FRAMES.contains(&self.frames)
             && !self.is_in_melody
     }
-}
-
-#[expect(clippy::cast_precision_loss, reason = "counts of samples are small")]
-fn mean_power(samples: &[i16]) -> f32 {
-    let squares = samples.iter().map(|sample| f32::from(*sample).powi(2));
-    squares.sum::<f32>() / samples.len().max(1) as f32
 }
 
 /// The frequency of the frame in hertz, if it has only one. `mean` is its mean power.
@@ -122,9 +133,7 @@ fn pure_pitch(samples: &[i16], mean: f32, rate: u32) -> Option<f32> {
         return None;
     }
     let hertz = crossing_rate(samples, rate)?;
-    // `power` returns a quarter of the squared amplitude of a sine, and the mean square is half of it.
-    let share = 2.0 * power(samples, hertz, rate) / mean;
-    (share >= MIN_TONE_SHARE).then_some(hertz)
+    (share(power(samples, hertz, rate), mean) >= MIN_TONE_SHARE).then_some(hertz)
 }
 
 /// The rising zero crossings in a second. For a sine that is its frequency, at less cost than a spectrum.

@@ -19,6 +19,7 @@ mod prompt;
 mod resample;
 mod signal;
 mod sound;
+mod speech;
 pub mod tone;
 
 pub use beep::BeepDetector;
@@ -35,6 +36,7 @@ pub use prompt::Prompt;
 pub use resample::{Downsampler, Upsampler};
 pub use signal::{Ringback, Signal, SignalTone};
 pub use sound::{Sound, WavError};
+pub use speech::SpeechDetector;
 
 /// The highest sample rate of a room's mix, in hertz.
 pub const ROOM_RATE: u32 = 48_000;

@@ -51,6 +51,19 @@ pub fn power(samples: &[i16], hertz: f32, rate: u32) -> f32 {
     power
 }
 
+/// The mean square of samples.
+#[expect(clippy::cast_precision_loss, reason = "counts of samples are small")]
+pub(crate) fn mean_power(samples: &[i16]) -> f32 {
+    let squares = samples.iter().map(|sample| f32::from(*sample).powi(2));
+    squares.sum::<f32>() / samples.len().max(1) as f32
+}
+
+/// The share of the [`mean_power`] that tones with this [`power`] have, 0 to 1.
+pub(crate) fn share(power: f32, mean_power: f32) -> f32 {
+    // `power` is a quarter of the squared amplitude of a sine, and its mean square is half of it.
+    2.0 * power / mean_power
+}
+
 /// The difference in level between two frequencies, in decibels. Only the second half of the audio counts. The result
 /// is the median over windows of 100 ms, because a busy machine causes gaps and clicks, which contain every frequency.
 #[must_use]

@@ -64,7 +64,7 @@ impl TestPhone {
                 trust: Trust::Confirmed,
             },
             media_timeout: None,
-            detects_dtmf: false,
+            detects_dtmf: Some(false),
             drops_audio_during_dtmf: false,
             // No call of the gateway has this slot, so it ignores the leg's events.
             cookie: Slot::default().number(),

@@ -12,7 +12,7 @@ pub struct MediaConfig {
     /// Time without RTP after which a call ends, 0 to 10 minutes.
     pub media_timeout: Option<Duration>,
     /// Also detects DTMF as tones in the audio, for peers that send no telephone-events (RFC 4733). `None` inherits;
-    /// off by default.
+    /// by default they are detected in calls without telephone-events.
     pub inband_dtmf: Option<bool>,
     /// Sends no audio from the first to the last packet of a telephone event. Without it, audio resumes beside the
     /// packets that repeat the end of the event.

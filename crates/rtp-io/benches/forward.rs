@@ -122,7 +122,7 @@ fn leg(media: &Media, index: u16, codec: Codec, is_secure: bool) -> Stream {
         stream: Some(stream),
         signalling: tandem_rtp_proto::Signalling::admitted([192, 0, 2, 1].into()),
         media_timeout: None,
-        detects_dtmf: false,
+        detects_dtmf: Some(false),
         drops_audio_during_dtmf: false,
         cookie: index.into(),
     };

@@ -146,7 +146,7 @@ fn phone(nodes: &[Node; 2], number: u16, is_relayed: bool) -> UdpSocket {
         }),
         signalling: tandem_rtp_proto::Signalling::admitted([192, 0, 2, 1].into()),
         media_timeout: None,
-        detects_dtmf: false,
+        detects_dtmf: Some(false),
         drops_audio_during_dtmf: false,
         cookie: 0,
     };

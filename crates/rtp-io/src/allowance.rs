@@ -1,15 +1,15 @@
 /// A token bucket that the frames of a leg refill, so that it needs no clock.
-pub(crate) struct Allowance<const PER_FRAME: u8, const BURST: u8> {
-    left: u8,
+pub(crate) struct Allowance<const PER_FRAME: u16, const BURST: u16> {
+    left: u16,
 }
 
-impl<const PER_FRAME: u8, const BURST: u8> Default for Allowance<PER_FRAME, BURST> {
+impl<const PER_FRAME: u16, const BURST: u16> Default for Allowance<PER_FRAME, BURST> {
     fn default() -> Self {
         Self { left: BURST }
     }
 }
 
-impl<const PER_FRAME: u8, const BURST: u8> Allowance<PER_FRAME, BURST> {
+impl<const PER_FRAME: u16, const BURST: u16> Allowance<PER_FRAME, BURST> {
     /// Called every 20 ms.
     pub(crate) fn refill(&mut self) {
         self.left = self.left.saturating_add(PER_FRAME).min(BURST);

@@ -55,8 +55,8 @@ pub struct LegConfig {
     pub signalling: Signalling,
     /// Replaces [`MediaConfig::media_timeout`].
     pub media_timeout: Option<Duration>,
-    /// Whether to detect DTMF tones in the peer's audio, for peers without telephone events.
-    pub detects_dtmf: bool,
+    /// Whether to detect DTMF tones in the peer's audio. With `None`, they are detected while the stream has no telephone events.
+    pub detects_dtmf: Option<bool>,
     /// Whether audio also pauses for the two packets that repeat the end of a telephone event.
     pub drops_audio_during_dtmf: bool,
     /// Returned with every event of the leg.

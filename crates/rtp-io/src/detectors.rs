@@ -2,13 +2,14 @@
 
 use std::time::{Duration, Instant};
 
-use tandem_audio::{BeepDetector, Decoder, EDGE_FRAME};
-use tandem_rtp_proto::{Codec, Frame, JitterBuffer, RtpPacket};
+use tandem_audio::{BeepDetector, DtmfDetector, EDGE_FRAME};
+use tandem_rtp_proto::{Codec, JitterBuffer, RtpPacket};
 
-use crate::reception::InbandDtmf;
+use crate::input::InputFrame;
+use crate::side_decoder::SideDecoder;
 
-/// The rate at which Opus is decoded, in hertz. It is the cheapest, and contains every beep.
-const OPUS_RATE: u32 = 8_000;
+/// Missing frames that end a key, because some senders leave out the silence between two. Fewer were probably lost.
+const PAUSE_FRAMES: u8 = 3;
 
 /// The detectors of a leg. Most legs have none, so they share one pointer.
 #[derive(Default)]
@@ -20,24 +21,37 @@ struct Active {
     beep: Option<Box<BeepListener>>,
 }
 
+/// Detects DTMF tones in a peer's audio.
+pub(crate) struct InbandDtmf {
+    decoder: SideDecoder,
+    detector: DtmfDetector,
+    /// The frames that have been missing in a row.
+    missing_frames: u8,
+    /// The timestamp after the last relayed packet.
+    next_timestamp: Option<u32>,
+    /// A detected key that has not been reported yet.
+    pub(crate) found: Option<char>,
+}
+
 /// Listens for the beep of an answering machine.
 ///
 /// It has a jitter buffer and a decoder of its own, because a gateway has neither for audio that it relays, and because
 /// it must notice the silence of a peer that sends no packets after its beep.
 struct BeepListener {
     jitter: JitterBuffer,
-    decoder: Decoder,
+    decoder: SideDecoder,
     detector: BeepDetector,
     until: Instant,
     ssrc: Option<u32>,
 }
 
 impl Detectors {
-    pub(crate) fn with_dtmf(codec: Codec) -> Self {
-        Self(Some(Box::new(Active {
-            dtmf: Some(Box::new(InbandDtmf::new(codec))),
-            beep: None,
-        })))
+    /// Begins or ends the detection of keys.
+    pub(crate) fn set_dtmf(&mut self, is_wanted: bool, codec: Codec) {
+        if is_wanted != self.dtmf().is_some() {
+            self.0.get_or_insert_default().dtmf =
+                is_wanted.then(|| Box::new(InbandDtmf::new(codec)));
+        }
     }
 
     pub(crate) fn dtmf(&mut self) -> Option<&mut InbandDtmf> {
@@ -88,37 +102,80 @@ impl Detectors {
     }
 }
 
+impl InbandDtmf {
+    fn new(codec: Codec) -> Self {
+        Self {
+            decoder: SideDecoder::new(codec),
+            detector: DtmfDetector::default(),
+            missing_frames: 0,
+            next_timestamp: None,
+            found: None,
+        }
+    }
+
+    pub(crate) fn detect(&mut self, input: &InputFrame) {
+        let mut samples = [0; EDGE_FRAME];
+        let Some(samples) = self.decoder.decode(input, &mut samples) else {
+            self.missing_frames = self.missing_frames.saturating_add(1);
+            return;
+        };
+        if std::mem::take(&mut self.missing_frames) >= PAUSE_FRAMES {
+            self.detector = DtmfDetector::default();
+        }
+        let found = self.detector.detect(samples, self.decoder.rate());
+        self.found = found.or(self.found);
+    }
+
+    /// Examines a packet that is relayed to another node. These packets are not reordered here.
+    pub(crate) fn detect_in_packet(&mut self, packet: &RtpPacket<'_>) {
+        let codec = self.decoder.codec();
+        let timestamp = packet.header.timestamp;
+        let end = timestamp.wrapping_add(codec.payload_ticks(packet.payload).unwrap_or(0));
+        let expected = self.next_timestamp.replace(end).unwrap_or(timestamp);
+        let gap = timestamp.wrapping_sub(expected).cast_signed();
+        if gap >= i32::from(PAUSE_FRAMES) * i32::from(codec.frame_ticks()) {
+            self.detector = DtmfDetector::default();
+        }
+        let rate = self.decoder.rate();
+        self.decoder.decode_packet(packet.payload, |samples| {
+            self.found = self.detector.detect(samples, rate).or(self.found);
+        });
+    }
+}
+
 impl BeepListener {
     fn new(codec: Codec, until: Instant) -> Self {
         Self {
             jitter: JitterBuffer::new(codec),
-            decoder: match codec {
-                Codec::Opus => Decoder::opus(OPUS_RATE),
-                Codec::G722 | Codec::Pcmu | Codec::Pcma => Decoder::without_concealment(codec),
-            },
+            decoder: SideDecoder::new(codec),
             detector: BeepDetector::default(),
             until,
             ssrc: None,
         }
     }
 
+    /// After a stall, this takes two frames at a time until it has caught up.
     fn hears_beep(&mut self, now: Instant) -> bool {
+        self.examine_frame(now) || (self.jitter.is_behind(now) && self.examine_frame(now))
+    }
+
+    fn examine_frame(&mut self, now: Instant) -> bool {
+        let input = self.jitter.pop(now).into();
+        // A lost frame must not end a tone.
+        if matches!(input, InputFrame::Lost | InputFrame::LostBefore(_)) {
+            return false;
+        }
         let mut samples = [0; EDGE_FRAME];
-        let frame = match self.jitter.pop(now) {
-            Frame::Packet(payload) => self.decoder.decode(payload, &mut samples),
-            Frame::Parts(parts) => self.decoder.assemble(&parts, &mut samples),
-            // A lost frame must not end a tone.
-            Frame::Lost | Frame::LostBefore(_) => return false,
-            Frame::Empty => &[],
-        };
-        self.detector.detect(frame, self.decoder.sample_rate())
+        let frame = self.decoder.decode(&input, &mut samples);
+        self.detector
+            .detect(frame.unwrap_or_default(), self.decoder.rate())
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use tandem_audio::Encoder;
     use tandem_audio::tone::Sine;
+    use tandem_audio::{Encoder, Signal, SignalTone};
     use tandem_rtp_proto::RtpHeader;
 
     use super::*;
@@ -152,6 +209,48 @@ mod tests {
             detectors.poll_beep(now)
         };
         (0..100).filter(hears_beep).count()
+    }
+
+    /// 100 ms of the key 5 in PCMU.
+    fn key() -> [[u8; Codec::FRAME_OCTETS]; 5] {
+        let mut tone = SignalTone::new(Signal::Key('5'), 8_000);
+        std::array::from_fn(|_| {
+            let mut samples = [0; 160];
+            let mut payload = [0; Codec::FRAME_OCTETS];
+            tone.fill(&mut samples);
+            Encoder::new(Codec::Pcmu).encode(&samples, &mut payload);
+            payload
+        })
+    }
+
+    #[test]
+    fn key_repeats_after_a_pause_without_frames() {
+        let mut inband = InbandDtmf::new(Codec::Pcmu);
+        for (missing, found) in [(0, Some('5')), (2, None), (3, Some('5'))] {
+            (0..missing).for_each(|_| inband.detect(&InputFrame::Lost));
+            for payload in key() {
+                inband.detect(&InputFrame::Payload(payload));
+            }
+            assert_eq!(inband.found.take(), found, "{missing}");
+        }
+    }
+
+    #[test]
+    fn key_repeats_in_relayed_packets_of_10_ms() {
+        let mut inband = InbandDtmf::new(Codec::Pcmu);
+        for (first, found) in [(0_u32, Some('5')), (960, None), (2_400, Some('5'))] {
+            for (payload, timestamp) in key().concat().chunks(80).zip((first..).step_by(80)) {
+                let header = RtpHeader {
+                    marker: false,
+                    payload_type: 0,
+                    sequence: 0,
+                    timestamp,
+                    ssrc: 1,
+                };
+                inband.detect_in_packet(&RtpPacket { header, payload });
+            }
+            assert_eq!(inband.found.take(), found, "{first}");
+        }
     }
 
     #[test]

@@ -566,7 +566,7 @@ impl Engine {
             self.reporting.push(leg.id());
         }
         if let Some(track) = leg.track_mut() {
-            track.tick();
+            track.tick(now);
         }
         if leg.has_sinks() {
             self.fed_sinks.push(index);

@@ -140,7 +140,7 @@ impl Fork {
     }
 
     fn next_payload(&mut self, now: Instant) -> Option<Payload> {
-        let input = self.reception.as_mut()?.jitter.pop(now).into();
+        let input = self.reception.as_mut()?.next_frame(now);
         if self.decoder.codec() == self.encoder.codec() {
             return self.decoder.forward(&input);
         }

@@ -21,6 +21,11 @@ pub(crate) enum InputFrame {
 }
 
 impl InputFrame {
+    /// Whether the audio is the peer's own, and not made up for a gap.
+    pub(crate) fn is_received(&self) -> bool {
+        matches!(self, Self::Payload(_) | Self::Parts(_) | Self::Samples(_))
+    }
+
     /// Whether an Opus sender announces a pause with it: such a packet has two octets at most (RFC 6716 §2.1.9, §3.2.1).
     pub(crate) fn is_dtx(&self) -> bool {
         matches!(self, Self::Parts(parts) if parts[1].octets.len() <= 2)

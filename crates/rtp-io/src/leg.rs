@@ -112,6 +112,8 @@ pub(crate) struct Leg {
     is_sounding: bool,
     /// See [`LegConfig::drops_audio_during_dtmf`].
     drops_audio_during_dtmf: bool,
+    /// See [`LegConfig::detects_dtmf`].
+    detects_dtmf: Option<bool>,
     detectors: Detectors,
     /// The leg may send and receive audio.
     is_open: bool,
@@ -190,11 +192,8 @@ impl Leg {
             dialling: None,
             is_sounding: false,
             drops_audio_during_dtmf: config.drops_audio_during_dtmf,
-            detectors: if config.detects_dtmf {
-                Detectors::with_dtmf(stream.codec)
-            } else {
-                Detectors::default()
-            },
+            detects_dtmf: config.detects_dtmf,
+            detectors: Detectors::default(),
             is_open: false,
             is_muted: false,
             is_deaf: false,
@@ -245,6 +244,7 @@ impl Leg {
             dialling: None,
             is_sounding: false,
             drops_audio_during_dtmf: false,
+            detects_dtmf: Some(false),
             detectors: Detectors::default(),
             is_open: true,
             is_muted: false,

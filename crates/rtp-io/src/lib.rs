@@ -41,6 +41,7 @@ mod security;
 mod sender;
 mod sent_audio;
 mod shared_port;
+mod side_decoder;
 mod sockets;
 mod srtp_context;
 mod stats;

@@ -1,27 +1,27 @@
 use std::net::SocketAddr;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
-use tandem_audio::{ComfortNoise, Decoder, DtmfDetector, EDGE_FRAME, LevelMeter};
-use tandem_rtp_proto::{Codec, DtmfReceiver, JitterBuffer, ReceiveStats, RtpHeader, RtpPacket};
+use tandem_audio::{ComfortNoise, EDGE_FRAME, LevelMeter};
+use tandem_rtp_proto::{
+    Codec, DtmfReceiver, JitterBuffer, ReceiveStats, RtpHeader, RtpPacket, TimestampCorrector,
+};
 
 use crate::input::InputFrame;
+use crate::side_decoder::PauseFinder;
 use crate::voice_clock::VoiceClock;
 
-/// Detects DTMF tones in a peer's audio.
-pub(crate) struct InbandDtmf {
-    decoder: Decoder,
-    detector: DtmfDetector,
-    /// The end of a relayed packet that did not fill a frame, as with packets of 10 or 30 ms.
-    remainder: Vec<u8>,
-    /// A detected key that has not been reported yet.
-    pub(crate) found: Option<char>,
-}
+const FRAME: Duration = Duration::from_millis(20);
+/// The most frames of a pause that are left out in 20 ms, because each of them is decoded.
+const MAX_SKIPPED_FRAMES: usize = 10;
 
 /// The receiving side of an RTP stream.
 pub(crate) struct Reception {
     codec: Codec,
     pub(crate) stats: ReceiveStats,
     pub(crate) jitter: JitterBuffer,
+    timestamps: TimestampCorrector,
+    /// `None` unless the jitter buffer has more delay than it needs.
+    pauses: Option<Box<PauseFinder>>,
     pub(crate) dtmf: DtmfReceiver,
     /// Comfort noise for the time in which the peer sends no audio.
     silence: Option<Box<Silence>>,
@@ -32,47 +32,6 @@ pub(crate) struct Reception {
     last: Option<(u16, u32)>,
     /// The last source reported with `MediaEvent::Latched`.
     pub(crate) reported_source: Option<SocketAddr>,
-}
-
-impl InbandDtmf {
-    pub(crate) fn new(codec: Codec) -> Self {
-        Self {
-            decoder: Decoder::new(codec),
-            detector: DtmfDetector::default(),
-            remainder: Vec::new(),
-            found: None,
-        }
-    }
-
-    pub(crate) fn detect(&mut self, input: &InputFrame) {
-        let rate = self.decoder.codec().sample_rate();
-        let mut samples = [0; EDGE_FRAME];
-        let input = match input {
-            InputFrame::Payload(payload) => self.decoder.decode(payload, &mut samples),
-            InputFrame::Parts(parts) => self.decoder.assemble(parts, &mut samples),
-            InputFrame::Samples(_)
-            | InputFrame::Lost
-            | InputFrame::LostBefore(_)
-            | InputFrame::Noise(_)
-            | InputFrame::Nothing => return,
-        };
-        self.found = self.detector.detect(input, rate).or(self.found);
-    }
-
-    /// Examines a packet that is relayed to another node. These packets are not reordered here.
-    pub(crate) fn detect_in_packet(&mut self, packet: &[u8]) {
-        if self.decoder.codec() == Codec::Opus {
-            let mut samples = [0; EDGE_FRAME];
-            let input = self.decoder.decode(packet, &mut samples);
-            self.found = self.detector.detect(input, 48_000).or(self.found);
-            return;
-        }
-        self.remainder.extend_from_slice(packet);
-        while let Some(frame) = self.remainder.first_chunk().copied() {
-            self.remainder.drain(..Codec::FRAME_OCTETS);
-            self.detect(&InputFrame::Payload(frame));
-        }
-    }
 }
 
 /// A silence that the peer has announced with a comfort noise packet (RFC 3389).
@@ -89,6 +48,8 @@ impl Reception {
             codec,
             stats: ReceiveStats::new(header.ssrc, codec.clock(), header.sequence, now),
             jitter: JitterBuffer::new(codec),
+            timestamps: TimestampCorrector::default(),
+            pauses: None,
             dtmf: DtmfReceiver::default(),
             silence: None,
             level: LevelMeter::default(),
@@ -102,8 +63,48 @@ impl Reception {
     pub(crate) fn change(&mut self, codec: Codec) {
         self.codec = codec;
         self.jitter = JitterBuffer::new(codec);
+        self.timestamps = TimestampCorrector::default();
         self.silence = None;
         self.last = None;
+    }
+
+    /// Corrects the timestamp of an audio packet, before it takes any path. See [`TimestampCorrector`].
+    pub(crate) fn correct(&mut self, packet: &mut RtpPacket<'_>, now: Instant) {
+        packet.header.timestamp = self.timestamps.correct(self.codec, packet, now);
+    }
+
+    /// The next 20 ms, for a reader that asks every 20 ms. Delay that is no longer needed is shed in the peer's pauses.
+    pub(crate) fn next_frame(&mut self, now: Instant) -> InputFrame {
+        let mut skipped = 0;
+        loop {
+            let input = self.jitter.pop(now).into();
+            if !self.jitter.is_behind(now) {
+                self.pauses = None;
+                return input;
+            }
+            let pauses = PauseFinder::get_or_create(&mut self.pauses, self.codec);
+            if !pauses.is_pause(&input) || skipped == MAX_SKIPPED_FRAMES {
+                return input;
+            }
+            self.jitter.note_left_out();
+            skipped += 1;
+        }
+    }
+
+    /// See [`VoiceClock::place`].
+    pub(crate) fn place(
+        &mut self,
+        input: &InputFrame,
+        level_below: u8,
+        now: Instant,
+    ) -> Option<Instant> {
+        let usual_lead = FRAME * self.jitter.packet_frames().into() + self.jitter.target_delay();
+        self.voice_clock.place(input, level_below, usual_lead, now)
+    }
+
+    /// The frames by which a reader that takes them as they arrive may be ahead of the clock: a packet, and one against jitter.
+    pub(crate) fn usual_lead(&self) -> i8 {
+        i8::try_from(self.jitter.packet_frames()).map_or(i8::MAX, |frames| frames.saturating_add(1))
     }
 
     /// Handles a comfort noise packet.
@@ -138,7 +139,7 @@ impl Reception {
         };
         let is_next = header.sequence == sequence.wrapping_add(1);
         let ticks = header.timestamp.wrapping_sub(timestamp);
-        // A packet has at most 60 ms, or 120 ms of Opus. A larger step of the timestamp is a pause.
+        // Hardly any packet has more than 120 ms, so a larger step of the timestamp is a pause.
         is_next && ticks > 6 * u32::from(self.codec.frame_ticks())
     }
 
@@ -184,31 +185,5 @@ impl Reception {
         }
         self.stats.receive(header.sequence, header.timestamp, now);
         lost_before
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use tandem_audio::{Encoder, Signal, SignalTone};
-
-    use super::*;
-
-    #[test]
-    fn tones_in_relayed_packets_of_10_ms() {
-        let mut tone = SignalTone::new(Signal::Key('5'), 8_000);
-        let mut encoder = Encoder::new(Codec::Pcmu);
-        let mut inband = InbandDtmf::new(Codec::Pcmu);
-        for number in 0..10 {
-            let mut samples = [0; 160];
-            let mut payload = [0; Codec::FRAME_OCTETS];
-            if number < 5 {
-                tone.fill(&mut samples);
-            }
-            encoder.encode(&samples, &mut payload);
-            payload
-                .chunks(80)
-                .for_each(|packet| inband.detect_in_packet(packet));
-        }
-        assert_eq!(inband.found, Some('5'));
     }
 }

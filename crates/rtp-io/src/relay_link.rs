@@ -1,10 +1,12 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use tandem_rtp_proto::{RtpHeader, RtpPacket};
+use tandem_rtp_proto::{Codec, RtpHeader, RtpPacket};
 
 use crate::MediaEvents;
-use crate::relay::{Frame, KEEP_ALIVE_INTERVAL, Kind, MediaFormat, RELAY_TIMEOUT, RelayEnd};
+use crate::relay::{
+    Frame, KEEP_ALIVE_INTERVAL, Kind, MAX_PAYLOAD_LEN, MediaFormat, RELAY_TIMEOUT, RelayEnd,
+};
 
 /// Connects a leg to another node that relays its audio, or to a WebRTC participant's track.
 pub(crate) struct RelayLink {
@@ -17,7 +19,7 @@ pub(crate) struct RelayLink {
     is_lost: bool,
     /// Frames of a signal that have been sent in place of the caller's audio.
     signal_frames: u32,
-    /// The caller's packets with keys, which are not relayed. It wraps.
+    /// The caller's packets with keys, which are not relayed, less those that were relayed in two halves. It wraps.
     withheld: u16,
 }
 
@@ -62,12 +64,22 @@ impl RelayLink {
         now: Instant,
     ) {
         self.sent_at = now;
-        let frame = Frame {
+        let mut frame = Frame {
             kind,
             sequence: packet.header.sequence.wrapping_sub(self.withheld),
             ..frame(format, packet.header)
         };
-        self.send(&frame, packet.payload);
+        let mut payload = packet.payload;
+        // G.711 and G.722 of more than 175 ms would not fit into a datagram.
+        if payload.len() > MAX_PAYLOAD_LEN && format.codec != Codec::Opus {
+            let (first, second) = payload.split_at(payload.len() / 2);
+            self.send(&frame, first);
+            self.withheld = self.withheld.wrapping_sub(1);
+            frame.sequence = frame.sequence.wrapping_add(1);
+            frame.timestamp = frame.timestamp.wrapping_add(first.len() as u32);
+            payload = second;
+        }
+        self.send(&frame, payload);
     }
 
     /// Relays 20 ms of a signal for the room, as a stream of its own that ends before the caller's begins.

@@ -11,8 +11,8 @@ use nix::sys::socket::{
 
 use crate::dscp;
 
-/// The longest packet that is read. 60 ms of G.711 take 492 octets.
-pub(crate) const MAX_PACKET_LEN: usize = 1500;
+/// The longest packet that is read. 200 ms of G.711 take 1,612 octets (RFC 3551 §4.2), and SRTP adds some.
+pub(crate) const MAX_PACKET_LEN: usize = 1_792;
 
 /// A bound RTP port, which may serve one call after another.
 pub(crate) struct RtpSocket {

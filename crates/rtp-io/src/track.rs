@@ -1,5 +1,6 @@
 //! The audio of a leg as a single track, for WebRTC participants.
 
+mod backlog;
 mod encoder;
 mod numbering;
 #[cfg(test)]
@@ -8,8 +9,9 @@ mod tests;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use tandem_rtp_proto::{Codec, RtpPacket, opus_ms};
+use tandem_rtp_proto::{Codec, RtpPacket};
 
+use self::backlog::{Backlog, Release};
 use self::encoder::TrackEncoder;
 use self::numbering::{Numbering, Numbers};
 use crate::allowance::Allowance;
@@ -21,14 +23,12 @@ const SILENCE_BELOW: u8 = 70;
 const HANGOVER_FRAMES: u8 = 10;
 /// The longest payload that is forwarded, in octets. With all headers it fits the smallest MTU of IPv6.
 const MAX_PAYLOAD_LEN: usize = 1_160;
-/// The duration of a packet of G.711 or G.722 for each octet.
-const OCTET_TIME: Duration = Duration::from_micros(125);
 const FRAME: Duration = Duration::from_millis(20);
 /// Decoded audio belongs to forwarded packets for this long after the last one. The jitter buffer conceals no longer.
 const FORWARDED_TIME: Duration = Duration::from_millis(200);
 
-/// 200 packets a second, as for the tracks of clients. Each is copied for every subscriber.
-type PacketAllowance = Allowance<4, 50>;
+/// 250 packets a second, for packets of 5 ms, and at once those of a stall of 2 s. Each is copied for every subscriber.
+type PacketAllowance = Allowance<5, 440>;
 
 /// The longest time from the arrival of audio at this node until it has left for a phone: 120 ms in the jitter buffer, 20 ms
 /// until the next mix, and a packet of 60 ms.
@@ -45,7 +45,7 @@ pub struct TrackPacket {
     pub timestamp: u32,
     /// The level in dB below full scale, 0 to 127 (RFC 6464).
     pub level_below: u8,
-    /// 10 to 120 ms of audio.
+    /// Up to 145 ms of audio.
     pub payload: Vec<u8>,
 }
 
@@ -71,6 +71,7 @@ pub(crate) struct TrackOutput {
     narrow: Stream,
     allowance: PacketAllowance,
     forwarded_at: Option<Instant>,
+    backlog: Backlog,
     /// The level of the last decoded frame.
     level_below: u8,
     /// The remainder of [`HANGOVER_FRAMES`].
@@ -92,6 +93,7 @@ impl TrackOutput {
             narrow: Stream::default(),
             allowance: PacketAllowance::default(),
             forwarded_at: None,
+            backlog: Backlog::default(),
             level_below: 127,
             hangover: 0,
             needs_flush: false,
@@ -99,17 +101,52 @@ impl TrackOutput {
     }
 
     /// Called every 20 ms.
-    pub(crate) fn tick(&mut self) {
+    pub(crate) fn tick(&mut self, now: Instant) {
         self.allowance.refill();
+        self.release_backlog(now);
     }
 
-    /// Sends a packet of the peer unchanged.
+    /// Sends a packet of the peer unchanged: at once, unless its link has stalled.
     pub(crate) fn forward(&mut self, codec: Codec, packet: &RtpPacket<'_>, now: Instant) {
         let duration = duration(codec, packet.payload);
         let Some(duration) = duration.filter(|_| !self.allowance.is_spent()) else {
             return self.withhold();
         };
         self.allowance.spend();
+        if self.backlog.hold(codec, packet, duration, now) {
+            self.release_backlog(now);
+        } else {
+            self.send_forwarded(codec, packet, duration, now);
+        }
+    }
+
+    fn release_backlog(&mut self, now: Instant) {
+        while let Some(release) = self.backlog.poll(now) {
+            match release {
+                Release::LeaveOut(codec, duration) => {
+                    self.stream(codec).numbering.leave_out(codec, duration)
+                }
+                Release::Send(waiting) => {
+                    if waiting.follows_withheld {
+                        self.stream(waiting.codec).numbering.close_gap();
+                    }
+                    let packet = RtpPacket {
+                        header: waiting.header,
+                        payload: &waiting.payload,
+                    };
+                    self.send_forwarded(waiting.codec, &packet, waiting.duration, now);
+                }
+            }
+        }
+    }
+
+    fn send_forwarded(
+        &mut self,
+        codec: Codec,
+        packet: &RtpPacket<'_>,
+        duration: Duration,
+        now: Instant,
+    ) {
         self.forwarded_at = Some(now);
         let numbering = &mut self.stream(codec).numbering;
         let numbers = numbering.forwarded(codec, packet.header, duration, now);
@@ -118,6 +155,7 @@ impl TrackOutput {
 
     /// Notes a packet of the peer that is not forwarded, such as a key. Subscribers must not take it for lost.
     pub(crate) fn withhold(&mut self) {
+        self.backlog.withhold();
         self.opus.numbering.close_gap();
         self.narrow.numbering.close_gap();
     }
@@ -191,13 +229,6 @@ impl TrackOutput {
 
 /// `None` if the payload is not valid, or too long.
 fn duration(codec: Codec, payload: &[u8]) -> Option<Duration> {
-    if !(1..=MAX_PAYLOAD_LEN).contains(&payload.len()) {
-        return None;
-    }
-    match codec {
-        Codec::Opus => opus_ms(payload).map(|ms| Duration::from_millis(ms.into())),
-        Codec::G722 | Codec::Pcmu | Codec::Pcma => {
-            Some(OCTET_TIME * u32::try_from(payload.len()).ok()?)
-        }
-    }
+    let ticks = codec.payload_ticks(payload)?;
+    (payload.len() <= MAX_PAYLOAD_LEN).then(|| Duration::from_secs(ticks.into()) / codec.clock())
 }

@@ -1,58 +1,69 @@
 use std::time::{Duration, Instant};
 
-const FRAME: Duration = Duration::from_millis(20);
-/// The tolerance in speech, where a gap or an overlap would be heard.
-const IN_SPEECH: Tolerance = Tolerance {
-    lag: Duration::from_millis(200),
-    lead: Duration::from_secs(1),
-};
-/// The tolerance in a pause. The frames of the longest packet are decoded at once.
-const IN_PAUSE: Tolerance = Tolerance {
-    lag: Duration::from_millis(40),
-    lead: Duration::from_millis(120),
-};
-/// A frame that is at least this many dB below full scale has no speech.
-const QUIET_BELOW: u8 = 55;
-/// Quiet frames that make a pause: 100 ms. Shorter gaps belong to a word.
-const PAUSE_FRAMES: u8 = 5;
+use tandem_audio::SpeechDetector;
 
-/// How far the times of frames may be behind the clock, and ahead of it, before they begin anew.
-struct Tolerance {
-    lag: Duration,
-    lead: Duration,
-}
+use crate::input::InputFrame;
+
+const FRAME: Duration = Duration::from_millis(20);
+/// How far the times of frames may be behind the clock in speech, where a gap would be heard.
+const MAX_LAG_IN_SPEECH: Duration = Duration::from_millis(200);
+/// The same in a pause.
+const MAX_LAG_IN_PAUSE: Duration = Duration::from_millis(40);
+/// How far they may be ahead: as much as the jitter buffer keeps of a stall.
+const MAX_LEAD: Duration = Duration::from_millis(2_500);
 
 /// Gives evenly spaced times to frames that are decoded as they arrive, and knows the pauses between them.
-#[derive(Default)]
 pub(crate) struct VoiceClock {
     next: Option<Instant>,
-    /// The remainder of [`PAUSE_FRAMES`].
-    frames_until_pause: u8,
+    detector: SpeechDetector,
+}
+
+impl Default for VoiceClock {
+    fn default() -> Self {
+        let mut detector = SpeechDetector::default();
+        detector.begin_pause();
+        Self {
+            next: None,
+            detector,
+        }
+    }
 }
 
 impl VoiceClock {
     /// Whether the peer is in a pause of its speech, where a frame more or less cannot be heard.
     pub(crate) fn is_quiet(&self) -> bool {
-        self.frames_until_pause == 0
-    }
-
-    /// Notes that the peer has announced a pause.
-    pub(crate) fn begin_pause(&mut self) {
-        self.frames_until_pause = 0;
+        self.detector.is_pause()
     }
 
     /// The time of a frame that is decoded at `now`. Its level is in dB below full scale.
-    pub(crate) fn place(&mut self, now: Instant, level_below: u8) -> Instant {
-        let Tolerance { lag, lead } = if self.is_quiet() { IN_PAUSE } else { IN_SPEECH };
-        self.frames_until_pause = if level_below < QUIET_BELOW {
-            PAUSE_FRAMES
+    ///
+    /// `None` if the frame is left out: it belongs to a pause, and the times are ahead of the clock by more than `usual_lead`.
+    pub(crate) fn place(
+        &mut self,
+        input: &InputFrame,
+        level_below: u8,
+        usual_lead: Duration,
+        now: Instant,
+    ) -> Option<Instant> {
+        let max_lag = if self.is_quiet() {
+            MAX_LAG_IN_PAUSE
         } else {
-            self.frames_until_pause.saturating_sub(1)
+            MAX_LAG_IN_SPEECH
         };
-        let is_near = |next: &Instant| now <= *next + lag && *next <= now + lead;
+        if input.is_dtx() {
+            self.detector.begin_pause();
+        } else if input.is_received() {
+            self.detector.push(level_below);
+        } else {
+            self.detector.push_generated(level_below);
+        }
+        let is_near = |next: &Instant| now <= *next + max_lag && *next <= now + MAX_LEAD;
         let at = self.next.filter(is_near).unwrap_or(now);
+        if self.is_quiet() && at > now + usual_lead {
+            return None;
+        }
         self.next = Some(at + FRAME);
-        at
+        Some(at)
     }
 }
 
@@ -63,8 +74,12 @@ mod tests {
     fn times(arrivals: &[u64], level_below: u8) -> Vec<u128> {
         let start = Instant::now();
         let mut clock = VoiceClock::default();
-        let place = |ms: &u64| clock.place(start + Duration::from_millis(*ms), level_below);
-        let times = arrivals.iter().map(place);
+        let input = InputFrame::Payload([0; 160]);
+        let place = |ms: &u64| {
+            let now = start + Duration::from_millis(*ms);
+            clock.place(&input, level_below, 2 * FRAME, now)
+        };
+        let times = arrivals.iter().filter_map(place);
         times.map(|at| (at - start).as_millis()).collect()
     }
 
@@ -76,7 +91,7 @@ mod tests {
     #[test]
     fn lead_is_taken_back_only_in_a_pause() {
         assert_eq!(times(&[0; 15], 20).last(), Some(&280));
-        assert!(times(&[0; 15], 90).iter().all(|at| *at <= 120));
+        assert_eq!(times(&[0; 15], 90), [0, 20, 40]);
     }
 
     #[test]

@@ -68,7 +68,7 @@ fn audio_can_pause_until_the_last_packet_of_a_key() {
             stream: Some(stream(Codec::Pcmu, peer.address())),
             signalling: tandem_rtp_proto::Signalling::admitted([192, 0, 2, 1].into()),
             media_timeout: None,
-            detects_dtmf: false,
+            detects_dtmf: Some(false),
             drops_audio_during_dtmf,
             cookie: 0,
         };
@@ -124,7 +124,7 @@ fn inband_dtmf_is_reported() {
         stream: Some(stream(Codec::Pcmu, peer.address())),
         signalling: tandem_rtp_proto::Signalling::admitted([192, 0, 2, 1].into()),
         media_timeout: None,
-        detects_dtmf: true,
+        detects_dtmf: Some(true),
         drops_audio_during_dtmf: false,
         cookie: 0,
     };

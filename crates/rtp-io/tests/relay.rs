@@ -121,7 +121,7 @@ fn room_on_another_node_hears_the_signal_of_a_ringing_callee() {
         stream: None,
         signalling: tandem_rtp_proto::Signalling::admitted(*HOST),
         media_timeout: None,
-        detects_dtmf: false,
+        detects_dtmf: Some(false),
         drops_audio_during_dtmf: false,
         cookie: 2,
     };
@@ -310,7 +310,7 @@ fn gateway_detects_dtmf_of_a_relayed_caller() {
         stream: Some(stream(Codec::Pcmu, peer.address())),
         signalling: tandem_rtp_proto::Signalling::admitted([192, 0, 2, 1].into()),
         media_timeout: None,
-        detects_dtmf: true,
+        detects_dtmf: Some(true),
         drops_audio_during_dtmf: false,
         cookie: 3,
     };

@@ -60,6 +60,17 @@ impl Codec {
         }
     }
 
+    /// The duration of a payload in ticks of the RTP clock; `None` if it is empty, or no Opus packet of 10 to 120 ms.
+    #[must_use]
+    pub fn payload_ticks(self, payload: &[u8]) -> Option<u32> {
+        match self {
+            Self::Opus => Some(u32::from(crate::opus_ms(payload)?) * self.clock() / 1_000),
+            Self::G722 | Self::Pcmu | Self::Pcma => {
+                u32::try_from(payload.len()).ok().filter(|ticks| *ticks > 0)
+            }
+        }
+    }
+
     /// Channels in `rtpmap`. Opus always names two, even for mono (RFC 7587 §7).
     #[must_use]
     pub fn channels(self) -> u8 {

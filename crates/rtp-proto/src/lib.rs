@@ -13,6 +13,7 @@ mod prefetch;
 mod quality;
 mod rtp;
 mod stats;
+mod timestamps;
 
 pub mod rtcp;
 pub mod sdp;
@@ -31,6 +32,7 @@ pub use quality::mean_opinion_score;
 pub use rtcp::{ReceptionReport, SenderReport, bye, parse_reports, report};
 pub use rtp::{BadRtp, RtpHeader, RtpPacket};
 pub use stats::ReceiveStats;
+pub use timestamps::TimestampCorrector;
 
 /// The static payload type of comfort noise (RFC 3389, RFC 3551 table 4).
 pub const COMFORT_NOISE: u8 = 13;

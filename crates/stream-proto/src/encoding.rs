@@ -1,6 +1,8 @@
 use std::time::Duration;
 
+use tandem_audio::{Decoder, EDGE_FRAME, level_below};
 use tandem_model::StreamFormat;
+use tandem_rtp_proto::Codec;
 
 /// The length of a frame, in milliseconds.
 pub(crate) const FRAME_MILLIS: u64 = 20;
@@ -49,6 +51,25 @@ impl Encoding {
             Self::Pcmu => 0xFF,
             Self::Linear(_) => 0,
         }
+    }
+
+    /// The level of a frame, in dB below full scale.
+    pub(crate) fn level_below(self, frame: &[u8]) -> u8 {
+        let mut samples = [0; EDGE_FRAME];
+        if self == Self::Pcmu {
+            let mut payload = [self.silence(); Codec::FRAME_OCTETS];
+            payload
+                .iter_mut()
+                .zip(frame)
+                .for_each(|(to, from)| *to = *from);
+            let mut decoder = Decoder::without_concealment(Codec::Pcmu);
+            return level_below(decoder.decode(&payload, &mut samples));
+        }
+        let pairs = frame.as_chunks().0;
+        for (sample, pair) in samples.iter_mut().zip(pairs) {
+            *sample = i16::from_le_bytes(*pair);
+        }
+        level_below(&samples[..pairs.len().min(EDGE_FRAME)])
     }
 
     /// The length of `audio` up to the end of its last audible sample, in octets.

@@ -4,6 +4,7 @@
 //! [`Watchdog`] notices a bot that does not read, and slows down one that floods. `tandem-streams` has the socket. Read
 //! [`Session`] first.
 
+mod catch_up;
 mod command;
 mod encoding;
 mod fault;

@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 use std::time::Duration;
 
 use crate::Fault;
+use crate::catch_up::CatchUp;
 use crate::encoding::Encoding;
 
 /// The most audio that may wait to be played. Some bots send a whole answer at once.
@@ -39,6 +40,7 @@ pub(crate) struct Playout {
     returned: VecDeque<ReturnedMark>,
     /// Whether the last frame was full, or the wait after an empty queue is over.
     is_playing: bool,
+    catch_up: CatchUp,
 }
 
 /// A mark on its way back to the bot.
@@ -60,6 +62,7 @@ impl Playout {
             marks: VecDeque::new(),
             returned: VecDeque::new(),
             is_playing: false,
+            catch_up: CatchUp::default(),
         }
     }
 
@@ -101,6 +104,7 @@ impl Playout {
         self.played = self.end;
         self.split_sample = None;
         self.is_playing = false;
+        self.catch_up = CatchUp::default();
         for (_, name) in self.marks.drain(..) {
             self.returned.push_back(ReturnedMark {
                 name,
@@ -117,6 +121,7 @@ impl Playout {
     pub(crate) fn next_frame(&mut self, frame: &mut [u8]) -> bool {
         if self.queued() == 0 {
             self.is_playing = false;
+            self.catch_up.note_gap();
             return false;
         }
         // Skipping one frame is a wait of 20 to 40 ms. Without it, any jitter would empty the queue again.
@@ -124,7 +129,13 @@ impl Playout {
             self.is_playing = true;
             return false;
         }
-        let filled = self.take(frame);
+        let mut filled = self.take(frame);
+        while filled == frame.len() && self.is_left_out(frame) {
+            filled = self.take(frame);
+        }
+        let arrived = self.end as usize / frame.len();
+        self.catch_up
+            .note_played(arrived, self.queued() / frame.len());
         frame[filled..].fill(self.encoding.silence());
         self.is_playing = filled == frame.len();
         self.return_played_marks();
@@ -155,6 +166,13 @@ impl Playout {
 
     fn queued(&self) -> usize {
         (self.end - self.played) as usize
+    }
+
+    /// Whether a frame that has been taken belongs to a pause that is shortened. Its marks count as played.
+    fn is_left_out(&mut self, frame: &[u8]) -> bool {
+        let level_below = self.encoding.level_below(frame);
+        self.catch_up
+            .skips(level_below, self.queued() / frame.len())
     }
 
     /// Moves audio into `frame`, and returns its length.

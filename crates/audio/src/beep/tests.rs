@@ -16,7 +16,7 @@ fn tone(hertz: f32, ms: usize, rate: u32) -> Vec<i16> {
 fn beeps(samples: &[i16], rate: u32) -> usize {
     let mut detector = BeepDetector::default();
     let frames = samples.chunks_exact(usize::try_from(rate / 50).expect("small"));
-    let frames = frames.chain([[].as_slice(); 10]);
+    let frames = frames.chain([[].as_slice(); 35]);
     frames.filter(|frame| detector.detect(frame, rate)).count()
 }
 
@@ -36,7 +36,7 @@ fn through(codec: Codec, samples: &[i16]) -> Vec<i16> {
 fn beeps_of_any_pitch_pass_every_codec() {
     for codec in Codec::ALL {
         let rate = codec.sample_rate();
-        for hertz in [440.0, 620.0, 850.0, 1_000.0, 1_400.0, 2_000.0] {
+        for hertz in [500.0, 620.0, 850.0, 1_000.0, 1_400.0, 2_000.0] {
             for ms in [180, 500, 2_000] {
                 let audio = [
                     tone(0.0, 107, rate),
@@ -85,6 +85,30 @@ fn keys_and_ringback_are_no_beeps() {
         let mut samples = vec![0; 16_000];
         SignalTone::new(signal, RATE).fill(&mut samples);
         assert_eq!(beeps(&samples, RATE), 0, "{signal:?}");
+    }
+}
+
+#[test]
+fn tones_of_france_and_china_are_no_beeps() {
+    let cadence = |hertz, on, off| {
+        [tone(hertz, on, RATE), tone(0.0, off, RATE)]
+            .concat()
+            .repeat(3)
+    };
+    for (hertz, on, off) in [
+        (440.0, 1_500, 3_500),
+        (450.0, 1_000, 4_000),
+        (440.0, 500, 500),
+        (450.0, 350, 350),
+    ] {
+        assert_eq!(
+            beeps(&cadence(hertz, on, off), RATE),
+            0,
+            "{hertz} Hz, {on} ms"
+        );
+    }
+    for ms in [180, 500] {
+        assert_eq!(beeps(&tone(440.0, ms, RATE), RATE), 1, "{ms} ms");
     }
 }
 

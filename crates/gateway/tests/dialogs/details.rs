@@ -92,7 +92,7 @@ fn join_agent(bench: &Bench, name: &str, residency: Residency) -> LegId {
         stream: Some(AudioStream::plain(Codec::Pcmu, (HOST, 9).into())),
         signalling: Signalling::admitted(HOST.into()),
         media_timeout: None,
-        detects_dtmf: false,
+        detects_dtmf: Some(false),
         drops_audio_during_dtmf: false,
         cookie: 0,
     };

@@ -65,7 +65,7 @@ impl Room {
             stream: Some(AudioStream::plain(Codec::Pcmu, remote)),
             signalling: Signalling::admitted([192, 0, 2, 1].into()),
             media_timeout: None,
-            detects_dtmf: false,
+            detects_dtmf: Some(false),
             drops_audio_during_dtmf: false,
             cookie: 0,
         };

@@ -91,7 +91,7 @@ impl Shards {
             }),
             signalling: tandem_rtp_proto::Signalling::admitted([192, 0, 2, 1].into()),
             media_timeout: None,
-            detects_dtmf: false,
+            detects_dtmf: Some(false),
             drops_audio_during_dtmf: false,
             cookie: leg.0,
         };

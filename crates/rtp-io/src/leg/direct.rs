@@ -8,14 +8,14 @@ use super::Leg;
 use crate::LegId;
 use crate::allowance::Allowance;
 use crate::input::InputFrame;
+use crate::reception::Reception;
 
 /// A track counts as a speaker for this long after its last packet. Senders with DTX leave pauses of 400 ms.
 const SPEAKER_TIME: Duration = Duration::from_secs(2);
-/// The most frames that are made up for, after a stream has been ahead of the clock or behind it.
-const MAX_LEAD: i8 = 6;
-/// The lead that is kept in a pause: the frame of the current 20 ms, and one against jitter. Any more would stay in the
-/// peer's jitter buffer as delay.
-const MAX_QUIET_LEAD: i8 = 2;
+/// The most frames that are made up for, after a stream has been behind the clock.
+const MAX_LAG: i8 = 6;
+/// The most frames that are shed again, after a stream has been ahead of it: those of a stall of 2 s, and of a long packet.
+const MAX_LEAD: i8 = 110;
 /// The longest wait for a jitter buffer: its greatest delay and a long packet. A speaker whose stream keeps restarting
 /// would otherwise silence the room.
 const MAX_REFILL_FRAMES: u8 = 12;
@@ -29,6 +29,8 @@ pub(super) struct DirectSpeaker {
     listener: Option<LegId>,
     /// The rate of the mix.
     rate: u32,
+    /// Whether the listener plays by its clock, with a jitter buffer that may be short.
+    is_paced: bool,
     allowance: FrameAllowance,
     /// Frames of silence that the listener has got since the last frame of this leg.
     filled: u8,
@@ -47,20 +49,25 @@ pub(super) struct Lead {
 
 impl Lead {
     fn add(&mut self, frames: i8) {
-        self.frames = (self.frames + frames).clamp(-MAX_LEAD, MAX_LEAD);
+        self.frames = (self.frames + frames).clamp(-MAX_LAG, MAX_LEAD);
     }
 
     fn is_behind(&self) -> bool {
         self.frames < 0
     }
 
-    fn is_ahead(&self) -> bool {
-        self.frames >= MAX_QUIET_LEAD
+    /// Whether a frame of a pause is left out. Any lead beyond the usual one would stay in the peer's jitter buffer as delay.
+    fn is_ahead(&self, usual: i8) -> bool {
+        self.frames >= usual
     }
 
     /// Whether the speaker's next frame is sent, and counts it. An interruption lasts until the lead is gone, because that
     /// would stay in the peer's jitter buffer as delay.
     fn admit(&mut self, is_replaced: bool) -> bool {
+        if is_replaced {
+            // The words after the interruption must not wait for the lead of a whole stall.
+            self.frames = self.frames.min(MAX_LAG);
+        }
         self.is_interrupted = is_replaced || (self.is_interrupted && self.frames > 0);
         self.add((!self.is_interrupted).into());
         !self.is_interrupted
@@ -90,6 +97,9 @@ impl Leg {
     pub(crate) fn tick_direct(&mut self, mut listener: Option<&mut Self>, rate: u32, now: Instant) {
         let direct = self.direct.get_or_insert_default();
         direct.listener = listener.as_ref().map(|listener| listener.id);
+        direct.is_paced = listener
+            .as_ref()
+            .is_some_and(|listener| !listener.is_stream());
         direct.rate = rate;
         direct.refill_frames = 0;
         direct.allowance.refill();
@@ -121,14 +131,15 @@ impl Leg {
                 continue;
             };
             // After a stall in a pause, the listener has already got silence in place of these frames.
-            let is_surplus = self.is_quiet() && listener.lead.is_ahead();
+            let usual_lead = self.reception.as_deref().map_or(0, Reception::usual_lead);
+            let is_surplus = self.is_quiet() && listener.lead.is_ahead(usual_lead);
             if !is_surplus {
                 listener.hear(self, &input, voice);
             }
         }
     }
 
-    /// Whether frames wait behind a gap, so that [`Self::send_arrived`] must soon run again.
+    /// Whether frames wait behind a gap or for their time, so that [`Self::send_arrived`] must soon run again.
     pub(crate) fn has_waiting_frames(&self) -> bool {
         let reception = self.reception.as_ref();
         reception.is_some_and(|reception| reception.jitter.has_frames())
@@ -141,7 +152,7 @@ impl Leg {
 
     fn next_arrived_frame(&mut self, now: Instant) -> Option<InputFrame> {
         // A quiet speaker has probably paused. Concealment would come 60 ms late, and silence does as well.
-        if self.has_paused() {
+        if self.has_paused(now) || self.is_early(now) {
             return None;
         }
         let direct = self.direct.as_mut()?;
@@ -159,17 +170,25 @@ impl Leg {
     }
 
     /// Whether the peer has no frame to play, and is not in the middle of a word.
-    fn has_paused(&self) -> bool {
+    fn has_paused(&self, now: Instant) -> bool {
         self.reception.as_ref().is_none_or(|reception| {
             let is_quiet = reception.voice_clock.is_quiet() || reception.is_silent();
             let jitter = &reception.jitter;
-            !jitter.has_frames() && (is_quiet || !jitter.has_stream())
+            let has_frame = jitter.has_frames() && !self.is_early(now);
+            !has_frame && (is_quiet || !jitter.has_stream())
         })
+    }
+
+    /// Whether the next frame waits, so that the jitter of this leg does not reach its listener.
+    fn is_early(&self, now: Instant) -> bool {
+        let is_paced = self.direct.as_ref().is_some_and(|direct| direct.is_paced);
+        let reception = self.reception.as_ref().filter(|_| is_paced);
+        reception.is_some_and(|reception| reception.jitter.is_early(now))
     }
 
     /// Keeps the listener's stream going with silence or comfort noise.
     fn fill_pause(&mut self, listener: &mut Self, rate: u32, now: Instant) {
-        while self.has_paused() && listener.awaits_frame() {
+        while self.has_paused(now) && listener.awaits_frame() {
             let reception = self.reception.as_mut();
             let input = reception.map_or(InputFrame::Nothing, |reception| {
                 reception.fill_silence(InputFrame::Nothing)

@@ -86,7 +86,7 @@ impl Leg {
         }
         let reception = self.reception.as_mut();
         let input = reception.map_or(InputFrame::Nothing, |reception| {
-            let input = reception.jitter.pop(now).into();
+            let input = reception.next_frame(now);
             reception.fill_silence(input)
         });
         self.count_frame(&input);
@@ -146,12 +146,12 @@ impl Leg {
     }
 
     pub(super) fn count_frame(&mut self, input: &InputFrame) {
+        if let Some(inband_dtmf) = self.detectors.dtmf() {
+            inband_dtmf.detect(input);
+        }
         match input {
             InputFrame::Lost | InputFrame::LostBefore(_) => self.stats.pending_concealed += 1,
             InputFrame::Payload(_) | InputFrame::Parts(_) | InputFrame::Samples(_) => {
-                if let Some(inband_dtmf) = self.detectors.dtmf() {
-                    inband_dtmf.detect(input);
-                }
                 self.stats.concealed += std::mem::take(&mut self.stats.pending_concealed);
             }
             InputFrame::Noise(_) | InputFrame::Nothing => self.stats.pending_concealed = 0,

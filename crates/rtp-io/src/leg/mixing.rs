@@ -25,26 +25,29 @@ impl Leg {
     ) -> Option<PcmFrame> {
         let frame = self.transcoder.decode(input, rate)?;
         let level_below = level_below(&frame);
-        let mut at = now;
-        if let Some(reception) = &mut self.reception {
-            at = reception.voice_clock.place(now, level_below);
-            if input.is_dtx() {
-                reception.voice_clock.begin_pause();
-            }
-        }
+        let reception = self.reception.as_mut();
+        let at = reception.map_or(Some(now), |reception| {
+            reception.place(input, level_below, now)
+        });
         let mut voice = Voice {
             frame,
             level_below,
-            at,
+            at: at.unwrap_or(now),
         };
+        if at.is_some() {
+            self.publish_voice(&voice, now);
+        }
+        self.transcoder.convert_for_mix(&mut voice.frame, rate);
+        Some(voice.frame)
+    }
+
+    fn publish_voice(&mut self, voice: &Voice, now: Instant) {
         if let Some(sink) = self.transcoder.recorder.as_ref().and_then(Weak::upgrade) {
             sink.voice(voice.at, &voice.frame);
         }
         if let Some(track) = &mut self.track {
-            track.send_voice(self.stream.codec, &voice, now);
+            track.send_voice(self.stream.codec, voice, now);
         }
-        self.transcoder.convert_for_mix(&mut voice.frame, rate);
-        Some(voice.frame)
     }
 
     /// Also sends the peer's audio to `sink`; `None` stops that.

@@ -61,7 +61,7 @@ impl Leg {
             };
             length = opened;
         }
-        let Ok(packet) = RtpPacket::parse(&octets[..length]) else {
+        let Ok(mut packet) = RtpPacket::parse(&octets[..length]) else {
             return Received::Dropped(DropReason::Malformed);
         };
         let header = packet.header;
@@ -91,7 +91,7 @@ impl Leg {
         self.clock.mark_rtp(now);
         let extension = self.stream.level_extension;
         let level = extension.and_then(|number| audio_level(&octets[..length], number));
-        let received = self.take(&packet, kind, level, now, is_punctual);
+        let received = self.take(&mut packet, kind, level, now, is_punctual);
         if kind == Kind::Audio && received == Received::Audio && !self.has_backlog {
             self.forward_to_track(&packet, now);
         } else {
@@ -139,13 +139,12 @@ impl Leg {
     /// Handles a valid packet of the peer and its audio level, if it states one.
     fn take(
         &mut self,
-        packet: &RtpPacket<'_>,
+        packet: &mut RtpPacket<'_>,
         kind: Kind,
         level: Option<AudioLevel>,
         now: Instant,
         is_punctual: bool,
     ) -> Received {
-        let header = packet.header;
         let format = self.format();
         self.stats.packets_in += 1;
         self.stats.octets_in += packet.payload.len() as u64;
@@ -159,14 +158,20 @@ impl Leg {
             if let Some(relay) = &mut self.relay {
                 relay.withhold();
             }
-            let digit = reception.dtmf.receive(&header, packet.payload);
+            let digit = reception.dtmf.receive(&packet.header, packet.payload);
             self.stats.digits += u64::from(digit.is_some());
             return digit.map_or(Received::Audio, Received::Digit);
         }
-        // Also while the peer is muted, because an application may wait for the beep before it listens.
         if kind == Kind::Audio {
+            reception.correct(packet, now);
+            // Not before the first packet, so that a call without media needs no memory for it.
+            let lacks_events = self.stream.receives.dtmf.is_none();
+            let detects_dtmf = self.detects_dtmf.unwrap_or(lacks_events);
+            self.detectors.set_dtmf(detects_dtmf, self.stream.codec);
+            // Also while the peer is muted, because an application may wait for the beep before it listens.
             self.detectors.push(packet, now);
         }
+        let header = packet.header;
         if !self.is_open || self.is_muted || !self.stream.direction.receives() {
             return Received::NotReceiving;
         }
@@ -193,7 +198,7 @@ impl Leg {
         }
         if let Some(relay) = relay {
             if let Some(inband_dtmf) = self.detectors.dtmf() {
-                inband_dtmf.detect_in_packet(packet.payload);
+                inband_dtmf.detect_in_packet(packet);
             }
             relay.relay_packet(format, relay::Kind::Audio, packet, now);
         } else {

@@ -21,7 +21,7 @@ use crate::priority::raise_priority;
 use crate::{LegId, MediaEvents};
 
 pub use datagrams::{DatagramSession, DatagramSink};
-pub(crate) use seal::{Frame, Kind, MediaFormat};
+pub(crate) use seal::{Frame, Kind, MAX_PAYLOAD_LEN, MediaFormat};
 
 /// Silence of the other node until a relayed leg is lost. A working node sends every 20 ms, or every 500 ms if
 /// there is no audio.

@@ -8,10 +8,11 @@ use super::{FrameSink, StreamAudio};
 use crate::allowance::Allowance;
 use crate::input::InputFrame;
 use crate::reception::Reception;
+use crate::side_decoder::PauseFinder;
 use crate::transcoder::Transcoder;
 
-/// The most frames by which a sender may be ahead of the clock: its longest packet. A pause after that is filled at once.
-const MAX_LEAD: i8 = 3;
+/// The most frames that are shed again, after the sink has been ahead of the clock: those of a stall of 2 s, and of a long packet.
+const MAX_LEAD: i8 = 110;
 /// The most frames that are made up for: the time for which a jitter buffer waits for a silent sender.
 const MAX_LAG: i8 = 10;
 
@@ -25,6 +26,8 @@ pub(super) struct PacketFeed {
     allowance: FrameAllowance,
     /// The frames that have been written, less those that the clock has asked for.
     lead: i8,
+    /// `None` unless the sink has got more frames than time has passed, as after a stall.
+    pauses: Option<Box<PauseFinder>>,
 }
 
 impl PacketFeed {
@@ -34,6 +37,7 @@ impl PacketFeed {
             decoder: Transcoder::new(Codec::Pcmu, OpusPreferences::default()),
             allowance: FrameAllowance::default(),
             lead: 0,
+            pauses: None,
         }
     }
 
@@ -97,7 +101,20 @@ impl PacketFeed {
         Some(input)
     }
 
+    /// Whether a frame belongs to a pause, and the sink has already got silence for its time.
+    fn is_surplus(&mut self, input: &InputFrame) -> bool {
+        let usual_lead = self.reception.as_ref().map_or(0, Reception::usual_lead);
+        if self.lead <= usual_lead {
+            self.pauses = None;
+            return false;
+        }
+        PauseFinder::get_or_create(&mut self.pauses, self.decoder.codec()).is_pause(input)
+    }
+
     fn write(&mut self, input: &InputFrame, writer: &mut FrameWriter, sink: &dyn FrameSink) {
+        if self.is_surplus(input) {
+            return;
+        }
         self.lead = (self.lead + 1).min(MAX_LEAD);
         let audio = writer.audio();
         if audio == StreamAudio::Pcmu && self.decoder.codec() == Codec::Pcmu {

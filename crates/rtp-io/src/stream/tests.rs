@@ -103,7 +103,7 @@ impl Call {
             stream: Some(AudioStream::plain(codec, peer.address())),
             signalling: Signalling::admitted([192, 0, 2, 1].into()),
             media_timeout: None,
-            detects_dtmf: false,
+            detects_dtmf: Some(false),
             drops_audio_during_dtmf: false,
             cookie: 0,
         };

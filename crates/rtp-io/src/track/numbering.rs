@@ -6,6 +6,9 @@ use tandem_rtp_proto::{Codec, RtpHeader};
 const MAX_SEQUENCE_STEP: u16 = 100;
 /// A timestamp that is further ahead of the clock has jumped.
 const MAX_ADVANCE: Duration = Duration::from_secs(1);
+/// A packet that is this much later than its timestamp says has stalled, or follows a pause in which timestamps stood still. Less is left
+/// to the jitter buffer of the subscriber.
+pub(super) const MIN_STALL: Duration = Duration::from_millis(120);
 /// Pauses are rounded to whole frames of this many milliseconds.
 const FRAME_MS: u128 = 20;
 
@@ -107,15 +110,25 @@ impl Numbering {
         }
     }
 
+    /// Closes the track over audio of the peer that is not forwarded.
+    pub(super) fn leave_out(&mut self, codec: Codec, duration: Duration) {
+        self.close_gap();
+        if let Some(source) = &mut self.source {
+            source.timestamp_offset = source.timestamp_offset.wrapping_sub(ticks(codec, duration));
+        }
+    }
+
     fn step_to(&self, sequence: u16) -> i16 {
         sequence.wrapping_sub(self.next.sequence).cast_signed()
     }
 
-    /// Whether a timestamp has neither gone back nor jumped ahead. Subscribers would drop packets for seconds after either.
+    /// Whether a timestamp has not gone back, jumped ahead, or fallen behind the clock. Subscribers would drop or delay packets for
+    /// seconds after each.
     fn is_plausible(&self, codec: Codec, timestamp: u32, by_clock: u32) -> bool {
         let gap = timestamp.wrapping_sub(self.next.timestamp);
         let pause = by_clock.wrapping_sub(self.next.timestamp);
         gap <= pause.saturating_add(ticks(codec, MAX_ADVANCE))
+            && pause < gap.saturating_add(ticks(codec, MIN_STALL))
     }
 
     fn timestamp_at(&self, codec: Codec, at: Instant) -> u32 {

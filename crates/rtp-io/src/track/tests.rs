@@ -76,7 +76,7 @@ impl Phone {
 
     fn pass_frame(&mut self) {
         self.now += FRAME;
-        self.track.tick();
+        self.track.tick(self.now);
     }
 
     fn take_packets(&self) -> Vec<TrackPacket> {
@@ -164,12 +164,44 @@ fn audio_of_this_node_is_encoded_only_without_packets() {
 }
 
 #[test]
+fn stall_becomes_a_pause_and_is_shed_in_the_next_one() {
+    let mut phone = Phone::new(Codec::Pcmu);
+    let (word, silence) = ([0x20; 160], [0xff; 160]);
+    let mut packets = Vec::new();
+    for number in 0..150 {
+        // The packets of 400 ms arrive together, in the middle of a word.
+        let waits = match number {
+            10 => 21,
+            11..=30 => 0,
+            _ => 1,
+        };
+        (0..waits).for_each(|_| phone.pass_frame());
+        let payload = if (60..110).contains(&number) {
+            &silence
+        } else {
+            &word
+        };
+        phone.send(number, number.into(), payload);
+        let sent = phone.take_packets();
+        assert!(sent.len() <= 2, "a burst at {number}");
+        packets.extend(sent);
+    }
+    let frame_of = |packet: &TrackPacket| packet.timestamp.wrapping_sub(packets[0].timestamp) / 160;
+    let words = packets.iter().filter(|packet| packet.payload == word);
+    let words: Vec<u32> = words.map(frame_of).collect();
+    // One frame of delay stays, because the newest packet of a pause is never left out.
+    let wanted = (0..10).chain(30..80).chain(111..150);
+    assert_eq!(words, wanted.collect::<Vec<_>>());
+    assert!(packets.is_sorted_by(|one, next| next.sequence == one.sequence + 1));
+}
+
+#[test]
 fn flood_is_limited() {
     let mut phone = Phone::new(Codec::Pcmu);
     for number in 0..1_000 {
         phone.send(number, number.into(), &[0x55; 160]);
     }
-    assert_eq!(phone.take_packets().len(), 50);
+    assert_eq!(phone.take_packets().len(), 440);
     phone.pass_frame();
     phone.send(1_000, 1_000, &[0x55; MAX_PAYLOAD_LEN + 1]);
     assert_eq!(phone.take_packets(), []);

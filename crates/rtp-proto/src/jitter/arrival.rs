@@ -1,10 +1,14 @@
 use std::time::Instant;
 
-use super::{FRAME, Frame, GREATEST_DELAY, JitterBuffer, SLACK, Stream, is_whole};
+use super::{FRAME, Frame, GREATEST_DELAY, JitterBuffer, SLACK, Stream, TICKS_PER_MS};
 
 /// The wait for a frame that no later one has overtaken: 60 ms. Its sender is probably only late, and the listener's own
 /// jitter buffer holds as much.
 const STALL_WAIT: i64 = 3 * FRAME;
+/// The most jitter that is passed on as it is. Gateways have buffers of 40 ms or more.
+const MAX_UNPACED_JITTER: i64 = 30 * TICKS_PER_MS;
+/// The jitter that is left of more. The reader adds 5 ms, and the way to the listener its own.
+const PACED_JITTER: i64 = 15 * TICKS_PER_MS;
 
 /// Playing on arrival: a frame leaves as soon as it is next in order, and only those behind a gap wait.
 ///
@@ -15,7 +19,7 @@ impl JitterBuffer {
         self.drop_expected();
         let stream = self.stream.as_mut()?;
         let next = stream.next;
-        if is_whole(&self.filled, next) {
+        if self.store.is_whole(next) {
             stream.advance();
             self.counters.played += 1;
             return self.store.frame(next);
@@ -32,6 +36,16 @@ impl JitterBuffer {
         Some(self.store.lost(next))
     }
 
+    /// Whether the next frame should wait, so that its listener gets an even stream. Never on a link with less than 30 ms of jitter.
+    #[must_use]
+    pub fn is_early(&self, now: Instant) -> bool {
+        self.stream.as_ref().is_some_and(|stream| {
+            let jitter = stream.delay();
+            let leaves_at = stream.next + stream.transit.least() + jitter - PACED_JITTER;
+            jitter > MAX_UNPACED_JITTER && stream.elapsed(now) < leaves_at
+        })
+    }
+
     /// Whether a stream has begun, and has not been found silent for 200 ms.
     #[must_use]
     pub fn has_stream(&self) -> bool {
@@ -42,7 +56,7 @@ impl JitterBuffer {
     #[must_use]
     pub fn has_frames(&self) -> bool {
         let stream = self.stream.as_ref();
-        stream.is_some_and(|stream| stream.is_overtaken() || is_whole(&self.filled, stream.next))
+        stream.is_some_and(|stream| stream.is_overtaken() || self.store.is_whole(stream.next))
     }
 
     /// Skips up to `most` missing frames before the next one that has arrived, because the reader has replaced them itself.
@@ -51,7 +65,7 @@ impl JitterBuffer {
             return;
         };
         for _ in 0..most {
-            if is_whole(&self.filled, stream.next) || !stream.is_overtaken() {
+            if self.store.is_whole(stream.next) || !stream.is_overtaken() {
                 return;
             }
             stream.advance();

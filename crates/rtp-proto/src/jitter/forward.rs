@@ -1,6 +1,6 @@
 use std::time::Instant;
 
-use super::{FRAME, Frame, JitterBuffer, SLACK, is_whole};
+use super::{FRAME, Frame, JitterBuffer, SLACK};
 
 /// The most expected frames before the oldest is considered lost, even if no later packet has arrived: 60 ms. Jitter
 /// buffers of peers hold at least as much, and busy senders are less late.
@@ -26,6 +26,7 @@ impl JitterBuffer {
         let Some(stream) = &mut self.stream else {
             return;
         };
+        stream.is_forwarded = true;
         stream.is_concealing = false;
         stream.is_playing |= stream.due(now) >= stream.next;
         // The frame to play in this tick if none is late.
@@ -51,7 +52,7 @@ impl JitterBuffer {
             return Some(Frame::Empty);
         };
         let next = stream.next;
-        if is_whole(&self.filled, next) {
+        if self.store.is_whole(next) {
             stream.next += FRAME;
             stream.added_delay = 0;
             self.expected -= 1;
@@ -87,6 +88,7 @@ impl JitterBuffer {
     pub(super) fn drop_expected(&mut self) {
         let dropped = std::mem::take(&mut self.expected);
         if let Some(stream) = &mut self.stream {
+            stream.is_forwarded = false;
             stream.next += FRAME * i64::from(dropped);
             self.counters.dropped += u64::from(dropped);
         }

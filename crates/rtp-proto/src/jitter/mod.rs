@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 
 pub use self::store::Part;
 use self::store::Store;
-use crate::{Codec, prefetch};
+use crate::Codec;
 
 /// Octets, and ticks, in 10 ms: the unit of the buffer.
 const CHUNK: usize = Codec::FRAME_OCTETS / 2;
@@ -21,38 +21,44 @@ const CHUNK: usize = Codec::FRAME_OCTETS / 2;
 const HALF: i64 = 80;
 /// Ticks in a frame (20 ms).
 const FRAME: i64 = 160;
-/// A jump of the timestamp by this much begins a new stream: half of the buffer.
-const MAX_JUMP: i64 = HALF * 32;
-/// Chunks in the buffer: 640 ms, more than the longest packet and the longest delay.
-const CHUNKS: usize = 64;
+/// A jump of the timestamp by this much more than a packet begins a new stream: 300 ms.
+const MAX_JUMP: i64 = HALF * 30;
+/// Chunks in the buffer: 2.56 s, enough for the packets of a stall of 2 s, a long packet and the longest delay.
+const CHUNKS: usize = 256;
+/// The same in ticks.
+const CAPACITY: i64 = HALF * 256;
 /// Ticks of the RTP clock in a millisecond.
 const TICKS_PER_MS: i64 = 8;
 /// The shortest delay: packets that are late by less are in time. A clean stream is played within 45 ms: this delay, up
 /// to 20 ms until the next tick, and 5 ms of the reader. Busy senders are sometimes 17 ms late.
 const LEAST_DELAY: i64 = 20 * TICKS_PER_MS;
-/// The longest delay; later packets are lost.
+/// The longest delay that jitter causes. Packets that are later and have been overtaken are lost.
 const GREATEST_DELAY: i64 = 120 * TICKS_PER_MS;
-/// Excess delay, beyond one frame, before a frame is dropped.
+/// Excess delay, beyond one frame, that is tolerated.
 const SLACK: i64 = 5 * TICKS_PER_MS;
+/// How long the reader may look for a pause in which to shed excess delay. Music has none, so frames are dropped then.
+const MAX_EXCESS_TIME: Duration = Duration::from_secs(8);
 /// When all packets have been late for this long, the sender has restarted its timestamps.
 const RESTART_AFTER: Duration = Duration::from_millis(40);
 /// Length of a [`Window`]. The delay depends on the last two, so a late packet counts for two to four seconds.
 const WINDOW: Duration = Duration::from_secs(2);
-/// Without a packet for this long, the peer is silent, and no frames are concealed.
-const SILENCE: Duration = Duration::from_millis(200);
+/// If a packet is overdue for this long, the peer is silent, and no frames are concealed.
+const SILENCE: Duration = Duration::from_millis(180);
 
 /// Puts the packets of one stream in order and plays them at an even pace (RFC 3550 §2.1 leaves the method open).
 ///
-/// Payload is stored by timestamp, so that packets of 10 to 60 ms come out as frames of 20 ms. Opus packets are stored
+/// Payload is stored by timestamp, so that packets of any length come out as frames of 20 ms. Opus packets are stored
 /// whole, and a frame refers to the packets it is in. The delay follows the largest lateness of the last seconds. It
-/// grows at once, and shrinks by dropping a frame when that lateness is out of the window.
+/// grows at once, also by the whole length of a stall, so that no word is lost. It shrinks when the reader finds a pause:
+/// see [`Self::is_behind`].
 pub struct JitterBuffer {
+    codec: Codec,
     store: Store,
-    /// The timestamp of the payload in each slot, unwrapped. Boxed, because a packet needs only two of them.
-    filled: Box<[i64; CHUNKS]>,
     stream: Option<Stream>,
     /// The transit spread of the previous stream.
     last_spread: i64,
+    /// The timestamp at which the next stream begins. It is above all earlier ones, so that no stale payload is played.
+    unused_from: i64,
     /// Forwarded frames that have not arrived yet: see [`Self::expect_frame`].
     expected: u8,
     counters: JitterCounters,
@@ -63,11 +69,18 @@ struct Stream {
     /// Time zero for arrivals.
     epoch: Instant,
     last_arrival: Instant,
-    /// The highest timestamp, unwrapped.
+    /// Added to the timestamps of packets, on their own clock. Those of the buffer then begin at a whole frame.
+    offset: u32,
+    /// The highest timestamp, unwrapped, and the length of that packet.
     newest: i64,
-    /// The next timestamp to play.
+    length: i64,
+    /// The next timestamp to play: a multiple of [`FRAME`].
     next: i64,
     is_playing: bool,
+    /// Whether the reader forwards frames, and so has a peer that waits for none of them longer than 60 ms.
+    is_forwarded: bool,
+    /// Since when the delay has been longer than necessary.
+    behind_since: Option<Instant>,
     /// When packets began to be late without exception, and the transit spread at that time.
     late_since: Option<(Instant, i64)>,
     /// The last frame was concealed.
@@ -120,16 +133,17 @@ impl JitterBuffer {
     #[must_use]
     pub fn new(codec: Codec) -> Self {
         Self {
+            codec,
             store: Store::new(codec),
-            filled: Box::new([i64::MIN; CHUNKS]),
             stream: None,
             last_spread: 0,
+            unused_from: 0,
             expected: 0,
             counters: JitterCounters::default(),
         }
     }
 
-    /// Takes the payload of a packet. A remainder of less than 10 ms is dropped.
+    /// Takes the payload of a packet.
     pub fn push(&mut self, timestamp: u32, payload: &[u8], now: Instant) {
         self.put(timestamp, payload, now, true);
     }
@@ -140,66 +154,75 @@ impl JitterBuffer {
         self.put(timestamp, payload, now, false);
     }
 
-    fn put(&mut self, timestamp: u32, payload: &[u8], now: Instant, is_arrival_known: bool) {
-        // The timestamp wraps on the stream's own clock, so it is unwrapped before it is scaled to 8 kHz.
-        let factor = self.store.clock_ratio();
-        let timestamp = match &self.stream {
-            Some(stream) => unwrapped(factor * stream.newest, timestamp),
-            None => i64::from(timestamp),
-        };
-        let timestamp = timestamp.div_euclid(factor);
-        let Some(length) = self.store.ticks(payload) else {
+    fn put(&mut self, sent: u32, payload: &[u8], now: Instant, is_arrival_known: bool) {
+        let Some(length) = self.codec.payload_ticks(payload) else {
             return;
         };
-        let is_continued = self
-            .stream
-            .as_mut()
-            .is_some_and(|stream| stream.continues_with(timestamp, length, now));
-        // If the packet ends in the middle of a frame, that frame has to wait for the next packet.
-        let wait = if length % FRAME == 0 { 0 } else { HALF };
+        let ratio = self.clock_ratio();
+        let length = i64::from(length) / ratio;
+        let is_continued = self.stream.as_mut().is_some_and(|stream| {
+            let timestamp = stream.timestamp(sent, ratio);
+            self.store.fits(timestamp) && stream.continues_with(timestamp, length, now)
+        });
         if !is_continued {
-            self.begin(timestamp, wait - timestamp, now);
+            self.begin(sent, length, now);
         }
         let Some(stream) = &mut self.stream else {
             return;
         };
+        let timestamp = stream.timestamp(sent, ratio);
+        if timestamp > stream.newest {
+            stream.advance_to(timestamp, length);
+        }
         stream.last_arrival = now;
-        stream.newest = stream.newest.max(timestamp);
-        let arrival = stream.elapsed(now);
         if is_arrival_known {
-            stream.transit.add(arrival - timestamp + wait, now);
+            let transit = stream.elapsed(now) - timestamp + frame_wait(timestamp, length);
+            stream.transit.add(transit, now);
         }
         // A late packet has counted for the delay above, so that the next one like it is in time.
         if timestamp + length <= stream.next {
             self.counters.late += 1;
             return;
         }
-        let end = self.store.put(timestamp, payload, stream.next);
-        for at in (timestamp..end).step_by(CHUNK) {
-            self.filled[slot(at)] = at;
-        }
+        self.unused_from = self.unused_from.max(timestamp + length);
+        self.store.put(timestamp, length, payload, stream.next);
     }
 
-    /// Begins a stream. The transit spread of the previous one is kept, as the network is the same.
-    fn begin(&mut self, timestamp: i64, transit: i64, now: Instant) {
+    /// Ticks of the codec's clock in one tick of 8 kHz.
+    fn clock_ratio(&self) -> i64 {
+        i64::from(self.codec.frame_ticks()) / FRAME
+    }
+
+    /// Begins a stream with a packet of `length`. The transit spread of the previous one is kept, as the network is the same. So
+    /// is its audio, if that has yet to be played.
+    fn begin(&mut self, sent: u32, length: i64, now: Instant) {
+        let unplayed = self.stream.as_ref().filter(|stream| {
+            stream.has_unplayed() && stream.end() + length - stream.next <= CAPACITY
+        });
+        let fresh = (self.unused_from + FRAME - 1) / FRAME * FRAME;
+        let first = unplayed.map_or(fresh, Stream::end);
+        let next = unplayed.map_or(fresh, |stream| stream.next);
+        let is_playing = unplayed.is_some_and(|stream| stream.is_playing);
         self.end_stream();
-        self.store.clear();
-        self.filled.fill(i64::MIN);
-        let transit = Window::with_spread(self.last_spread, transit, now);
+        let transit = frame_wait(first, length) - first;
         self.stream = Some(Stream {
             epoch: now,
             last_arrival: now,
-            newest: timestamp,
-            next: timestamp,
-            is_playing: false,
+            offset: wrapped(first * self.clock_ratio()).wrapping_sub(sent),
+            newest: first,
+            length,
+            next,
+            is_playing,
+            is_forwarded: false,
+            behind_since: None,
             late_since: None,
             is_concealing: false,
             added_delay: 0,
-            transit,
+            transit: Window::with_spread(self.last_spread, transit, now),
         });
     }
 
-    /// Plays 20 ms. Call this every 20 ms.
+    /// Plays 20 ms. Call this every 20 ms, and again for each frame that is left out.
     pub fn pop(&mut self, now: Instant) -> Frame<'_> {
         self.drop_expected();
         let Some(stream) = &mut self.stream else {
@@ -214,11 +237,13 @@ impl JitterBuffer {
             return Frame::Empty;
         }
         stream.is_playing = true;
-        if due - stream.next > FRAME + SLACK {
+        if due - stream.next <= FRAME + SLACK {
+            stream.behind_since = None;
+        } else if now >= *stream.behind_since.get_or_insert(now) + MAX_EXCESS_TIME {
             self.counters.dropped += 1;
             stream.next += FRAME;
         }
-        let is_whole = |at| is_whole(&self.filled, at);
+        let is_whole = |at| self.store.is_whole(at);
         let after = stream.next + FRAME;
         if stream.is_concealing && !is_whole(stream.next) && is_whole(after) {
             // The frame was lost, not late, and has been concealed already: skip it, so that the delay does not grow.
@@ -239,14 +264,44 @@ impl JitterBuffer {
         self.store.frame(next).unwrap_or(Frame::Lost)
     }
 
-    /// [Prefetches](prefetch) the slots of the packet after the newest one.
+    /// Whether the delay is longer than necessary, after [`Self::pop`]. The reader then leaves that frame out if it belongs to a
+    /// pause, and takes the next one.
+    #[must_use]
+    pub fn is_behind(&self, now: Instant) -> bool {
+        let stream = self.stream.as_ref();
+        stream.is_some_and(|stream| stream.due(now) - stream.next > SLACK) && self.has_frames()
+    }
+
+    /// Notes that the reader has left the last frame out. As long as it finds pauses, the buffer drops no frame itself.
+    pub fn note_left_out(&mut self) {
+        self.counters.dropped += 1;
+        if let Some(stream) = &mut self.stream {
+            stream.behind_since = None;
+        }
+    }
+
+    /// The frames that the newest packet touches: 1 to 10 for usual senders, and 1 without a stream.
+    #[must_use]
+    pub fn packet_frames(&self) -> u8 {
+        let length = self.stream.as_ref().map_or(FRAME, |stream| stream.length);
+        u8::try_from((length + FRAME - 1) / FRAME).unwrap_or(u8::MAX)
+    }
+
+    /// The delay that covers the recent jitter: 20 to 120 ms.
+    #[must_use]
+    pub fn target_delay(&self) -> Duration {
+        let ticks = self.stream.as_ref().map_or(LEAST_DELAY, Stream::delay);
+        Duration::from_millis((ticks / TICKS_PER_MS).unsigned_abs())
+    }
+
+    /// [Prefetches](crate::prefetch) the slots of the packet after the newest one.
     pub fn prefetch_push(&self) {
         if let Some(stream) = &self.stream {
             self.prefetch_frame(stream.newest + FRAME);
         }
     }
 
-    /// [Prefetches](prefetch) the next frame to play.
+    /// [Prefetches](crate::prefetch) the next frame to play.
     pub fn prefetch_pop(&self) {
         if let Some(stream) = &self.stream {
             self.prefetch_frame(stream.next);
@@ -255,7 +310,6 @@ impl JitterBuffer {
 
     fn prefetch_frame(&self, timestamp: i64) {
         for at in [timestamp, timestamp + HALF] {
-            prefetch(&self.filled[slot(at)]);
             self.store.prefetch(at);
         }
     }
@@ -285,10 +339,37 @@ impl Stream {
         i64::try_from((now - self.epoch).as_micros()).unwrap_or(0) * TICKS_PER_MS / 1000
     }
 
+    /// The timestamp in the buffer for that of a packet, whose clock has `ratio` ticks in one of ours.
+    fn timestamp(&self, sent: u32, ratio: i64) -> i64 {
+        // It wraps on the packet's own clock, so it is unwrapped before it is scaled.
+        unwrapped(ratio * self.newest, sent.wrapping_add(self.offset)).div_euclid(ratio)
+    }
+
+    /// The timestamp after the newest packet.
+    fn end(&self) -> i64 {
+        self.newest + self.length
+    }
+
+    fn has_unplayed(&self) -> bool {
+        self.end() >= self.next + FRAME
+    }
+
+    /// Notes a packet that no other has overtaken. If its time has been concealed, the stream has stalled, and goes on with it.
+    fn advance_to(&mut self, timestamp: i64, length: i64) {
+        if !self.is_forwarded && timestamp >= self.end() {
+            self.next = self.next.min(timestamp / FRAME * FRAME);
+        }
+        self.newest = timestamp;
+        self.length = length;
+    }
+
+    fn delay(&self) -> i64 {
+        self.transit.spread().clamp(LEAST_DELAY, GREATEST_DELAY)
+    }
+
     /// The timestamp that is due now, with the current delay.
     fn due(&self, now: Instant) -> i64 {
-        let delay = self.transit.spread().clamp(LEAST_DELAY, GREATEST_DELAY);
-        self.due_without_jitter(now) + LEAST_DELAY - delay
+        self.due_without_jitter(now) + LEAST_DELAY - self.delay()
     }
 
     /// The timestamp that would be due now with the shortest delay.
@@ -297,18 +378,18 @@ impl Stream {
     }
 
     fn is_silent(&self, now: Instant) -> bool {
-        now - self.last_arrival >= SILENCE
+        let packet_time = Duration::from_millis((self.length / TICKS_PER_MS).unsigned_abs());
+        now - self.last_arrival >= packet_time + SILENCE && !self.has_unplayed()
     }
 
     /// Whether a packet belongs to this stream. Otherwise it begins a new one.
     fn continues_with(&mut self, timestamp: i64, length: i64, now: Instant) -> bool {
-        let jump = timestamp - self.newest;
-        // A timestamp off the grid of 10 ms would not fit the slots.
-        let is_near = jump.abs() < MAX_JUMP && (timestamp - self.next) % HALF == 0;
-        if !is_near || self.is_silent(now) {
+        let is_near = (timestamp - self.newest).abs() < MAX_JUMP + self.length;
+        if !is_near || timestamp + length - self.next > CAPACITY || self.is_silent(now) {
             return false;
         }
-        if timestamp + length > self.next {
+        let has_stalled = !self.is_forwarded && timestamp >= self.end();
+        if timestamp + length > self.next || has_stalled {
             self.late_since = None;
             return true;
         }
@@ -348,19 +429,20 @@ impl Window {
     }
 }
 
-/// Whether both halves of the frame at this timestamp are in the buffer.
-fn is_whole(filled: &[i64; CHUNKS], at: i64) -> bool {
-    // A slot holds the timestamp of its payload, so stale payload is recognised without clearing the slot.
-    filled[slot(at)] == at && filled[slot(at + HALF)] == at + HALF
-}
-
-/// The slot of a timestamp. Consecutive timestamps have consecutive slots.
-fn slot(timestamp: i64) -> usize {
-    usize::try_from(timestamp.div_euclid(HALF).rem_euclid(64)).expect("a remainder below 64 fits")
+/// How long before the start of a packet a frame may begin that needs it. That is 0 if packets are whole frames.
+fn frame_wait(timestamp: i64, length: i64) -> i64 {
+    // The greatest step with which such packets can begin in a frame.
+    let step = [160, 80, 40, 32, 16, 8]
+        .into_iter()
+        .find(|step| length % step == 0);
+    timestamp.rem_euclid(FRAME).max(FRAME - step.unwrap_or(1))
 }
 
 /// Extends a timestamp to 64 bits: the value closest to `near`.
 fn unwrapped(near: i64, timestamp: u32) -> i64 {
-    let low = u32::try_from(near.rem_euclid(1 << 32)).unwrap_or(0);
-    near + i64::from(timestamp.wrapping_sub(low).cast_signed())
+    near + i64::from(timestamp.wrapping_sub(wrapped(near)).cast_signed())
+}
+
+fn wrapped(timestamp: i64) -> u32 {
+    u32::try_from(timestamp.rem_euclid(1 << 32)).unwrap_or(0)
 }

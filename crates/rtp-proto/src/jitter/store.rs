@@ -2,23 +2,33 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::{CHUNK, CHUNKS, FRAME, HALF};
-use crate::{Codec, opus_ms, prefetch};
+use crate::{Codec, prefetch};
 
 /// Chunks in a new ring: 80 ms, enough for a stream without jitter.
 const FIRST_CHUNKS: usize = 8;
 
 /// The payload of a stream, by timestamp in ticks of 8 kHz.
 pub(super) enum Store {
-    /// G.711 and G.722, where an octet is a tick: 10 ms in each slot.
+    /// G.711 and G.722, where an octet is a tick.
     Octets(Ring),
-    /// Opus: whole packets, at most as many as there are slots.
+    /// Opus: whole packets, at most as many as a ring has chunks.
     Packets(VecDeque<StoredPacket>),
 }
 
 /// Grows with the delay, by doubling, because a small ring stays in the processor's cache.
 pub(super) struct Ring {
-    chunks: Vec<[u8; CHUNK]>,
+    chunks: Vec<Chunk>,
     frame: [u8; Codec::FRAME_OCTETS],
+}
+
+/// 10 ms, which may come from several packets.
+#[derive(Clone, Copy)]
+struct Chunk {
+    /// A multiple of [`HALF`]. Stale payload is recognised by it, so no chunk has to be cleared.
+    at: i64,
+    /// A bit for each octet that has arrived.
+    arrived: u128,
+    octets: [u8; CHUNK],
 }
 
 /// A stored packet.
@@ -44,64 +54,53 @@ impl Store {
         match codec {
             Codec::Opus => Self::Packets(VecDeque::new()),
             Codec::G722 | Codec::Pcmu | Codec::Pcma => Self::Octets(Ring {
-                chunks: vec![[0; CHUNK]; FIRST_CHUNKS],
+                chunks: vec![Chunk::EMPTY; FIRST_CHUNKS],
                 frame: [0; Codec::FRAME_OCTETS],
             }),
         }
     }
 
-    /// Ticks of the stream's clock in one tick of 8 kHz.
-    pub(super) fn clock_ratio(&self) -> i64 {
-        match self {
-            Self::Octets(_) => 1,
-            Self::Packets(_) => 6,
-        }
+    /// Whether a packet can begin at this timestamp. Opus is played in parts of 10 ms.
+    pub(super) fn fits(&self, at: i64) -> bool {
+        matches!(self, Self::Octets(_)) || at % HALF == 0
     }
 
-    /// The duration of a payload in ticks; `None` if it is not valid.
-    pub(super) fn ticks(&self, payload: &[u8]) -> Option<i64> {
+    /// Stores a payload of `ticks`. Audio before `next`, the next to play, is dropped.
+    pub(super) fn put(&mut self, at: i64, ticks: i64, payload: &[u8], next: i64) {
         match self {
-            Self::Octets(_) => i64::try_from(payload.len()).ok(),
-            Self::Packets(_) => Some(i64::from(opus_ms(payload)?) * HALF / 10),
-        }
-    }
-
-    /// Stores a payload and returns the timestamp of its end. Opus packets that end before `next` are dropped.
-    pub(super) fn put(&mut self, at: i64, payload: &[u8], next: i64) -> i64 {
-        match self {
-            Self::Octets(ring) => {
-                let chunks = payload.as_chunks::<CHUNK>().0;
-                for (chunk, at) in chunks.iter().zip((at..).step_by(CHUNK)) {
-                    ring.put(at, chunk, next);
-                }
-                at + HALF * i64::try_from(chunks.len()).unwrap_or(0)
-            }
+            Self::Octets(ring) => ring.put(at, payload, next),
             Self::Packets(held) => {
-                let ticks = i64::from(opus_ms(payload).unwrap_or(0)) * HALF / 10;
                 held.retain(|one| one.at + one.ticks > next && one.at != at);
                 if held.len() == CHUNKS {
                     held.pop_front();
                 }
                 let octets = payload.into();
                 held.push_back(StoredPacket { at, ticks, octets });
-                at + ticks
             }
         }
     }
 
     pub(super) fn prefetch(&self, at: i64) {
         if let Self::Octets(ring) = self {
-            prefetch(&ring.chunks[slot(at, ring.chunks.len())]);
+            prefetch(&ring.chunks[ring.slot(at)]);
         }
     }
 
-    /// The frame at this timestamp, which must be complete.
+    /// Whether all of the frame at this timestamp has arrived.
+    pub(super) fn is_whole(&self, at: i64) -> bool {
+        [at, at + HALF].into_iter().all(|at| match self {
+            Self::Octets(ring) => ring.chunks[ring.slot(at)].is_whole(at),
+            Self::Packets(held) => held.iter().any(|one| one.contains(at)),
+        })
+    }
+
+    /// The frame at this timestamp, which must be whole.
     pub(super) fn frame(&mut self, next: i64) -> Option<super::Frame<'_>> {
         match self {
             Self::Octets(ring) => {
-                let slot = |at| slot(at, ring.chunks.len());
-                ring.frame[..CHUNK].copy_from_slice(&ring.chunks[slot(next)]);
-                ring.frame[CHUNK..].copy_from_slice(&ring.chunks[slot(next + HALF)]);
+                let [first, second] = [next, next + HALF].map(|at| ring.slot(at));
+                ring.frame[..CHUNK].copy_from_slice(&ring.chunks[first].octets);
+                ring.frame[CHUNK..].copy_from_slice(&ring.chunks[second].octets);
                 Some(super::Frame::Packet(&ring.frame))
             }
             Self::Packets(held) => {
@@ -124,37 +123,66 @@ impl Store {
             }
         }
     }
-
-    pub(super) fn clear(&mut self) {
-        if let Self::Packets(held) = self {
-            held.clear();
-        }
-    }
 }
 
 impl Ring {
-    /// Stores a chunk unless it is before `next`, the next one to play.
-    fn put(&mut self, at: i64, chunk: &[u8; CHUNK], next: i64) {
-        let Ok(ahead) = usize::try_from((at - next).div_euclid(HALF)) else {
-            return;
-        };
+    fn put(&mut self, mut at: i64, mut payload: &[u8], next: i64) {
+        while !payload.is_empty() {
+            let chunk_at = at.div_euclid(HALF) * HALF;
+            let offset = usize::try_from(at - chunk_at).unwrap_or(0);
+            let (piece, rest) = payload.split_at(payload.len().min(CHUNK - offset));
+            if let Ok(ahead) = usize::try_from((chunk_at - next) / HALF) {
+                self.grow(ahead);
+                let slot = self.slot(chunk_at);
+                self.chunks[slot].put(chunk_at, offset, piece);
+            }
+            at = chunk_at + HALF;
+            payload = rest;
+        }
+    }
+
+    /// Makes room for a chunk that is this far ahead of the next one to play.
+    fn grow(&mut self, ahead: usize) {
         while self.chunks.len() <= ahead.min(CHUNKS - 1) {
             // Each chunk is then in both slots that it can have in the doubled ring.
             self.chunks.extend_from_within(..);
         }
-        let slot = slot(at, self.chunks.len());
-        self.chunks[slot] = *chunk;
+    }
+
+    /// Consecutive chunks have consecutive slots. The length of the ring is a power of two.
+    fn slot(&self, at: i64) -> usize {
+        usize::try_from(at / HALF).unwrap_or(0) & (self.chunks.len() - 1)
     }
 }
 
-/// The slot of a timestamp in a ring whose length is a power of two.
-fn slot(timestamp: i64, length: usize) -> usize {
-    super::slot(timestamp) & (length - 1)
+impl Chunk {
+    const EMPTY: Self = Self {
+        at: i64::MIN,
+        arrived: 0,
+        octets: [0; CHUNK],
+    };
+
+    fn put(&mut self, at: i64, offset: usize, piece: &[u8]) {
+        if std::mem::replace(&mut self.at, at) != at {
+            self.arrived = 0;
+        }
+        self.arrived |= ((1 << piece.len()) - 1) << offset;
+        self.octets[offset..][..piece.len()].copy_from_slice(piece);
+    }
+
+    fn is_whole(&self, at: i64) -> bool {
+        self.at == at && self.arrived == (1 << CHUNK) - 1
+    }
+}
+
+impl StoredPacket {
+    fn contains(&self, at: i64) -> bool {
+        (self.at..self.at + self.ticks).contains(&at)
+    }
 }
 
 fn part(held: &VecDeque<StoredPacket>, at: i64) -> Option<Part> {
-    let mut held = held.iter();
-    let packet = held.find(|one| (one.at..one.at + one.ticks).contains(&at))?;
+    let packet = held.iter().find(|one| one.contains(at))?;
     Some(Part {
         octets: Arc::clone(&packet.octets),
         at: packet.at,

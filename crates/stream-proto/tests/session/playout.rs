@@ -56,6 +56,55 @@ fn payloads_of_any_length_are_played_unchanged() {
     assert_eq!(played, [audio, vec![0xFF; 100]].concat());
 }
 
+const WORD: [u8; 160] = [0x20; 160];
+const SILENCE: [u8; 160] = [0xFF; 160];
+
+/// A word of 1 s every 2 s, with a mark after it.
+fn speak(session: &mut Session, number: usize) {
+    play(session, if number % 100 < 50 { &WORD } else { &SILENCE });
+    if number % 100 == 49 {
+        mark(session, "word");
+    }
+}
+
+/// The frames of words that are played in 10 s, if frame `n` arrives at `arrival(n)`, and the ticks at which their marks return.
+fn conversation(arrival: impl Fn(usize) -> usize) -> (usize, Vec<usize>) {
+    let mut session = twilio();
+    let mut numbers = (0..500).peekable();
+    let mut words = 0;
+    let mut marks = Vec::new();
+    for tick in 0..500 {
+        while let Some(number) = numbers.next_if(|number| arrival(*number) <= tick) {
+            speak(&mut session, number);
+        }
+        words += usize::from(frame(&mut session) == Some(WORD));
+        marks.extend(returned(&mut session).iter().map(|_| tick));
+    }
+    (words, marks)
+}
+
+#[test]
+fn bot_in_real_time_sheds_a_stall_in_its_pauses() {
+    let (words, marks) = conversation(|number| {
+        if (120..160).contains(&number) {
+            160
+        } else {
+            number
+        }
+    });
+    assert_eq!(words, 250);
+    assert_eq!(marks, [50, 189, 260, 351, 451]);
+}
+
+#[test]
+fn pauses_of_a_faster_bot_keep_their_length() {
+    for speed in [2, 500] {
+        let (_, marks) = conversation(|number| 50 + number / speed);
+        let steps: Vec<usize> = marks.windows(2).map(|pair| pair[1] - pair[0]).collect();
+        assert_eq!(steps[..3], [100; 3], "{speed}");
+    }
+}
+
 #[test]
 fn marks_return_in_order_when_their_audio_has_been_played() {
     let mut session = twilio();

@@ -414,7 +414,7 @@ impl CallMedia {
                 .map(|stream| self.reachable(stream, flow, services)),
             signalling: self.signalling(flow),
             media_timeout: options.media_timeout,
-            detects_dtmf: options.inband_dtmf.unwrap_or_default(),
+            detects_dtmf: options.inband_dtmf,
             drops_audio_during_dtmf: options.drop_audio_during_dtmf,
             cookie,
         };

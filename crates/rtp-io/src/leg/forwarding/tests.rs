@@ -59,7 +59,7 @@ impl Room {
                 }),
                 signalling: tandem_rtp_proto::Signalling::admitted([192, 0, 2, 1].into()),
                 media_timeout: None,
-                detects_dtmf: false,
+                detects_dtmf: Some(false),
                 drops_audio_during_dtmf: false,
                 cookie: index,
             };
