@@ -160,7 +160,7 @@ const GROUPS: &[Group] = &[
             Task::script(
                 "long quality",
                 "tests/audio/quality",
-                "PESQ between callers and agents, with and without loss; needs two idle cores",
+                "Missing speech and delay on imperfect lines (`words`), and PESQ with agents (`pesq`); needs two idle cores",
             ),
             Task::script(
                 "long guests",

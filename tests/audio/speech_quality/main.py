@@ -18,13 +18,12 @@ from kit.node import WEBRTC_PORT, Node
 from kit.resources import own_network, work_folder
 from kit.rtp import RATE
 from link import Damage, Link, Proxy
-from parties import AGENT_RATE, Agent, Caller, encode_pcmu
+from parties import AGENT_RATE, PASS_SECONDS, Agent, Caller, encode_pcmu, speech
 from phone import until
 from playout import play
 
 CALLS = int(os.environ.get("CALLS", 4))
 PASSES = int(os.environ.get("PASSES", 5))
-PASS_SECONDS = 12
 CLEAN = Link("no loss", loss=0, jitter_seconds=0)
 LOSSY = Link("3 % loss, 30 ms jitter", loss=0.03, jitter_seconds=0.03)
 DEPTHS_MS = [20, 40, 60, 100]
@@ -44,17 +43,6 @@ RECORDED = {
     (CLEAN, TO_CALLER.format(60)): 4.24,
     (LOSSY, TO_CALLER.format(60)): 4.02,
 }
-
-
-@functools.cache
-def speech(rate):
-    """One pass: a woman's voice, and silence that leaves room for the delay."""
-    with wave.open(os.environ["SPEECH"]) as file:
-        assert file.getframerate() == AGENT_RATE
-        samples = np.frombuffer(file.readframes(file.getnframes()), np.int16)
-    spectrum = np.fft.rfft(samples, PASS_SECONDS * AGENT_RATE)
-    resampled = np.fft.irfft(spectrum, PASS_SECONDS * rate) * rate / AGENT_RATE
-    return resampled.round().clip(-32768, 32767).astype(np.int16)
 
 
 class Call:

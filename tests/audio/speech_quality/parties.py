@@ -1,6 +1,9 @@
 """A caller and an agent that both play speech, and keep all that they receive."""
 import asyncio
+import functools
+import os
 import time
+import wave
 from typing import NamedTuple
 
 import numpy as np
@@ -10,12 +13,24 @@ from kit.rtp import PACKET_SAMPLES, PCMU
 from phone import LINEAR, WordPhone
 
 AGENT_RATE = 16000
+PASS_SECONDS = 12
 
 
 class Packet(NamedTuple):
     arrived_at: float
     timestamp: int
     samples: np.ndarray
+
+
+@functools.cache
+def speech(rate):
+    """One pass: a woman's voice, and silence that leaves room for the delay."""
+    with wave.open(os.environ["SPEECH"]) as file:
+        assert file.getframerate() == AGENT_RATE
+        samples = np.frombuffer(file.readframes(file.getnframes()), np.int16)
+    spectrum = np.fft.rfft(samples, PASS_SECONDS * AGENT_RATE)
+    resampled = np.fft.irfft(spectrum, PASS_SECONDS * rate) * rate / AGENT_RATE
+    return resampled.round().clip(-32768, 32767).astype(np.int16)
 
 
 def encode_pcmu(samples):
