@@ -101,18 +101,18 @@ def start_phones(nodes, stack, ports):
     return started
 
 
-def measure(nodes, stack, owners):
-    """Kills each of `owners` in turn. A single node starts again at once."""
+def measure(nodes, stack):
+    """Kills the owner of the calls, twice. A single node starts again at once."""
     ports = itertools.count(21000, phones.PORTS)
     real = start_phones(nodes, stack, ports)
     sipp = stack.enter_context(contextlib.closing(SippCallers(nodes.folder, nodes[1], CALLS - len(real), next(ports))))
     until("all calls talk", lambda: len(sipp.heard) == len(sipp.sockets))
-    for owner in owners:
-        nodes[owner].expect_copies("owner", CALLS)
+    for _ in range(2):
+        owner = nodes.holder_of_copies("owner", CALLS)
         if len(nodes.nodes) > 1:
-            nodes[owner + 1].expect_copies("standby", CALLS)
+            nodes.holder_of_copies("standby", CALLS)
         killed = time.monotonic()
-        nodes[owner].kill()
+        owner.kill()
         with ThreadPoolExecutor(len(real) + 1) as pool:
             if len(nodes.nodes) == 1:
                 pool.submit(nodes[1].start)
@@ -121,7 +121,7 @@ def measure(nodes, stack, owners):
             of_phones = pool.map(lambda phone: gap_of(phone, killed), real.values())
             of_sipp, of_phones = sipp.gaps(killed), list(of_phones)
         in_time = sum(gap <= 3 for gap in of_sipp + of_phones)
-        print(f"  kill -9 of {nodes[owner]}: {in_time} of {CALLS} talk within 3 s")
+        print(f"  kill -9 of {owner}: {in_time} of {CALLS} talk within 3 s")
         print(f"    SIPp: median {statistics.median(of_sipp):.2f} s, longest {max(of_sipp):.2f} s")
         print("    " + ", ".join(f"{name} {gap:.2f} s" for name, gap in zip(real, of_phones)))
         assert max(of_sipp + of_phones) < float("inf"), "a call has no audio"
@@ -130,12 +130,12 @@ def measure(nodes, stack, owners):
 
 def three_nodes(stack):
     """Kills the leader, and then its standby, which leaves no quorum."""
-    measure(stack.enter_context(Gateways(3)), stack, [1, 2])
+    measure(stack.enter_context(Gateways(3)), stack)
 
 
 def restart(stack):
     """Kills and restarts a single node, twice."""
-    measure(stack.enter_context(Gateways(1)), stack, [1, 1])
+    measure(stack.enter_context(Gateways(1)), stack)
 
 
 CASES = [three_nodes, restart]

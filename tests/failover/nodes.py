@@ -31,13 +31,15 @@ class Gateway(Node):
         trunk = self.api("SIP/CreateSIPOutboundTrunk", {"trunk": trunk})["sip_trunk_id"]
         self.api("SIP/CreateSIPParticipant", {"sip_trunk_id": trunk, "sip_call_to": number, "room_name": room, **more})
 
+    def has_copies(self, holder, count):
+        return self.is_running() and (self.metric(f'tandem_failover_copies{{holder="{holder}"}}') or 0) == count
+
     def expect_copies(self, holder, count):
-        series = f'tandem_failover_copies{{holder="{holder}"}}'
-        until(f"{self} is {holder} of {count} calls", lambda: (self.metric(series) or 0) == count and self.is_running())
+        until(f"{self} is {holder} of {count} calls", lambda: self.has_copies(holder, count))
 
 
 class Gateways(Cluster):
-    """The first node leads, and each node stands by for the one before it. A single node has no cluster."""
+    """The first node leads. A single node has no cluster."""
 
     has_tls = True
 
@@ -62,6 +64,10 @@ class Gateways(Cluster):
         first.api("SIP/CreateSIPInboundTrunk", {"trunk": trunk})
         for number, room in (ECHO, "echo"), (MEETING, "meeting"):
             first.api("SIP/CreateSIPDispatchRule", {"dispatch_rule": {"numbers": [number], "rule": {"dispatchRuleDirect": {"roomName": room}}}})
+
+    def holder_of_copies(self, holder, count):
+        """Waits for a node that is "owner" or "standby" of this many calls. Of equally distant nodes, either may stand by."""
+        return until(f"a node is {holder} of {count} calls", lambda: next((node for node in self.nodes if node.has_copies(holder, count)), None))
 
     def call_ends(self):
         """Returns the reason of each call's end. A repeated delivery counts once."""

@@ -175,7 +175,18 @@ def register(bench):
     caller.expect("ended", seconds=20)
 
 
-ABILITIES = {"register": register, "call": call, "be called": be_called, "hold": hold, "PIN": dial_pin, "PIN by INFO": dial_pin_by_info,
+def call_with_password(bench):
+    """The phone calls a trunk that has a password, and the default settings otherwise."""
+    phone = bench.registered_phone()
+    number = bench.number(auth_username=phone.number, auth_password=phones.PASSWORD)
+    phone.command("call", bench.node.uri(number, phone.transport))
+    until("the trunk admits the call", lambda: any(
+        call["to"] == number and call.get("trunk_id") and call.get("room_name") and not call.get("sip_account_id")
+        for call in bench.node.calls("live")), phones.TIMEOUT_SECONDS)
+    bench.node.api("RoomService/DeleteRoom", {"room": bench.room})
+
+
+ABILITIES = {"register": register, "password": call_with_password, "call": call, "be called": be_called, "hold": hold, "PIN": dial_pin, "PIN by INFO": dial_pin_by_info,
              "transfer": transfer, "be transferred": be_transferred}
 
 
@@ -188,7 +199,7 @@ TESTS = {
     test_name(phone, ability): (phone, ability)
     for phone, kind in phones.ALL.items()
     for ability in ABILITIES
-    if ability not in kind.lacks and (ability == "register" or not kind.needs_account)
+    if ability not in kind.lacks and (ability in ("register", "password") or not kind.needs_account)
 }
 
 

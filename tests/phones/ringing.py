@@ -3,6 +3,7 @@
 The phones register at the nodes in turn. Of several nodes, the last one is killed at the end."""
 import itertools
 import os
+import re
 import signal
 import sys
 import time
@@ -387,6 +388,145 @@ def test_identity_of_a_signing_service():
         assert signed["Identity"] == identity and "?" not in signed.uri
 
 
+def next_invite(server):
+    return server.expect(lambda message: message.method == "INVITE")
+
+
+def record_of(invite):
+    """Waits for the end of the call with this INVITE."""
+    return until(lambda: next((call for call in api("Admin/ListCalls", {"which": "ended"})["calls"] if call["sip_call_id"] == invite["Call-ID"]), None))
+
+
+def test_forwarded_call_keeps_its_evidence():
+    identity, signed = "a.b.c;info=<https://sti.test/c>;ppt=shaken", "d.e.f;info=<https://sti.test/c>;ppt=div"
+    diversion, history = "<sip:+49304000@example.test>;reason=user-busy", "<sip:+49304000@example.test>;index=1"
+    evidence = {"y": identity, "Diversion": diversion, "History-Info": history}
+    caller = DeskPhone("+49302000", gateways[0], PROVIDER_HOST)
+    server, trunk = provider(habits={"forwarding": "diversion"})
+    forward = {"tandem.route.forward": "number:+49303000", "tandem.route.trunk": trunk}
+    call = caller.dialog_to(rule(forward)).send("INVITE", evidence)
+    first = next_invite(server)
+    server.respond(first, 302, Contact=f"<sip:+49303000@elsewhere.invalid:{server.port};maddr={server.ip}>", Identity=signed)
+    invite = refused_invite(server, call)
+    assert invite.headers("Identity") == [identity, signed], invite.fields
+    assert invite["Diversion"].startswith("<sip:+49301000@") and invite.headers("Diversion")[1:] == [diversion]
+    assert invite["History-Info"].startswith(f"{history}, <sip:+49301000@") and invite["History-Info"].endswith(";index=1.1.1;mp=1.1")
+    hidden = refused_invite(server, caller.dialog_to(rule(forward, hide_phone_number=True)).send("INVITE", evidence))
+    assert not hidden["Identity"]
+    bob = registered(account(outbound_trunk_id=trunk))
+    call = caller.dialog_to(group([bob])).send("INVITE", evidence)
+    ringing = bob.rings()
+    ringing.forward("+49301234567")
+    assert not ringing.invite["Identity"] and refused_invite(server, call)["Identity"] == identity
+
+
+def test_optional_srtp_is_offered_in_three_forms():
+    def form(invite):
+        return "RTP/SAVP" in invite.body, "a=crypto" in invite.body
+
+    server, trunk = provider(media_encryption="SIP_MEDIA_ENCRYPT_ALLOW")
+    ann, bob = registered(account()), registered(account(media={"encryption": "SIP_MEDIA_ENCRYPT_ALLOW"}))
+    for callee, place in (server, lambda: dial(trunk)), (bob, lambda: ann.call(bob.number)):
+        place()
+        for expected in (False, True), (True, True):
+            invite = next_invite(callee)
+            assert form(invite) == expected, invite.body
+            callee.respond(invite, 488)
+        answered = callee.rings().answer()
+        assert form(answered.invite) == (False, False)
+        answered.gets("ACK")
+        answered.hang_up()
+        assert "encryption-declined" in str(record_of(answered.invite)["notices"])
+
+
+def test_line_calls_as_it_has_registered():
+    server, trunk = provider(auth_username="line", auth_password=PASSWORD, registration={"enabled": True})
+    register = server.expect(lambda message: message.method == "REGISTER")
+    route = ["<sip:orig@core.invalid;lr>", "<sip:edge.invalid;lr>"]
+    server.respond(register, 200, **{"Service-Route": ", ".join(route)})
+    until(lambda: "'registered'" in str(api("Admin/ListTrunkHealth", {"trunk_ids": [trunk]})))
+    dial(trunk)
+    invite = server.rings().answer(486).invite
+    assert invite.headers("Route") == route and register["To"] in invite["From"], invite.fields
+    write("SIP/DeleteSIPTrunk", {"sip_trunk_id": trunk})
+
+
+def test_called_number_in_a_header():
+    bob, = phones(1)
+    number, host = group([bob]), "127.0.0.10"
+    write("SIP/CreateSIPInboundTrunk", {"trunk": {"numbers": [number], "allowed_addresses": [host], "called_number_header": "X-Dialled"}})
+    carrier = DeskPhone("+49302000", gateways[0], host)
+    for value in f"<sip:{number}@example.test>", number:
+        call = carrier.dialog_to("line", "<sip:desk@example.test@pbx.example.test>").send("INVITE", {"X-Dialled": value})
+        bob.rings().answer(486)
+        call.ends_with(486)
+    assert carrier.dialog_to("line").send("INVITE", {"P-Called-Party-ID": f"<tel:{number}>"}).final().status in (401, 404)
+    assert carrier.dialog_to("line").send("OPTIONS").final()["Contact"].startswith("<sip:")
+
+
+def test_digests_of_a_trunk():
+    for digests, offered, status in ("", ["MD5"], 486), ("sha-256,md5", ["SHA-256", "MD5"], 486), ("sha-256", ["SHA-256"], 403):
+        number = rule({"tandem.route.refuse": "486"})
+        pbx = DeskPhone("pbx", gateways[0], PROVIDER_HOST)
+        trunk = {"numbers": [number], "auth_username": pbx.user, "auth_password": PASSWORD, "digests": digests}
+        write("SIP/CreateSIPInboundTrunk", {"trunk": trunk})
+        challenges = pbx.dialog_to(number).send("INVITE").final().headers("Proxy-Authenticate")
+        assert [re.search(r"algorithm=([\w-]+)", one)[1] for one in challenges] == offered
+        pbx.dialog_to(number).authorized("INVITE", {}, PASSWORD, 407).ends_with(status)
+
+
+def route_set(trunks, **settings):
+    targets = [{"trunk_id": trunk, "priority": priority} for priority, trunk in enumerate(trunks)]
+    return write("Admin/CreateRouteSet", {"route_set": {"routes": [{"targets": targets}], **settings}})["id"]
+
+
+def test_refusals_of_carriers_and_of_callees():
+    second, reserve = provider()
+    rejected, early = {"Reason": 'Q.850;cause=21;text="CALL_REJECTED"'}, {"failover_after_early_media": True}
+    for settings, statuses, fields, reason in [
+        ({}, [402], {}, "busy"),
+        ({}, [403], {"Reason": "Q.850;cause=57"}, "busy"),
+        ({}, [403], rejected, "declined"),
+        ({}, [603], {}, "declined"),
+        ({}, [180, 403], {}, "declined"),
+        ({}, [183, 403], {}, "trunk-refused"),
+        (early, [183, 403], {}, "busy"),
+        (early, [183, 180, 503], {}, "trunk-failed"),
+        ({"failover_statuses": ["404", "5xx"]}, [404], {}, "busy"),
+        ({"failover_statuses": ["404", "5xx"]}, [403], {}, "trunk-refused"),
+    ]:
+        first, trunk = provider()
+        dial(route_set([trunk, reserve], **settings))
+        invite = next_invite(first)
+        for status in statuses:
+            first.respond(invite, status, first.sdp * (status == 183), **fields)
+        if reason == "busy":
+            second.rings().answer(486)
+        assert record_of(invite)["reason"] == reason, (settings, statuses)
+
+
+def test_refused_password_marks_the_trunk_as_failing():
+    (first, trunk), (second, reserve) = provider(auth_username="line", auth_password=PASSWORD), provider()
+    unresolved = provider(address="provider.invalid")[1]
+    dial(route_set([unresolved, reserve]))
+    attempts = record_of(second.rings().answer(486).invite)["attempts"]
+    assert [(one["trunk_id"], one["status"]) for one in attempts] == [(unresolved, 503), (reserve, 486)], attempts
+    carriers = route_set([trunk, reserve])
+
+    def fail_once():
+        dial(carriers)
+        first.respond(next_invite(first), 407, **{"Proxy-Authenticate": 'Digest realm="carrier", nonce="1"'})
+        first.respond(next_invite(first), 403)
+        record_of(second.rings().answer(486).invite)
+        return api("Admin/ListTrunkHealth", {"trunk_ids": [trunk]})["items"]
+
+    assert until(fail_once)[0]["failure"] == {"reason": "trunk-auth-failed", "status": 403}
+    write("SIP/UpdateSIPOutboundTrunk", {"sip_trunk_id": trunk, "update": {"auth_password": "the-new-password"}})
+    until(lambda: not api("Admin/ListTrunkHealth", {"trunk_ids": [trunk]})["items"])
+    dial(carriers)
+    first.rings().answer(486)
+
+
 def test_account_as_fact():
     ann, number = account(identity="ann"), rule({"tandem.wait.music": "default"}, trunk_ids=["accounts"])
     outside_call(number).ends_with(404)
@@ -414,7 +554,54 @@ def test_blind_transfer():
     # Many phones do not wait for the outcome.
     second.refer(bob.user).hang_up()
     bob.rings().answer(486)
+    call_back = cat.rings().answer()
+    assert f"<sip:{ann.number}@" in call_back.invite["From"]
+    call_back.refer(bob.user).hang_up()
+    bob.rings().answer(486)
+    cat.rings().answer(603)
     call.gets("BYE")
+
+
+def test_phone_that_knows_of_its_failed_transfer_is_not_called_back():
+    ann, bob = phones(2)
+    call, referrer = connect(ann, bob)
+    assert referrer.refer(account().user).transfer_status() == 480
+    referrer.hang_up()
+    call.gets("BYE")
+
+
+def consult(phone, number, target):
+    """Returns the phone's call while it rings, and the same call at the target."""
+    consultation, ringing = phone.call(number), target.rings()
+    consultation.remote = consultation.gets(180)["To"]
+    return consultation, ringing
+
+
+def test_transfer_before_the_answer():
+    (ann, cat), (server, trunk) = phones(2), provider()
+    bob = registered(account(outbound_trunk_id=trunk))
+    for number, target in (cat.number, cat), ("+49301234567", server):
+        call, held = connect(ann, bob)
+        consultation, ringing = consult(bob, number, target)
+        held.refer(number, replaces=consultation)
+        consultation.ends_with(487, "replaced")
+        ringing.answer()
+        assert held.transfer_status() == 200
+        call.hang_up()
+        ringing.gets("BYE")
+        assert not [message for message in target.unread if message.method in ("INVITE", "CANCEL")]
+
+
+def test_call_back_after_transfer_before_the_answer():
+    ann, bob, cat = phones(3)
+    call, held = connect(ann, bob)
+    consultation, ringing = consult(bob, cat.number, cat)
+    held.refer(cat.number, replaces=consultation).hang_up()
+    consultation.ends_with(487)
+    ringing.answer(603)
+    call_back = bob.rings().answer()
+    call.hang_up()
+    call_back.gets("BYE")
 
 
 def test_transferred_party_hangs_up():
@@ -752,6 +939,37 @@ def test_emergency_call_tries_the_next_trunk_with_its_number():
     assert "<sip:+49301000@" in second.rings().answer(486).invite["From"]
     call.ends_with(486)
     write("Admin/DeleteSIPAccount", {"sip_account_id": ann.user})
+
+
+def test_emergency_call_keeps_its_service_and_location():
+    server, trunk = provider()
+    ann = account(outbound_trunk_id=trunk)
+    document = "<presence><civicAddress>Berlin</civicAddress></presence>"
+    ann.sdp = (f"--b\r\nContent-Type: application/sdp\r\n\r\n{ann.sdp}\r\n"
+               f"--b\r\nContent-Type: application/pidf+xml\r\nContent-ID: <here@phone>\r\n\r\n{document}\r\n--b--\r\n")
+    # Without a refusal, the first INVITE stands for one whose fragments were dropped.
+    for refusal in 415, 400, None:
+        call = ann.dialog_to("sos")
+        call.uri, call.remote = "urn:service:sos.fire", "<urn:service:sos.fire>"
+        call.authorized("INVITE", {"Geolocation": "<cid:here@phone>", "Content-Type": "multipart/mixed;boundary=b"}, PASSWORD)
+        located = next_invite(server)
+        assert located.uri.startswith("sip:112@") and located["To"] == call.remote and located["Priority"] == "emergency"
+        assert located["Geolocation"] == "<cid:here@phone>" and "Content-ID: <here@phone>" in located and document in located
+        if refusal:
+            server.respond(located, refusal)
+        plain = server.rings().answer()
+        assert (plain.invite["Content-Type"], plain.invite["Geolocation"]) == ("application/sdp", "") and "<sip:112@" in plain.invite["To"]
+        call.ends_with(200)
+        plain.hang_up()
+        call.gets("BYE")
+        assert "location-refused" in str(record_of(plain.invite)["notices"])
+
+
+def test_emergency_call_does_not_wait_for_a_line():
+    (_, line), (server, trunk) = provider(auth_username="line", auth_password=PASSWORD, registration={"enabled": True}), provider()
+    call = account(outbound_trunk_id=route_set([line, trunk])).call("112")
+    attempts = record_of(refused_invite(server, call))["attempts"]
+    assert [one["trunk_id"] for one in attempts] == [trunk], attempts
 
 
 def test_emergency_number_behind_a_code_for_privacy():

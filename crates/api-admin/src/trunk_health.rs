@@ -1,5 +1,8 @@
 //! The health of outbound trunks, as each gateway sees it.
 
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
 use tandem_api_base::auth::Grant;
 use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
@@ -9,6 +12,7 @@ use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::{Handles, Outcome};
 use tandem_call_log::trunks::{RegistrationState, TargetState, TrunkState, TrunkStates};
 use tandem_control_plane::ControlPlane;
+use tandem_coordination::outbound::{TrunkChooser, TrunkFailure};
 use tandem_model::TrunkId;
 use tandem_wire::admin as wire;
 
@@ -17,6 +21,7 @@ use tandem_wire::admin as wire;
 pub(crate) struct TrunkHealthService {
     plane: ControlPlane,
     trunk_states: TrunkStates,
+    chooser: Arc<TrunkChooser>,
     forwarder: Forwarder,
 }
 
@@ -25,6 +30,7 @@ impl TrunkHealthService {
         Self {
             plane: handles.plane.clone(),
             trunk_states: handles.coordination.trunk_states().clone(),
+            chooser: Arc::clone(handles.coordination.trunk_chooser()),
             forwarder: handles.forwarder.clone(),
         }
     }
@@ -42,10 +48,15 @@ impl TrunkHealthService {
         )?;
         let ids = &request.trunk_ids;
         let is_wanted = |id: &TrunkId| ids.is_empty() || ids.iter().any(|one| one == id.as_str());
-        let own = self.trunk_states.list().into_iter();
-        let own = own.filter(|(id, _)| is_wanted(id));
+        let failing = self.chooser.health().failing();
+        let mut own = BTreeMap::from_iter(self.trunk_states.list());
+        for id in failing.keys() {
+            own.entry(id.clone()).or_default();
+        }
         let mut items: Vec<_> = own
-            .map(|(id, state)| self.trunk_health(&id, &state))
+            .iter()
+            .filter(|(id, _)| is_wanted(id))
+            .map(|(id, state)| self.trunk_health(id, state, failing.get(id)))
             .collect();
         let asked = Call::protobuf(context, &request);
         let replies = self
@@ -63,7 +74,12 @@ impl TrunkHealthService {
         .into())
     }
 
-    fn trunk_health(&self, id: &TrunkId, state: &TrunkState) -> wire::TrunkHealth {
+    fn trunk_health(
+        &self,
+        id: &TrunkId,
+        state: &TrunkState,
+        failure: Option<&TrunkFailure>,
+    ) -> wire::TrunkHealth {
         let catalog = self.plane.catalog();
         let name = catalog
             .outbound_trunk(id)
@@ -75,6 +91,10 @@ impl TrunkHealthService {
             fault: state.fault.as_deref().unwrap_or_default().to_owned(),
             targets: state.targets.iter().map(target).collect(),
             registration: state.registration.as_ref().map(registration),
+            failure: failure.map(|failure| wire::TrunkFailure {
+                reason: failure.reason.code().to_owned(),
+                status: failure.status.unwrap_or_default().into(),
+            }),
         }
     }
 }

@@ -377,6 +377,8 @@ fn number_blocks_and_country_are_stored() {
         .into();
     trunk.spec.options = Some(Box::new(TrunkOptions {
         number_country: CountryCode::try_new("DE").ok(),
+        called_number_header: "P-Called-Party-ID".into(),
+        digests: Some(tandem_model::DigestOffer::Sha256First),
         ..TrunkOptions::default()
     }));
     let stored = envelope(vec![Event::InboundTrunkCreated(Arc::new(trunk))]);

@@ -326,6 +326,7 @@ fn route_set() -> Arc<RouteSet> {
             metadata: "{}".into(),
             routes: vec![route],
             attempt_timeout: Some(std::time::Duration::from_millis(1_500)),
+            failover: tandem_model::FailoverPolicy::try_new(&["404", "5xx"], true).expect("valid"),
         },
     })
 }

@@ -23,6 +23,13 @@ pub fn number<'a>(catalog: &Catalog, account: &'a Account, dialled: &str) -> Opt
         .find(dialled, &homes(catalog, account), is_extension)
 }
 
+/// The number that a phone of the account reaches by a service URN.
+#[must_use]
+pub fn general_number<'a>(catalog: &Catalog, account: &'a Account) -> &'a str {
+    let numbers = &account.spec.options().emergency_numbers;
+    numbers.general(&homes(catalog, account))
+}
+
 /// Whether a rule names these digits, as the extension of a room or a group.
 fn has_rule(catalog: &Catalog, dialled: &str) -> bool {
     let number = PhoneNumber::new(dialled);

@@ -19,13 +19,7 @@ impl Formats {
             return;
         }
         let key = (format.international_prefix.into(), format.country);
-        let count = self.0.entry(key).or_default();
-        *count = if is_added {
-            *count + 1
-        } else {
-            count.saturating_sub(1)
-        };
-        self.0.retain(|_, count| *count > 0);
+        update_count(&mut self.0, key, is_added);
     }
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = ReceivedFormat<'_>> {
@@ -38,6 +32,38 @@ impl Formats {
 
 pub(crate) fn format_of(trunk: &InboundTrunk) -> ReceivedFormat<'_> {
     ReceivedFormat::of(trunk.spec.options.as_deref())
+}
+
+/// The header fields in which trunks find the called number, each with the number of its trunks.
+#[derive(Clone, Default)]
+pub(crate) struct NumberHeaders(BTreeMap<Box<str>, u32>);
+
+impl NumberHeaders {
+    /// Counts the field of a trunk that is added or removed.
+    pub(crate) fn update_count(&mut self, trunk: &InboundTrunk, is_added: bool) {
+        if let Some(name) = number_header_of(trunk) {
+            update_count(&mut self.0, name.into(), is_added);
+        }
+    }
+
+    pub(crate) fn iter(&self) -> impl Iterator<Item = &str> {
+        self.0.keys().map(|name| &**name)
+    }
+}
+
+pub(crate) fn number_header_of(trunk: &InboundTrunk) -> Option<&str> {
+    let name = &*trunk.spec.options.as_ref()?.called_number_header;
+    (!name.is_empty()).then_some(name)
+}
+
+fn update_count<K: Ord>(counts: &mut BTreeMap<K, u32>, key: K, is_added: bool) {
+    let count = counts.entry(key).or_default();
+    *count = if is_added {
+        *count + 1
+    } else {
+        count.saturating_sub(1)
+    };
+    counts.retain(|_, count| *count > 0);
 }
 
 /// The two numbers of a call, normalised.

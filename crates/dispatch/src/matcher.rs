@@ -14,7 +14,7 @@ use tandem_provisioning::{Catalog, Event};
 
 use crate::candidate::Found;
 use crate::considered::Recorder;
-use crate::formats::{Formats, NormalizedNumbers};
+use crate::formats::{Formats, NormalizedNumbers, NumberHeaders};
 use crate::key::{Hasher, Key, Numbers, Shape, Shapes, called_keys};
 use crate::listed_networks::ListedNetworks;
 use crate::map::Map;
@@ -44,6 +44,7 @@ pub struct Matcher {
     /// The number of trunks that restrict callers by number, for each called number.
     restricted: Map<u32>,
     formats: Formats,
+    number_headers: NumberHeaders,
     stem_forms: StemForms,
     listed: ListedNetworks,
     rules: Rules,
@@ -70,6 +71,7 @@ impl Matcher {
             trunk_shapes: Shapes::default(),
             restricted: Map::default(),
             formats: Formats::default(),
+            number_headers: NumberHeaders::default(),
             stem_forms: StemForms::default(),
             listed: ListedNetworks::default(),
             rules: Rules::default(),
@@ -404,6 +406,7 @@ impl Matcher {
             self.trunk_shapes.update_count(numbers.shape(), is_added);
         }
         self.formats.update_count(trunk, is_added);
+        self.number_headers.update_count(trunk, is_added);
         self.stem_forms.update_count(trunk, is_added);
         self.listed
             .update_count(&trunk.spec.allowed_addresses, is_added);

@@ -1,13 +1,14 @@
 //! The order of a route set's trunks, and the circuit breaker of a trunk.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_dispatch::route_sets::{all_trunks, called_number, trunks_of};
-use tandem_dispatch::{AttemptOutcome, CircuitBreaker};
+use tandem_dispatch::{AttemptOutcome, CircuitBreaker, LineGroups};
 use tandem_model::{
-    OutboundTrunk, OutboundTrunkSpec, PhoneNumber, PrefixRoute, Revision, RouteSet, RouteSetSpec,
-    RouteTarget, Stamps, TrunkId,
+    OutboundTrunk, OutboundTrunkSpec, PhoneNumber, PrefixRoute, Registration, Revision, RouteSet,
+    RouteSetSpec, RouteTarget, Stamps, TrunkId, TrunkOptions,
 };
 use tandem_provisioning::{Catalog, Event};
 
@@ -170,4 +171,55 @@ fn answered_probes_alone_do_not_bring_calls_back() {
     breaker.end_attempt(AttemptOutcome::Silent, start + seconds(32));
     assert!(!breaker.allows_call(start + seconds(89)));
     assert!(breaker.allows_call(start + seconds(90)));
+}
+
+/// The groups of the lines with these ids, each as its ids in one text. The first letter of an id is its provider.
+fn line_groups(routes: &[&[&str]]) -> Vec<String> {
+    let lines: BTreeSet<&str> = routes.iter().copied().flatten().copied().collect();
+    let trunks = lines.iter().map(|name| {
+        let options = TrunkOptions {
+            registration: Some(Registration::default()),
+            ..TrunkOptions::default()
+        };
+        Event::OutboundTrunkCreated(Arc::new(OutboundTrunk {
+            id: id(name),
+            stamps: Stamps::default(),
+            spec: OutboundTrunkSpec {
+                address: name[..1].into(),
+                options: options.boxed(),
+                ..OutboundTrunkSpec::default()
+            },
+        }))
+    });
+    let routes = routes.iter().zip(1..).map(|(names, prefix)| {
+        let targets: Vec<_> = names.iter().map(|name| (*name, 0, 1)).collect();
+        route(&format!("+{prefix}"), &targets)
+    });
+    let set = Event::RouteSetCreated(Arc::new(RouteSet {
+        id: id("set"),
+        stamps: Stamps::default(),
+        spec: RouteSetSpec {
+            routes: routes.collect(),
+            ..RouteSetSpec::default()
+        },
+    }));
+    let groups = LineGroups::of(&Catalog::restored(Revision(1), trunks.chain([set])));
+    let mut by_key = BTreeMap::<String, String>::new();
+    for name in lines {
+        let key = groups.key(&id(name)).to_owned();
+        by_key.entry(key).or_default().push_str(name);
+    }
+    by_key.into_values().collect()
+}
+
+#[test]
+fn lines_are_spread_beside_their_reserves() {
+    assert_eq!(line_groups(&[&["a1", "b1"], &["a2"]]), ["a1b1", "a2"]);
+    assert_eq!(line_groups(&[&["a1", "c1"], &["b1", "c1"]]), ["a1b1c1"]);
+    assert_eq!(line_groups(&[&["a1", "a2", "a3"]]), ["a1a2a3"]);
+    assert_eq!(line_groups(&[&["a1", "a2", "a3", "a4"]]), ["a1a3", "a2a4"]);
+    assert_eq!(
+        line_groups(&[&["a1", "a2", "a3", "b1", "b2"]]),
+        ["a1a3b2", "a2b1"]
+    );
 }

@@ -31,8 +31,6 @@ pub struct GatewayConfig {
     pub digit_timeout: Duration,
     /// The digest realm of trunks that set none.
     pub realm: String,
-    /// Digest algorithms to offer, in this order. MD5 is first because some phones read only the first challenge.
-    pub digests: Vec<DigestAlgorithm>,
     /// Maximum number of concurrent calls; 10,000. Further ones get 503.
     pub max_calls: usize,
     /// Sends no response to calls that the matcher refuses.
@@ -143,7 +141,6 @@ impl Default for GatewayConfig {
             max_duration: Duration::from_secs(24 * 3600),
             digit_timeout: Duration::from_secs(10),
             realm: "LiveKit".to_owned(),
-            digests: vec![DigestAlgorithm::Md5, DigestAlgorithm::Sha256],
             max_calls: 10_000,
             hide_unmatched: false,
             edge: EdgeConfig::default(),

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use tandem_control_plane::ControlPlane;
 use tandem_coordination::outbound::OutboundRequest;
-use tandem_model::{Account, AccountId, BRIDGE_ATTRIBUTE, Residency};
+use tandem_model::{Account, AccountId, BRIDGE_ATTRIBUTE, Evidence, Residency};
 use tandem_sip_proto::Message;
 
 use crate::sip::headers;
@@ -34,6 +34,8 @@ pub(crate) struct Facts {
     pub(crate) route_answer: Bytes,
     /// The regions that the call never leaves. Its room may narrow them, but later changes of its route, trunk or rule do not.
     pub(crate) residency: Residency,
+    /// The service and the location that the phone of an emergency call has sent.
+    pub(crate) emergency: Option<Box<Evidence>>,
 }
 
 impl Facts {

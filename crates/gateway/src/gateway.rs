@@ -9,7 +9,7 @@ use tandem_model::ReasonCode;
 use tandem_rooms::Cluster;
 use tandem_sip_io::{CommandSender, Resolver, TransactionUser};
 use tandem_sip_proto::{
-    ClientTx, Endpoint, Event, Failure, Flow, Message, Method, Reply, ServerTx, Transmit,
+    ClientTx, Endpoint, Event, Failure, Flow, Message, Method, Reply, ServerTx, Transmit, contact,
 };
 
 use crate::auth::guessing::DelayedRequests;
@@ -273,7 +273,9 @@ impl Gateway {
         } else {
             Reply::new(status).to_tag("options")
         };
-        endpoint.respond(request.tx, &reply, now);
+        let host = self.config.host_name(None, request.flow);
+        let contact = contact(request.flow, false, &host);
+        endpoint.respond(request.tx, &reply.header("Contact", &contact), now);
     }
 
     fn route_response(

@@ -1,12 +1,12 @@
 //! Requests for outbound calls. The requester waits in its own task, the call runs on the SIP thread.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
-use tandem_call_log::CallRecord;
+use tandem_call_log::{CallRecord, DialAttempt};
 use tandem_control_plane::ControlPlane;
-use tandem_coordination::Coordination;
 use tandem_coordination::outbound::{
     Begun, CallChange, CallFailed, Dial, GatewayBusy, MoveError, MoveRequest, NotTaken, Originate,
     OutboundRequest, PlacedCall, SaveOutcome, ScriptOutcome, ScriptRefusal, ScriptRequest,
@@ -19,13 +19,19 @@ use tandem_rooms::Cluster;
 use tandem_sip_io::{CommandSender, Resolver};
 use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{Flow, ForkTarget};
+use tandem_sip_trace::Capture;
 use tokio::sync::oneshot;
+use tokio::time::timeout;
 use tracing::Span;
 
 use crate::command::orders::{CallOrder, MoveOrder, Requester, ScriptOrder, TransferOrder};
 use crate::command::{FailoverOrder, GatewayCommand, Order, RingCommand};
+use crate::services::Services;
 use crate::toll;
 use crate::trunk_search::{FoundTrunk, TrunkSearch, look_up_targets, refused};
+
+/// How long a call waits for the node of its room to name the conversation. Without an answer it only lacks its link in Homer.
+const CORRELATION_TIMEOUT: Duration = Duration::from_millis(300);
 
 /// Places calls through this node's gateway.
 #[derive(Clone)]
@@ -38,6 +44,7 @@ pub struct Originator {
     rooms: Cluster,
     resolver: Resolver,
     search: TrunkSearch,
+    capture: Capture,
 }
 
 impl Originate for Originator {
@@ -158,11 +165,12 @@ impl Originator {
     /// Places calls through the gateway behind this mailbox.
     #[must_use]
     pub fn new(
-        coordination: &Coordination,
+        services: &Services,
         command_sender: CommandSender<GatewayCommand>,
         rooms: Cluster,
         resolver: Resolver,
     ) -> Self {
+        let coordination = &services.coordination;
         Self {
             plane: coordination.plane().clone(),
             usage: Arc::clone(coordination.usage()),
@@ -171,13 +179,14 @@ impl Originator {
             command_sender,
             rooms,
             resolver,
+            capture: services.capture.clone(),
         }
     }
 
     /// Checks the limits before any look-up. A call that then cannot begin does not count.
     async fn begin_within_limits(
         self,
-        request: OutboundRequest,
+        mut request: OutboundRequest,
         span: Span,
     ) -> Result<Begun, NotTaken> {
         let call = request.call.clone();
@@ -186,19 +195,33 @@ impl Originator {
         {
             return self.join_live(record).await;
         }
+        if self.capture.has_homer() && request.correlation_id.is_none() {
+            request.correlation_id = self.first_call_in(&request.participant.room).await;
+        }
         let begun = if request.dial.route.is_some() {
+            let mut unresolved = Vec::new();
             // The turn ends when the INVITE has left.
             let FoundTrunk {
                 request,
                 targets,
                 turn: _turn,
-            } = self.search.first(request).await?;
-            self.order(request, targets, Vec::new(), span).await
+            } = self.search.first(request, &mut unresolved).await?;
+            self.order(request, targets, Vec::new(), unresolved, span)
+                .await
         } else {
             toll::reserve(&self.plane, &self.usage, &request).await?;
             self.begin(request, span).await
         };
         begun.inspect_err(|_| self.usage.cancel(&call))
+    }
+
+    /// The `Call-ID` of the oldest call in a room.
+    async fn first_call_in(&self, room: &RoomName) -> Option<Box<str>> {
+        let participants = timeout(CORRELATION_TIMEOUT, self.rooms.list_participants(room));
+        let mut participants = participants.await.ok()?.ok()?;
+        participants.sort_by_key(|one| one.joined_at);
+        let mut attributes = participants.into_iter().map(|one| one.attributes);
+        attributes.find_map(|mut one| one.remove("sip.callIDFull"))
     }
 
     /// Answers a repeated request whose call has outlived the memory of its idempotency key. A second call with the same
@@ -249,7 +272,8 @@ impl Originator {
             }
             Some(_) => contacts.iter().map(|contact| contact.flow).collect(),
         };
-        self.order(request, targets, contacts, span).await
+        self.order(request, targets, contacts, Vec::new(), span)
+            .await
     }
 
     /// Has the SIP thread begin the call, and waits for its INVITE.
@@ -258,6 +282,7 @@ impl Originator {
         request: OutboundRequest,
         targets: Vec<Flow>,
         contacts: Vec<ForkTarget>,
+        unresolved: Vec<DialAttempt>,
         span: Span,
     ) -> Result<Begun, NotTaken> {
         let is_standby = request.role == Some(BranchRole::Standby);
@@ -270,6 +295,7 @@ impl Originator {
             request,
             targets,
             contacts,
+            unresolved,
             resolver: self.resolver.clone(),
             requester: Requester::new(begun, answer, span),
             referral: None,

@@ -3,22 +3,28 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use tandem_call_log::DialAttempt;
 use tandem_control_plane::ControlPlane;
 use tandem_coordination::Coordination;
-use tandem_coordination::outbound::{ChoiceStage, NotTaken, OutboundRequest, TrunkChooser};
+use tandem_coordination::outbound::{
+    ChoiceStage, NotTaken, OutboundRequest, TrunkChooser, TrunkFailure,
+};
 use tandem_coordination::pacing::Turn;
 use tandem_coordination::usage::Usage;
 use tandem_dispatch::AttemptOutcome;
-use tandem_model::ReasonCode;
+use tandem_model::{OutboundTrunk, ReasonCode};
 use tandem_sip_io::{LookupError, Resolver};
 use tandem_sip_proto::Flow;
 use tokio::sync::oneshot;
 
+use crate::record::steps;
 use crate::sip::next_hop::{MAX_TARGETS, next_hop};
 use crate::toll;
 
 /// A caller notices a failure that takes longer than this.
 const NOTICEABLE_DELAY: Duration = Duration::from_secs(1);
+/// The status of an attempt at a trunk without an address, as for any server that cannot be reached (RFC 3261 §8.1.3.1).
+const UNRESOLVED_STATUS: u16 = 503;
 
 /// Searches the trunks that a call has not tried.
 #[derive(Clone)]
@@ -53,10 +59,17 @@ impl TrunkSearch {
         }
     }
 
-    /// Finds the first trunk of a call, and counts the call at all nodes. A refusal by a limit is recorded.
-    pub(crate) async fn first(&self, mut request: OutboundRequest) -> Result<FoundTrunk, NotTaken> {
+    /// Finds the first trunk of a call, and counts the call at all nodes. A refusal is recorded. Trunks without an address are
+    /// added to `unresolved`.
+    pub(crate) async fn first(
+        &self,
+        mut request: OutboundRequest,
+        unresolved: &mut Vec<DialAttempt>,
+    ) -> Result<FoundTrunk, NotTaken> {
         loop {
-            let found = self.find(request, ChoiceStage::FirstAttempt).await?;
+            let found = self
+                .find(request, ChoiceStage::FirstAttempt, unresolved)
+                .await?;
             // Another call may have taken the last place since the choice. The next choice then skips the trunk.
             let Err(denied) = toll::reserve_attempt(&self.plane, &self.usage, &found.request).await
             else {
@@ -72,7 +85,14 @@ impl TrunkSearch {
 
     /// Finds the next trunk of a call whose trunk has failed. The call is not counted for it yet.
     pub(crate) async fn next(&self, request: OutboundRequest) -> Option<FoundTrunk> {
-        self.find(request, ChoiceStage::Failover).await.ok()
+        let call = request.call.clone();
+        let mut unresolved = Vec::new();
+        let found = self
+            .find(request, ChoiceStage::Failover, &mut unresolved)
+            .await;
+        let calls = self.plane.calls();
+        calls.update(&call, |record| steps::add_attempts(record, unresolved));
+        found.ok()
     }
 
     /// Whether a call has another trunk that is neither failing nor at a limit.
@@ -87,16 +107,26 @@ impl TrunkSearch {
         self.chooser.can_leave_failing_trunk(request, &check)
     }
 
-    /// Tells the circuit breaker of a call's trunk the result of the call.
-    pub(crate) fn report(&self, request: &OutboundRequest, outcome: AttemptOutcome) {
-        let catalog = self.plane.catalog();
+    /// Tells the circuit breaker of a call's trunk that the call has reached its callee.
+    pub(crate) fn report_served(&self, request: &OutboundRequest) {
+        if let Some(trunk) = self.called_trunk(request) {
+            self.chooser.health().note_served(&trunk.id);
+        }
+    }
+
+    /// Tells the circuit breaker of a call's trunk that the call has failed there.
+    pub(crate) fn report_failure(&self, request: &OutboundRequest, failure: TrunkFailure) {
+        if let Some(trunk) = self.called_trunk(request) {
+            let health = self.chooser.health();
+            health.note_failure(&trunk, failure, Instant::now());
+        }
+    }
+
+    fn called_trunk(&self, request: &OutboundRequest) -> Option<Arc<OutboundTrunk>> {
         let id = request.dial.trunk_id.as_ref();
         // A transfer may name another host than the trunk's.
-        let id = id.filter(|_| request.dial.own.request_uri.is_none());
-        if let Some(trunk) = id.and_then(|id| catalog.outbound_trunk(id)) {
-            let health = self.chooser.health();
-            health.end_attempt(trunk, outcome, Instant::now());
-        }
+        let id = id.filter(|_| request.dial.own.request_uri.is_none())?;
+        self.plane.catalog().outbound_trunk(id).cloned()
     }
 
     /// Each round removes one trunk from the untried ones.
@@ -104,6 +134,7 @@ impl TrunkSearch {
         &self,
         mut request: OutboundRequest,
         stage: ChoiceStage,
+        unresolved: &mut Vec<DialAttempt>,
     ) -> Result<FoundTrunk, NotTaken> {
         let check = |one: &OutboundRequest| toll::check_attempt(&self.plane, &self.usage, one);
         loop {
@@ -115,7 +146,8 @@ impl TrunkSearch {
             })?;
             request = chosen.request;
             let began = Instant::now();
-            let unresolved = match look_up_targets(&request, &self.resolver).await {
+            let started = tandem_telemetry::now();
+            let error = match look_up_targets(&request, &self.resolver).await {
                 Ok(targets) => {
                     return Ok(FoundTrunk {
                         request,
@@ -123,12 +155,32 @@ impl TrunkSearch {
                         turn: chosen.turn,
                     });
                 }
-                Err(unresolved) => unresolved,
+                Err(error) => error,
             };
-            self.report(&request, failure_after(began.elapsed()));
-            if !has_untried(&request) {
-                return Err(unresolved);
+            let failure = TrunkFailure {
+                outcome: failure_after(began.elapsed()),
+                reason: error.reason,
+                status: None,
+            };
+            self.report_failure(&request, failure);
+            unresolved.push(DialAttempt {
+                started,
+                trunk: request.dial.trunk_id.clone(),
+                target: request.dial.trunk.address.clone(),
+                status: Some(UNRESOLVED_STATUS),
+            });
+            if has_untried(&request) {
+                continue;
             }
+            if stage == ChoiceStage::FirstAttempt {
+                toll::record_unplaced(
+                    &self.plane,
+                    &request,
+                    error.reason,
+                    std::mem::take(unresolved),
+                );
+            }
+            return Err(error);
         }
     }
 }

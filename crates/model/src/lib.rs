@@ -49,8 +49,8 @@ pub use asserted::AssertedAttribute;
 pub use call_status::{CallStatus, SEND_ONLY_ATTRIBUTE, is_listening};
 pub use dialtone::Dialtone;
 pub use habits::{
-    CallOrigin, DtmfMethod, Forwarded, ForwardingReason, ForwardingStyle, Habits, IdentityHeader,
-    NumberFormat, Preset, PrivacyStyle, UnknownChoice,
+    CallOrigin, DigestOffer, DtmfMethod, Evidence, Forwarded, ForwardingReason, ForwardingStyle,
+    Habits, IdentityHeader, LocationObject, NumberFormat, Preset, PrivacyStyle, UnknownChoice,
 };
 pub use header_rules::{HeaderRules, IncludeHeaders};
 pub use hold::Hold;
@@ -87,7 +87,9 @@ pub use room::{
     RECORDING_ATTRIBUTE, REFERRER_ATTRIBUTE, RESERVED_ATTRIBUTES, RoomConfig, RoomName,
 };
 pub use route::{CountryRoute, CountryRouteSpec, Destination, RoutePolicy};
-pub use route_set::{PrefixRoute, RouteSet, RouteSetSpec, RouteTarget};
+pub use route_set::{
+    FailoverPolicy, InvalidFailoverStatus, PrefixRoute, RouteSet, RouteSetSpec, RouteTarget,
+};
 pub use rule::{DispatchRule, DispatchRuleSpec, RoomOptions, RuleKind, RuleScope};
 pub use rule_attributes::RuleAttributes;
 pub use secret::{Pin, PinInput, PinTag, Sealed, SealedPin};

@@ -1,8 +1,8 @@
 use std::time::Duration;
 
 use crate::{
-    AllowedAddress, CallerPattern, CountryCode, Habits, HeaderRules, ReceivedFormat, Registration,
-    Residency, TrunkId, UsageLimits,
+    AllowedAddress, CallerPattern, CountryCode, DigestOffer, Habits, HeaderRules, ReceivedFormat,
+    Registration, Residency, TrunkId, UsageLimits,
 };
 
 /// Settings of a dispatch rule that LiveKit's API does not have.
@@ -77,6 +77,10 @@ pub struct TrunkOptions {
     pub international_prefix: Box<str>,
     /// The country in whose national form the carrier writes numbers; `None` reads none. Inbound trunks only.
     pub number_country: Option<CountryCode>,
+    /// The header field that has the called number, such as `P-Called-Party-ID`; empty means none. Inbound trunks only.
+    pub called_number_header: Box<str>,
+    /// The algorithms of challenges; MD5 by default. Inbound trunks only.
+    pub digests: Option<DigestOffer>,
     /// Allowed destinations, and limits on the volume of calls.
     pub limits: UsageLimits,
     /// The regions that the trunk's calls never leave. Inbound trunks only: outbound calls follow their country's route.

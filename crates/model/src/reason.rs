@@ -66,7 +66,7 @@ reasons! {
     /// The session description can't be read.
     BadSdp = "bad-sdp", "The session description is malformed.", "Capture the INVITE and correct its SDP.";
     /// The offer and this side have no codec or profile in common.
-    NoCommonCodec = "no-common-codec", "The offer has no supported audio codec.", "Offer PCMU, PCMA or G.722 over RTP/AVP.";
+    NoCommonCodec = "no-common-codec", "The offer has no supported audio codec.", "Offer PCMU, PCMA or G.722 over RTP/AVP. A callee that insists on encryption refuses in the same way: then set media_encryption to allow.";
     /// All RTP ports are in use.
     NoPort = "no-port", "All RTP ports are in use.", "Widen rtp.ports, or add a gateway.";
     /// The room has its maximum number of participants.
@@ -149,7 +149,7 @@ reasons! {
     /// The trunk's address could not be resolved or used.
     TrunkUnresolved = "trunk-unresolved", "The trunk's address cannot be resolved or used.", "Resolve the address on the gateway, and check that the gateway listens on the trunk's transport.";
     /// The provider rejected the credentials.
-    TrunkAuthFailed = "trunk-auth-failed", "The provider rejected the credentials.", "Set auth_username and auth_password of the outbound trunk.";
+    TrunkAuthFailed = "trunk-auth-failed", "The provider rejected the credentials.", "Set auth_username and auth_password of the outbound trunk. If they are right and the status is 403, check that the account may place this call.";
     /// The provider redirected the call to a host that is not allowed, or too often.
     Redirected = "redirected", "The provider redirected the call to a host that is not allowed, or too often.", "Set the trunk's address to the provider's new host, or add that host to sip.outbound.redirect_hosts.";
     /// The peer was transferred to another party.
@@ -282,6 +282,12 @@ reasons! {
     RefusedByCallback = "refused-by-callback", "The routing callback has refused the call.", "Nothing, if the application has meant it.";
     /// The dispatch rule refuses its calls.
     RefusedByRule = "refused-by-rule", "The dispatch rule refuses its calls.", "Nothing, if the rule is meant to refuse them.";
+    /// The provider refused the call itself, and the callee was not asked.
+    TrunkRefused = "trunk-refused", "The provider refused the call itself, and the callee was not asked.", "Check the credit of the account, and that the provider allows this gateway's address, this number and this caller.";
+    /// The provider did not accept the location or the service URN of an emergency call.
+    LocationRefused = "location-refused", "The provider did not accept the location or the service URN of an emergency call, so the call was placed without them.", "Ask the provider to accept PIDF-LO, or register an address for the calling number there.";
+    /// The callee refused both offers of SRTP.
+    EncryptionDeclined = "encryption-declined", "The callee refused both offers of SRTP, so the call is not encrypted.", "Switch SRTP on at the peer, or set media_encryption to require or to disable.";
 }
 
 impl fmt::Display for ReasonCode {

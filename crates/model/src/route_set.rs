@@ -1,3 +1,4 @@
+use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use crate::{IdSuffix, Stamps, TrunkId};
@@ -26,6 +27,90 @@ pub struct RouteSetSpec {
     pub routes: Vec<PrefixRoute>,
     /// How long a trunk may stay silent before the next one is tried; `None` uses the default.
     pub attempt_timeout: Option<Duration>,
+    /// The refusals after which the next trunk is tried.
+    pub failover: FailoverPolicy,
+}
+
+/// The refusals that count against a trunk, and move a call to the next one.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct FailoverPolicy {
+    /// Each is one status, or the hundred of a class. Empty stands for the default.
+    statuses: Vec<RangeInclusive<u16>>,
+    follows_early_media: bool,
+}
+
+/// Why texts are not the statuses of a [`FailoverPolicy`].
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum InvalidFailoverStatus {
+    /// An entry of no known form.
+    #[error("{0:?} is no status of a refusal: write 400 to 699, or a class such as 5xx")]
+    Entry(String),
+    /// The list has this many entries.
+    #[error("{0} statuses are listed, and the maximum is {max}: write classes such as 5xx", max = FailoverPolicy::MAX_STATUSES)]
+    TooMany(usize),
+}
+
+impl FailoverPolicy {
+    const MAX_STATUSES: usize = 32;
+    /// No credit, a refused account, a timeout, and the faults of servers.
+    const DEFAULT_STATUSES: [RangeInclusive<u16>; 3] = [402..=403, 408..=408, 500..=599];
+
+    /// Parses statuses such as `403` and `5xx`. Without any, the policy has 402, 403, 408 and 5xx.
+    ///
+    /// # Errors
+    /// [`InvalidFailoverStatus`].
+    pub fn try_new(
+        statuses: &[impl AsRef<str>],
+        follows_early_media: bool,
+    ) -> Result<Self, InvalidFailoverStatus> {
+        if statuses.len() > Self::MAX_STATUSES {
+            return Err(InvalidFailoverStatus::TooMany(statuses.len()));
+        }
+        let parse = |text: &str| {
+            status_range(text).ok_or_else(|| InvalidFailoverStatus::Entry(text.to_owned()))
+        };
+        let statuses = statuses.iter().map(|text| parse(text.as_ref()));
+        Ok(Self {
+            statuses: statuses.collect::<Result<_, _>>()?,
+            follows_early_media,
+        })
+    }
+
+    /// The listed statuses, as [`Self::try_new`] reads them.
+    #[must_use]
+    pub fn to_texts(&self) -> Vec<String> {
+        let text = |range: &RangeInclusive<u16>| match range.len() {
+            1 => range.start().to_string(),
+            _ => format!("{}xx", range.start() / 100),
+        };
+        self.statuses.iter().map(text).collect()
+    }
+
+    /// Whether a final status counts against the trunk.
+    #[must_use]
+    pub fn counts(&self, status: u16) -> bool {
+        let statuses = match &self.statuses[..] {
+            [] => &Self::DEFAULT_STATUSES[..],
+            listed => listed,
+        };
+        statuses.iter().any(|range| range.contains(&status))
+    }
+
+    /// Whether a call may still move after 183, with which carriers announce their own refusals too.
+    #[must_use]
+    pub fn follows_early_media(&self) -> bool {
+        self.follows_early_media
+    }
+}
+
+fn status_range(text: &str) -> Option<RangeInclusive<u16>> {
+    let (first, count) = match text.to_ascii_lowercase().strip_suffix("xx") {
+        Some(class) => (class.parse::<u16>().ok()?.checked_mul(100)?, 100),
+        None => (text.parse().ok()?, 1),
+    };
+    (400..700)
+        .contains(&first)
+        .then(|| first..=first + count - 1)
 }
 
 /// The targets for the called numbers that begin with a prefix.

@@ -1,4 +1,6 @@
+use std::borrow::Cow;
 use std::net::IpAddr;
+use std::net::Ipv6Addr;
 use std::time::Duration;
 
 use crate::{
@@ -142,6 +144,38 @@ impl OutboundTrunkSpec {
             Habits::ACCOUNT => Some(account),
             user => Some(user),
         }
+    }
+
+    /// Whether the trunk registers at its provider.
+    #[must_use]
+    pub fn is_line(&self) -> bool {
+        self.registrar().is_some()
+    }
+
+    /// The host and port of the registrar; `None` unless the trunk registers.
+    #[must_use]
+    pub fn registrar(&self) -> Option<&str> {
+        let registration = self.options.as_ref()?.registration.as_ref()?;
+        Some(match &*registration.registrar {
+            "" => &self.address,
+            own => own,
+        })
+    }
+
+    /// The host in From: `from_host`, or else the registrar's, because a provider finds the line by its address-of-record.
+    /// `None` leaves it to the gateway.
+    #[must_use]
+    pub fn from_domain(&self) -> Option<Cow<'_, str>> {
+        if !self.from_host.is_empty() {
+            return Some(Cow::Borrowed(&self.from_host));
+        }
+        let registrar = self.registrar()?;
+        if registrar.parse::<Ipv6Addr>().is_ok() {
+            return Some(format!("[{registrar}]").into());
+        }
+        let with_port = registrar.rsplit_once(':');
+        let with_port = with_port.filter(|(_, port)| port.parse::<u16>().is_ok());
+        Some(with_port.map_or(registrar, |(host, _)| host).into())
     }
 
     fn own_habits(&self) -> Option<&Habits> {

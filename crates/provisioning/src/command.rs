@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use tandem_model::{
     AccountId, AccountSpec, AllowedAddress, CallerPattern, CountryCode, CountryRouteSpec,
-    Destination, DispatchRuleId, DispatchRuleSpec, Habits, Headers, InboundTrunkSpec,
+    Destination, DigestOffer, DispatchRuleId, DispatchRuleSpec, Habits, Headers, InboundTrunkSpec,
     IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunkSpec, PhoneNumber, PolicyTest,
     Region, Registration, RouteSetSpec, RuleDirection, RuleKind, Sealed, SealedPin, SipTransport,
     TrunkId, TrunkOptions, UsageLimits, WebhookId, WebhookKey, WebhookSpec,
@@ -211,6 +211,10 @@ pub struct TrunkOptionsUpdate {
     pub international_prefix: Option<Box<str>>,
     /// The country of national numbers on an inbound trunk; `Some(None)` removes it.
     pub number_country: Option<Option<CountryCode>>,
+    /// The header field with the called number on an inbound trunk; empty means none.
+    pub called_number_header: Option<Box<str>>,
+    /// The algorithms of an inbound trunk's challenges; `Some(None)` restores the default.
+    pub digests: Option<Option<DigestOffer>>,
     /// Replaces the allowed destinations and all limits on the volume of calls.
     pub limits: Option<UsageLimits>,
     /// The regions that the calls of an inbound trunk never leave.
@@ -243,6 +247,11 @@ impl TrunkOptionsUpdate {
         set(&mut options.limits, self.limits.as_ref());
         change_regions(&mut options.residency, self.regions.as_ref());
         set(&mut options.number_country, self.number_country.as_ref());
+        set(
+            &mut options.called_number_header,
+            self.called_number_header.as_ref(),
+        );
+        set(&mut options.digests, self.digests.as_ref());
         options.is_idle &= numbers.is_empty();
         *stored = options.boxed();
     }

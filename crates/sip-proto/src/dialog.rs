@@ -435,7 +435,8 @@ impl Dialog {
 /// Our Contact value for this flow. A `sips` URI is used only where the peer asked for one (RFC 3261 §8.1.1.8,
 /// §12.1.1). Otherwise TLS is a `transport` parameter, as `sips` would forbid the peer all other transports (RFC 5630
 /// §5.1.2).
-pub(crate) fn contact(flow: Flow, is_secure: bool, host: &HostName) -> String {
+#[must_use]
+pub fn contact(flow: Flow, is_secure: bool, host: &HostName) -> String {
     contact_of("", flow, is_secure, host)
 }
 

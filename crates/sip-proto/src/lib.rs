@@ -48,7 +48,7 @@ pub use build::{HostPort, UnsafeHeader, check_header, reason_phrase};
 pub use contacts::Contacts;
 pub use cseq::CSeq;
 pub use cursor::HeaderError;
-pub use dialog::{Dialog, DialogError, SavedDialog};
+pub use dialog::{Dialog, DialogError, SavedDialog, contact};
 pub use dialog_client::{DialogClient, DialogRequest, RequestOutcome, TooManyOpen, glare_wait};
 pub use dtmf_info::{DTMF_BODIES, DtmfInfoError, dtmf_from_info};
 pub use endpoint::{
@@ -62,7 +62,7 @@ pub use invitation::{Invitation, InvitationError};
 pub use keep_alive::KeepAlive;
 pub use limits::Limits;
 pub use masked::masked;
-pub use message::{HeaderField, Malformed, MalformedKind, Message};
+pub use message::{HeaderField, LocationPart, Malformed, MalformedKind, Message};
 pub use method::Method;
 pub use name_addr::NameAddr;
 pub use outgoing_request::OutgoingRequest;
@@ -76,8 +76,8 @@ pub use stream::{Framed, StreamFramer};
 pub use timer::Deadlines;
 pub use transaction::Timing;
 pub use uac::{
-    Answered, ForkTarget, ForkingUac, Refused, RefusedBy, Silence, TriedTarget, Uac, UacEvent,
-    UacPolicy,
+    Answered, ForkTarget, ForkingUac, InviteForm, OptionalContent, Refused, RefusedBy, Silence,
+    TriedTarget, Uac, UacEvent, UacPolicy,
 };
-pub use uri::Uri;
+pub use uri::{Uri, is_emergency_urn};
 pub use via::{Rport, Via};

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
 
+use crate::uri::{host_ip, is_host};
 use crate::{HeaderError, Transport, Uri};
 
 /// The destination of a request, from a URI or a trunk.
@@ -93,6 +94,14 @@ pub enum Located {
 /// A transport and the SRV name for it.
 type Service = (Transport, String);
 
+/// A host of a URI, as [`Destination::host`] has it.
+fn host_text(host: &[u8]) -> String {
+    host_ip(host).map_or_else(
+        || String::from_utf8_lossy(host).to_ascii_lowercase(),
+        |ip| ip.to_string(),
+    )
+}
+
 impl Destination {
     /// The most targets that are returned; less preferred ones are dropped.
     pub const MAX_TARGETS: usize = 16;
@@ -116,16 +125,25 @@ impl Destination {
                     .ok_or(HeaderError("the transport is not udp, tcp or tls"))?,
             ),
         };
-        let host = uri.ip().map_or_else(
-            || String::from_utf8_lossy(uri.host()).to_ascii_lowercase(),
-            |ip| ip.to_string(),
-        );
         Ok(Self {
-            host,
+            host: host_text(uri.host()),
             port: uri.port(),
             transport,
             is_secure: uri.scheme().eq_ignore_ascii_case(b"sips"),
         })
+    }
+
+    /// The same destination at the host in the `maddr` parameter of a URI, if it has one (RFC 3261 §19.1.1).
+    ///
+    /// # Errors
+    /// [`HeaderError`] if the URI is malformed, or its `maddr` is no host.
+    pub fn with_maddr(self, uri: &[u8]) -> Result<Self, HeaderError> {
+        let Some(maddr) = Uri::parse(uri)?.param(b"maddr") else {
+            return Ok(self);
+        };
+        let maddr = maddr.filter(|maddr| is_host(maddr));
+        let host = host_text(maddr.ok_or(HeaderError("maddr is no host"))?);
+        Ok(Self { host, ..self })
     }
 
     /// Continues the lookup as far as the answers allow (RFC 3263 §4.1, §4.2).

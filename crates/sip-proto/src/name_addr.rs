@@ -53,7 +53,11 @@ impl<'a> NameAddr<'a> {
         };
         let parsed = Uri::parse(trim(written));
         let has_bad_user = parsed.is_err();
-        let uri = parsed.or_else(|error| Uri::parse_without_user(trim(written)).ok_or(error))?;
+        let uri = parsed.or_else(|error| {
+            Uri::parse_without_user(trim(written))
+                .or_else(|| Uri::parse_with_at_in_user(trim(written)))
+                .ok_or(error)
+        })?;
         let mut tag = None;
         let mut tags = 0_u8;
         let mut has_empty = false;

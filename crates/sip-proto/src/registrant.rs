@@ -26,6 +26,9 @@ const MAX_RETRY_AFTER_S: u32 = 3600;
 /// The longest `Min-Expires` that is accepted, in seconds: a day.
 const MAX_EXPIRES_S: u32 = 86_400;
 
+/// The most entries of a Service-Route that are used.
+const MAX_SERVICE_ROUTE: usize = 8;
+
 /// A registration to create, and its registrar.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Binding {
@@ -82,6 +85,8 @@ pub struct Registrant {
     status: Option<u16>,
     /// When the registration expires.
     until: Option<Instant>,
+    /// That of the last successful registration.
+    service_route: Vec<Vec<u8>>,
     failures: u32,
     next: Option<Instant>,
     /// `None` once this node's Contact has replaced those of other nodes.
@@ -115,6 +120,7 @@ impl Registrant {
             state: RegistrationState::Trying,
             status: None,
             until: None,
+            service_route: Vec::new(),
             failures: 0,
             next: None,
             take_over: None,
@@ -156,6 +162,15 @@ impl Registrant {
     #[must_use]
     pub fn targets(&self) -> &[Flow] {
         &self.targets
+    }
+
+    /// The address with which this node is registered, and the values of Route for requests of the registered user (RFC 3608
+    /// §6.1). `None` without a registration.
+    #[must_use]
+    pub fn registered_route(&self, now: Instant) -> Option<(&Flow, &[Vec<u8>])> {
+        let is_registered = self.state(now) == RegistrationState::Registered;
+        let target = self.targets.get(self.at).filter(|_| is_registered)?;
+        Some((target, &self.service_route))
     }
 
     /// Sets the addresses of the registrar, most preferred first. The current target stays in use if it is still among
@@ -346,6 +361,7 @@ impl Registrant {
             return self.record_failure(now);
         }
         self.state = RegistrationState::Registered;
+        self.service_route = service_route(message);
         self.failures = 0;
         self.take_over = None;
         self.until = Some(now + Duration::from_secs(granted_s.into()));
@@ -470,6 +486,19 @@ impl Registrant {
         // The low bits of a linear congruential generator have short periods.
         self.seed >> 33
     }
+}
+
+/// The valid entries of Service-Route, in their order (RFC 3608 §5).
+fn service_route(response: &Message) -> Vec<Vec<u8>> {
+    let fields = response.all_headers();
+    fields
+        .filter(|(name, _)| name.eq_ignore_ascii_case(b"Service-Route"))
+        .flat_map(|(_, value)| NameAddr::list(value).flatten())
+        .filter(|entry| entry.uri().is_sip())
+        .map(|entry| [b"<", &*entry.uri().as_target(), b">"].concat())
+        .filter(|value| !value.iter().any(u8::is_ascii_control))
+        .take(MAX_SERVICE_ROUTE)
+        .collect()
 }
 
 fn is_same(one: &Flow, other: &Flow) -> bool {

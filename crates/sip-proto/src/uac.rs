@@ -4,13 +4,18 @@
 //! that they can be routed back here.
 
 mod event;
+mod fallbacks;
 mod forking;
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
 pub use event::{Answered, Refused, RefusedBy, Silence, TriedTarget, UacEvent};
+use fallbacks::Fallbacks;
+pub use fallbacks::{InviteForm, OptionalContent};
 pub use forking::{ForkTarget, ForkingUac};
+
+use bytes::Bytes;
 
 use crate::contacts::is_identity;
 use crate::digest::{DigestClient, DigestRefusal, Login, add_credentials};
@@ -63,6 +68,7 @@ impl Default for UacPolicy {
 /// can be dropped: the endpoint handles late responses. To drop it earlier, call [`Self::cancel`] first.
 pub struct Uac {
     invitation: Invitation,
+    fallbacks: Fallbacks,
     policy: UacPolicy,
     owner: u64,
     features: &'static str,
@@ -116,6 +122,7 @@ impl Uac {
         Ok(Self {
             digest: policy.login.clone().map(DigestClient::new),
             invitation,
+            fallbacks: Fallbacks::default(),
             policy,
             owner,
             features: "",
@@ -135,6 +142,21 @@ impl Uac {
     #[must_use]
     pub fn with_features(self, features: &'static str) -> Self {
         Self { features, ..self }
+    }
+
+    /// Adds SDP offers, of which the next is sent whenever a callee refuses one with 415, 488 or 606 before it rings.
+    #[must_use]
+    pub fn with_further_offers(mut self, offers: Vec<Bytes>) -> Self {
+        self.fallbacks.set_further_offers(offers);
+        self
+    }
+
+    /// Adds content to the INVITE. If a callee refuses that before it rings, or is silent over UDP, where a large message may
+    /// not pass, the INVITE is sent again without it. Content that could inject a field is never sent.
+    #[must_use]
+    pub fn with_optional(mut self, content: OptionalContent) -> Self {
+        self.fallbacks.set_optional(content, &self.invitation);
+        self
     }
 
     /// Continues behind this CSeq number of an earlier INVITE with the same Call-ID. A server that receives both would
@@ -196,16 +218,15 @@ impl Uac {
         Ok(())
     }
 
-    /// Replaces the Identity fields of later INVITEs by those of [`Contacts::identities`]. Without values, or with one
-    /// that could inject a field, nothing changes.
-    pub fn set_identities(&mut self, values: Vec<Vec<u8>>) {
-        if values.is_empty() {
-            return;
-        }
+    /// Adds the Identity fields of [`Contacts::identities`] to later INVITEs. Earlier ones stay, because the signature of a
+    /// forwarding only counts together with that of the caller (RFC 8946 §4.2). With a value that could inject a field, nothing
+    /// changes.
+    pub fn add_identities(&mut self, mut values: Vec<Vec<u8>>) {
         let mut signed = self.invitation.clone();
-        signed
-            .headers
-            .retain(|(name, _)| !is_identity(name.as_bytes()));
+        let earlier = signed.headers.iter();
+        for (_, known) in earlier.filter(|(name, _)| is_identity(name.as_bytes())) {
+            values.retain(|value| value != known);
+        }
         let fields = values
             .into_iter()
             .map(|value| ("Identity".to_owned(), value));
@@ -252,7 +273,7 @@ impl Uac {
     pub fn acknowledge(
         &mut self,
         answered: &Answered,
-        answer: (&'static str, bytes::Bytes),
+        answer: (&'static str, Bytes),
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
@@ -312,8 +333,30 @@ impl Uac {
         }
         if self.ends_at.is_some_and(|at| at <= now) {
             self.cancel_with(408, RefusedBy::NoAnswer, endpoint, now);
+        } else if self.may_be_too_large() {
+            self.repeat_without_optional(endpoint, now);
         } else {
             self.handle_failure_of_attempt(Failure::Timeout, endpoint, now);
+        }
+    }
+
+    /// Whether the optional content may keep the INVITE from arriving: many firewalls drop the fragments of a datagram.
+    fn may_be_too_large(&self) -> bool {
+        let is_datagram = |attempt: &Attempt| !attempt.flow.transport.is_reliable();
+        self.fallbacks.has_optional() && self.attempt.as_ref().is_some_and(is_datagram)
+    }
+
+    fn repeat_without_optional(&mut self, endpoint: &mut Endpoint, now: Instant) {
+        let Some(silent) = self.attempt.take() else {
+            return;
+        };
+        endpoint.stop_retransmissions(silent.tx);
+        endpoint.release_call(silent.tx, self.digest.as_ref(), now);
+        self.fallbacks.drop_optional();
+        self.invite(silent.flow, endpoint, now);
+        if let Some(attempt) = &mut self.attempt {
+            // The target has been silent since the first INVITE.
+            attempt.sent_at = silent.sent_at;
         }
     }
 
@@ -392,11 +435,19 @@ impl Uac {
                     .push_back(UacEvent::Redirected { message, contacts });
             }
             401 | 407 => self.handle_challenge(message, endpoint, now),
-            422 if self.raise_interval(&message) => {
-                if let Some(attempt) = self.attempt.take() {
-                    self.invite(attempt.flow, endpoint, now);
+            422 if self.raise_interval(&message) => self.repeat(endpoint, now),
+            status if !self.has_progress() && self.fallbacks.advance(status) => {
+                // The next INVITE may be challenged anew.
+                if let Some(digest) = &mut self.digest {
+                    digest.accepted();
                 }
+                self.repeat(endpoint, now);
             }
+            403 if self.refuses_credentials(&message) => self.end(Refused {
+                status: 403,
+                message: Some(message),
+                cause: RefusedBy::Digest(DigestRefusal::Rejected),
+            }),
             status if self.policy.failover.contains(&status) => {
                 self.try_next(endpoint, now, |_| Refused {
                     status,
@@ -406,6 +457,30 @@ impl Uac {
             }
             _ => self.give_up(message),
         }
+    }
+
+    /// Sends the INVITE to the same target again.
+    fn repeat(&mut self, endpoint: &mut Endpoint, now: Instant) {
+        if let Some(attempt) = self.attempt.take() {
+            self.invite(attempt.flow, endpoint, now);
+        }
+    }
+
+    fn has_progress(&self) -> bool {
+        self.attempt.as_ref().is_some_and(|one| one.has_progress)
+    }
+
+    /// Whether a 403 answers our credentials, as FreeSWITCH's does for a wrong password. With `Reason` it has another cause.
+    fn refuses_credentials(&self, forbidden: &Message) -> bool {
+        let fields = self.attempt.iter().flat_map(|one| &one.invite.headers);
+        let mut names = fields.map(|(name, _)| HeaderName::of(name.as_bytes()));
+        let has_credentials = names.any(|name| {
+            matches!(
+                name,
+                HeaderName::Authorization | HeaderName::ProxyAuthorization
+            )
+        });
+        has_credentials && !self.has_progress() && forbidden.header(HeaderName::Reason).is_none()
     }
 
     /// The target has responded: wait for its final response before trying another target.
@@ -575,10 +650,7 @@ impl Uac {
         now: Instant,
         refused: impl FnOnce(&Self) -> Refused,
     ) {
-        let has_rung = self
-            .attempt
-            .as_ref()
-            .is_some_and(|attempt| attempt.has_progress);
+        let has_rung = self.has_progress();
         if let Some(attempt) = self.attempt.take() {
             endpoint.stop_retransmissions(attempt.tx);
             endpoint.release_call(attempt.tx, self.digest.as_ref(), now);
@@ -603,14 +675,18 @@ impl Uac {
         // Each attempt is a new transaction, and one with credentials needs a higher number (RFC 3261 §22.2).
         self.sequence += 1;
         self.set_status(None);
-        let mut invite = self
-            .invitation
-            .invite(self.sequence, flow, self.owner, self.features);
+        let mut invite = self.fallbacks.apply(&self.invitation).invite(
+            self.sequence,
+            flow,
+            self.owner,
+            self.features,
+        );
         invite.max_forwards = self.policy.max_forwards;
         let uri = invite.uri.clone();
         add_credentials(self.digest.as_mut(), &mut invite, &uri);
         let tx = endpoint.request(&invite, flow, now);
-        let has_other = !self.targets.is_empty();
+        let has_smaller_form = self.fallbacks.has_optional() && !flow.transport.is_reliable();
+        let has_other = !self.targets.is_empty() || has_smaller_form;
         self.attempt = Some(Attempt {
             tx,
             invite,

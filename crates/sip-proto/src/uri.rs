@@ -83,6 +83,29 @@ impl<'a> Uri<'a> {
         uri.is_sip().then_some(uri)
     }
 
+    /// Parses a SIP URI whose user has an unescaped `@`, as phones write it if their user name is an e-mail address. `None` if
+    /// the URI has another fault.
+    pub(crate) fn parse_with_at_in_user(raw: &'a [u8]) -> Option<Self> {
+        let scheme = scheme(raw).ok()?;
+        let rest = &raw[scheme.len() + 1..];
+        let first = memchr::memchr(b'@', rest)?;
+        let second = first + 1 + memchr::memchr(b'@', &rest[first + 1..])?;
+        let user = &rest[..second];
+        // With a colon, the user would have a password or a port.
+        let is_valid = is_host(&user[first + 1..]) && !user.contains(&b':');
+        if !is_valid || rest.iter().any(|octet| FOREIGN[usize::from(*octet)]) {
+            return None;
+        }
+        let parts = UriParts {
+            scheme: Span::within(raw, scheme),
+            user: Span::within(raw, user),
+            ..UriParts::default()
+        };
+        let mut uri = Self { raw, parts };
+        uri.read_host(&rest[second + 1..]).ok()?;
+        uri.is_sip().then_some(uri)
+    }
+
     fn read_sip(&mut self, rest: &'a [u8]) -> Result<(), HeaderError> {
         let rest = match rest.iter().position(|octet| *octet == b'@') {
             Some(0) => return Err(HeaderError("a SIP URI has an empty user")),
@@ -137,7 +160,7 @@ impl<'a> Uri<'a> {
     }
 
     /// The URI without the parts that a Request-URI must not have: header fields (RFC 3261 §19.1.1), and a user that is
-    /// empty or has blanks.
+    /// empty or has blanks. An `@` in the user is escaped.
     #[must_use]
     pub fn as_target(&self) -> Cow<'a, [u8]> {
         let target = &self.raw[..self.raw.len() - self.parts.headers.length()];
@@ -146,6 +169,12 @@ impl<'a> Uri<'a> {
             && let Some(at) = memchr::memchr(b'@', target)
         {
             return [self.scheme(), b":", &target[at + 1..]].concat().into();
+        }
+        if self.is_sip()
+            && self.user().contains(&b'@')
+            && let Some(at) = memchr::memchr(b'@', target)
+        {
+            return [&target[..at], b"%40", &target[at + 1..]].concat().into();
         }
         target.into()
     }
@@ -214,6 +243,16 @@ impl<'a> Uri<'a> {
     pub fn headers(&self) -> &'a [u8] {
         self.parts.headers.of(self.raw)
     }
+}
+
+/// Whether a URI is `urn:service:sos`, or one of its sub-services such as `urn:service:sos.fire` (RFC 5031 §4.2).
+#[must_use]
+pub fn is_emergency_urn(uri: &[u8]) -> bool {
+    const SOS: &[u8] = b"urn:service:sos";
+    uri.split_at_checked(SOS.len())
+        .is_some_and(|(start, rest)| {
+            start.eq_ignore_ascii_case(SOS) && matches!(rest, [] | [b'.', ..])
+        })
 }
 
 pub(crate) fn is_sips(uri: &[u8]) -> bool {

@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use tandem_sip_proto::{Flow, HeaderName, Message, masked};
+use tandem_sip_proto::{Flow, HeaderName, Message, Transport, masked};
 
 use crate::arena::Arena;
 use crate::call_id::call_id;
@@ -12,7 +12,7 @@ use crate::call_trace::CallTrace;
 use crate::clock::Clock;
 use crate::hep_queue::{HepQueue, QueuedMessage};
 use crate::store::{Bounds, Store};
-use crate::{Captured, Direction, Entry, MediaFact, SipMessage, TraceEvent};
+use crate::{Captured, Direction, Entry, MediaFact, QualityReport, SipMessage, TraceEvent};
 
 /// Records the SIP messages and media events of recent calls. Clones share the records.
 ///
@@ -90,6 +90,35 @@ impl Capture {
     /// Marks the end of a call.
     pub fn end(&self, sip_call_id: &[u8]) {
         self.store().end_call(sip_call_id);
+        if let Some(hep) = &self.0.hep {
+            hep.correlations().note_end(sip_call_id);
+        }
+    }
+
+    /// Whether messages also go to Homer.
+    #[must_use]
+    pub fn has_homer(&self) -> bool {
+        self.0.hep.is_some()
+    }
+
+    /// Gives the messages of a live call another correlation id for Homer than their own `Call-ID`.
+    pub fn correlate(&self, sip_call_id: &[u8], correlation_id: &[u8]) {
+        if let Some(hep) = &self.0.hep {
+            hep.correlations().insert(sip_call_id, correlation_id);
+        }
+    }
+
+    /// Sends a report on the audio of a call to Homer. The trace does not keep it.
+    pub fn report_quality(&self, sip_call_id: &[u8], report: QualityReport, now: Instant) {
+        if let Some(hep) = &self.0.hep {
+            hep.push(QueuedMessage {
+                direction: Direction::Sent,
+                flow: Flow::new(Transport::Udp, report.receiver, report.sender),
+                octets: report.to_json().into(),
+                at: now,
+                report_of: Some(sip_call_id.into()),
+            });
+        }
     }
 
     /// Drops the records of a `Call-ID` that this node must not keep, and records no later message of it, such as the ACK
@@ -185,6 +214,7 @@ impl Capture {
                 flow,
                 octets: octets.clone(),
                 at: now,
+                report_of: None,
             });
         }
     }

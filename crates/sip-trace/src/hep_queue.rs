@@ -9,6 +9,7 @@ use crossbeam_channel::Sender;
 use tandem_sip_proto::Flow;
 
 use crate::Direction;
+use crate::correlations::Correlations;
 use crate::withheld::Withheld;
 
 /// The sending side of the queue.
@@ -16,6 +17,7 @@ pub(crate) struct HepQueue {
     sender: Sender<QueuedMessage>,
     dropped: Arc<AtomicU64>,
     withheld: Withheld,
+    correlations: Correlations,
 }
 
 impl HepQueue {
@@ -25,12 +27,17 @@ impl HepQueue {
             sender,
             dropped,
             withheld: Withheld::default(),
+            correlations: Correlations::default(),
         }
     }
 
     /// The `Call-ID`s whose messages are not sent, even if they are in the queue already.
     pub(crate) fn withheld(&self) -> &Withheld {
         &self.withheld
+    }
+
+    pub(crate) fn correlations(&self) -> &Correlations {
+        &self.correlations
     }
 
     pub(crate) fn push(&self, queued: QueuedMessage) {
@@ -50,4 +57,6 @@ pub(crate) struct QueuedMessage {
     pub(crate) flow: Flow,
     pub(crate) octets: Bytes,
     pub(crate) at: Instant,
+    /// The `Call-ID`, if the octets are a quality report and not SIP.
+    pub(crate) report_of: Option<Box<[u8]>>,
 }

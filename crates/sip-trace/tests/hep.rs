@@ -11,7 +11,7 @@ use std::time::{Duration, Instant, SystemTime};
 
 use bytes::Bytes;
 use tandem_sip_proto::{Flow, Transport};
-use tandem_sip_trace::{Bounds, Capture, HEP_QUEUE, HepConfig, HepOwner};
+use tandem_sip_trace::{Bounds, Capture, HEP_QUEUE, HepConfig, HepOwner, QualityReport};
 
 /// The chunks of a packet by type. All must be of the generic vendor.
 fn chunks(packet: &[u8]) -> BTreeMap<u16, Vec<u8>> {
@@ -152,4 +152,44 @@ fn unsent_messages_are_counted() {
     }
     owner.shutdown();
     assert_eq!(capture.counters().hep_dropped, many as u64);
+}
+
+#[test]
+fn conversation_and_quality() {
+    let collector = UdpSocket::bind("127.0.0.1:0").expect("a socket");
+    collector
+        .set_read_timeout(Some(Duration::from_secs(60)))
+        .expect("a socket");
+    let (capture, owner) = start(collector.local_addr().expect("bound").to_string());
+    let local = SocketAddr::from(([192, 0, 2, 1], 5060));
+    let peer = SocketAddr::from(([198, 51, 100, 7], 5060));
+    let report = QualityReport {
+        receiver: local,
+        sender: peer,
+        expected: 200,
+        lost: 50,
+        jitter: Duration::from_millis(5),
+        clock: 8_000,
+        packets_sent: 190,
+        octets_sent: 30_400,
+    };
+    capture.correlate(b"callee", b"caller");
+    capture.end(b"callee");
+    let flow = Flow::new(Transport::Udp, local, peer);
+    capture.sent(&message("callee"), flow, Instant::now());
+    capture.report_quality(b"callee", report, Instant::now());
+    owner.shutdown();
+    let mut buffer = vec![0; 65_536];
+    let [bye, quality] = [(); 2].map(|()| {
+        let length = collector.recv(&mut buffer).expect("a packet");
+        chunks(&buffer[..length])
+    });
+    assert_eq!((&*bye[&0x0b], &*bye[&0x11]), (&[1][..], &b"caller"[..]));
+    assert_eq!(
+        (&*quality[&0x0b], &*quality[&0x11]),
+        (&[5][..], &b"callee"[..])
+    );
+    let json = String::from_utf8_lossy(&quality[&0x0f]);
+    let block = r#""fraction_lost":64,"packets_lost":50,"highest_seq_no":200,"ia_jitter":40,"#;
+    assert!(json.contains(block), "{json}");
 }

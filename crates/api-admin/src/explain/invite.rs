@@ -82,6 +82,7 @@ fn parties(
     let origin = CallOrigin {
         is_withheld: request.is_withheld,
         forwarded,
+        ..CallOrigin::default()
     };
     let call = OutboundCall {
         called: &called,

@@ -2,7 +2,7 @@
 
 use tandem_api_base::ApiError;
 use tandem_api_base::messages::duration::duration;
-use tandem_model::{PrefixRoute, RouteSetSpec, RouteTarget, TrunkId};
+use tandem_model::{FailoverPolicy, PrefixRoute, RouteSetSpec, RouteTarget, TrunkId};
 use tandem_wire::admin as wire;
 use tandem_wire::document::child;
 
@@ -26,7 +26,12 @@ pub(super) fn requested(
 pub(crate) fn spec(message: wire::RouteSet) -> Result<RouteSetSpec, ApiError> {
     let routes = message.routes.iter().enumerate();
     let routes = routes.map(|(index, one)| route(&child("routes", index), one));
+    let failover = FailoverPolicy::try_new(
+        &message.failover_statuses,
+        message.failover_after_early_media,
+    );
     Ok(RouteSetSpec {
+        failover: failover.map_err(|error| wrong("failover_statuses", &error.to_string()))?,
         routes: routes.collect::<Result<_, _>>()?,
         attempt_timeout: duration("attempt_timeout", message.attempt_timeout)?,
         name: message.name.into(),

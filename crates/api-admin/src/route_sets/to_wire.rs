@@ -12,6 +12,8 @@ pub(crate) fn route_set(set: &RouteSet) -> wire::RouteSet {
         metadata: set.spec.metadata.to_string(),
         routes: set.spec.routes.iter().map(route).collect(),
         attempt_timeout: set.spec.attempt_timeout.map(wire_duration),
+        failover_statuses: set.spec.failover.to_texts(),
+        failover_after_early_media: set.spec.failover.follows_early_media(),
         created_at: Some(timestamp(set.stamps.created_at)),
         updated_at: Some(timestamp(set.stamps.updated_at)),
     }

@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use tandem_model::{
-    AllowedDestinations, CountryCode, Quota, Region, Registration, Residency, TrunkId,
+    AllowedDestinations, CountryCode, DigestOffer, Quota, Region, Registration, Residency, TrunkId,
     TrunkOptions, UsageLimits,
 };
 use tandem_provisioning::{Command, ListChange, TrunkOptionsUpdate};
@@ -65,6 +65,8 @@ macro_rules! inbound_fields {
                 let country = self.number_country.as_deref();
                 Ok(TrunkOptionsUpdate {
                     number_country: country.map(number_country_of).transpose()?,
+                    called_number_header: self.called_number_header.as_deref().map(Into::into),
+                    digests: self.digests.as_deref().map(digests_of).transpose()?,
                     ..self.own_fields()?
                 })
             }
@@ -147,6 +149,17 @@ fn number_country_of(code: &str) -> Result<Option<CountryCode>, ApiError> {
     }
     CountryCode::try_new(code).map(Some).map_err(|error| {
         ApiError::invalid(format!("number_country: {error}")).with("field", "number_country")
+    })
+}
+
+fn digests_of(names: &str) -> Result<Option<DigestOffer>, ApiError> {
+    // The registrar's setting, and the challenges themselves, have the names in upper case.
+    DigestOffer::from_name(&names.to_ascii_lowercase().replace(' ', "")).map_err(|_| {
+        let text = format!(
+            "digests is {names:?}: write one of {:?}",
+            DigestOffer::NAMES
+        );
+        ApiError::invalid(text).with("field", "digests")
     })
 }
 

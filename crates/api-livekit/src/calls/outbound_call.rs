@@ -190,6 +190,7 @@ impl CallService {
         };
         let dialtone = wanted.choose(&called, trunk.home_country());
         Ok(OutboundRequest {
+            correlation_id: None,
             call: call_id(context),
             rule: None,
             owner: self.call_owner(&context.caller, request.headers.keys())?,

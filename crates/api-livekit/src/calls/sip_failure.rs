@@ -71,7 +71,7 @@ fn refused(status: u16, failed: &CallFailed) -> ApiError {
         400 | 404 | 480 | 486 | 488 => "INVITE failed",
         _ => "unexpected status from INVITE response",
     };
-    let code = if failed.reason == ReasonCode::TrunkAuthFailed {
+    let code = if failed.reason == ReasonCode::TrunkAuthFailed && status != 403 {
         Code::FailedPrecondition
     } else {
         code_of_status(status)

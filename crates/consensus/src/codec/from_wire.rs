@@ -6,13 +6,14 @@ use std::time::Duration;
 use tandem_model::{
     Account, AccountId, AccountOptions, AccountSpec, AgentDispatch, AllowedAddress,
     AllowedDestinations, Auth, CallLimits, CallerPattern, CodecChoice, CountryCode, CountryRoute,
-    CountryRouteSpec, Destination, DispatchRule, DispatchRuleId, DispatchRuleSpec,
-    EmergencyNumbers, EventId, HeaderRules, Headers, InboundTrunk, InboundTrunkSpec,
-    IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunk, OutboundTrunkSpec, PhoneNumber,
-    PinTag, PrefixRoute, Quota, Region, Registration, Residency, Revision, RoomConfig, RoomName,
-    RoomOptions, RoutePolicy, RouteSet, RouteSetSpec, RouteTarget, RuleDirection, RuleKind,
-    RuleOptions, RuleScope, Sealed, SealedPin, SipTransport, Stamps, Timestamp, TrunkId,
-    TrunkOptions, Webhook, WebhookEvent, WebhookId, WebhookKey, WebhookSpec, WebhookUrl,
+    CountryRouteSpec, Destination, DigestOffer, DispatchRule, DispatchRuleId, DispatchRuleSpec,
+    EmergencyNumbers, EventId, FailoverPolicy, HeaderRules, Headers, InboundTrunk,
+    InboundTrunkSpec, IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunk,
+    OutboundTrunkSpec, PhoneNumber, PinTag, PrefixRoute, Quota, Region, Registration, Residency,
+    Revision, RoomConfig, RoomName, RoomOptions, RoutePolicy, RouteSet, RouteSetSpec, RouteTarget,
+    RuleDirection, RuleKind, RuleOptions, RuleScope, Sealed, SealedPin, SipTransport, Stamps,
+    Timestamp, TrunkId, TrunkOptions, Webhook, WebhookEvent, WebhookId, WebhookKey, WebhookSpec,
+    WebhookUrl,
 };
 use tandem_provisioning::{Actor, Envelope, Event, Origin};
 
@@ -274,6 +275,8 @@ fn trunk_options(options: wire::TrunkTerms) -> Parsed<Box<TrunkOptions>> {
         advertised_host: options.advertised_host.into(),
         international_prefix: options.international_prefix.into(),
         number_country: country(&options.number_country).map_err(|_| invalid("number_country"))?,
+        called_number_header: options.called_number_header.into(),
+        digests: DigestOffer::from_name(&options.digests).map_err(|_| invalid("digests"))?,
         limits: super::usage_limits::decode(&options.limits.unwrap_or_default())
             .map_err(|_| invalid("limits.allowed_destinations"))?,
         residency: residency(&options.regions)?,
@@ -515,6 +518,8 @@ fn route_set(set: wire::RouteSet) -> Result<Arc<RouteSet>, DecodeError> {
         metadata: set.metadata.into(),
         routes: all(set.routes, prefix_route)?,
         attempt_timeout: set.attempt_timeout.map(span).transpose()?,
+        failover: FailoverPolicy::try_new(&set.failover_statuses, set.failover_after_early_media)
+            .map_err(|_| invalid("failover_statuses"))?,
     };
     Ok(Arc::new(RouteSet {
         id: trunk_id(set.id)?,

@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use tandem_model::{
     Account, AgentDispatch, AllowedAddress, Auth, CallerPattern, CodecChoice, CountryRoute,
-    DispatchRule, HeaderRules, Headers, InboundTrunk, IncludeHeaders, MediaConfig, MediaEncryption,
-    NumberBlock, OutboundTrunk, OutboundTrunkSpec, PhoneNumber, PrefixRoute, Region, Registration,
-    RoomConfig, RoutePolicy, RouteSet, RuleDirection, RuleKind, RuleOptions, SealedPin,
-    SipTransport, Stamps, TrunkId, TrunkOptions, Webhook, WebhookKey,
+    DigestOffer, DispatchRule, HeaderRules, Headers, InboundTrunk, IncludeHeaders, MediaConfig,
+    MediaEncryption, NumberBlock, OutboundTrunk, OutboundTrunkSpec, PhoneNumber, PrefixRoute,
+    Region, Registration, RoomConfig, RoutePolicy, RouteSet, RuleDirection, RuleKind, RuleOptions,
+    SealedPin, SipTransport, Stamps, TrunkId, TrunkOptions, Webhook, WebhookKey,
 };
 use tandem_provisioning::{Actor, Envelope, Event};
 
@@ -256,6 +256,8 @@ fn trunk_options(options: &TrunkOptions) -> wire::TrunkTerms {
             .unwrap_or_default(),
         advertised_host: options.advertised_host.to_string(),
         international_prefix: options.international_prefix.to_string(),
+        called_number_header: options.called_number_header.to_string(),
+        digests: DigestOffer::name_of(options.digests).to_owned(),
         regions: options.residency.names(),
         number_country: options
             .number_country
@@ -459,6 +461,8 @@ fn route_set(set: &RouteSet) -> wire::RouteSet {
         metadata: set.spec.metadata.to_string(),
         routes: set.spec.routes.iter().map(prefix_route).collect(),
         attempt_timeout: set.spec.attempt_timeout.map(span),
+        failover_statuses: set.spec.failover.to_texts(),
+        failover_after_early_media: set.spec.failover.follows_early_media(),
     }
 }
 

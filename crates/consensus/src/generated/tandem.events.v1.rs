@@ -225,6 +225,12 @@ pub struct TrunkTerms {
     /// The country in whose national form the carrier of an inbound trunk writes numbers. Empty for none.
     #[prost(string, tag = "85")]
     pub number_country: ::prost::alloc::string::String,
+    /// The header field that has the called number of an inbound trunk's calls. Empty for none.
+    #[prost(string, tag = "86")]
+    pub called_number_header: ::prost::alloc::string::String,
+    /// The digest algorithms of an inbound trunk, as in the API. Empty for the default.
+    #[prost(string, tag = "87")]
+    pub digests: ::prost::alloc::string::String,
 }
 /// Allowed destinations, and limits on the volume of calls. 0 means no limit.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -884,6 +890,11 @@ pub struct RouteSet {
     /// Absent for the default.
     #[prost(message, optional, tag = "6")]
     pub attempt_timeout: ::core::option::Option<Span>,
+    /// Such as "403" or "5xx". Empty for the default.
+    #[prost(string, repeated, tag = "7")]
+    pub failover_statuses: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(bool, tag = "8")]
+    pub failover_after_early_media: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct PrefixRoute {

@@ -12,11 +12,12 @@ mod wire;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use tandem_consensus::NodeId;
+use tandem_dispatch::LineGroups;
 use tandem_dispatch::placement::{GatewayState, GatewayView, registrar_of};
 use tandem_model::{OutboundTrunk, TrunkId};
 use tandem_provisioning::Catalog;
@@ -24,6 +25,7 @@ use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
+use crate::lock;
 use crate::nodes::{NodeState, Nodes, PULSE_INTERVAL};
 
 use claims::Claim;
@@ -69,6 +71,8 @@ pub struct Lines {
     table: watch::Sender<Table>,
     /// Whether this gateway has seen a line in its catalog, and so needs the claims of the others.
     is_wanted: AtomicBool,
+    /// Those of the last catalog that was asked for.
+    groups: Mutex<LineGroups>,
 }
 
 impl Lines {
@@ -84,6 +88,7 @@ impl Lines {
             nodes,
             table: watch::Sender::new(table),
             is_wanted: AtomicBool::new(false),
+            groups: Mutex::default(),
         });
         tasks.spawn(file::keep_saved(Arc::clone(&lines), path));
         if lines.nodes.plane().cluster().is_some() {
@@ -101,8 +106,8 @@ impl Lines {
             is_informed: self.is_informed(&gateways),
             is_alone: gateways.len() <= 1,
         };
-        let lines = trunks.iter().filter(|trunk| is_line(trunk));
-        let choices = lines.map(|line| match chosen(&catalog, line, &gateways) {
+        let lines = trunks.iter().filter(|trunk| trunk.spec.is_line());
+        let choices = lines.map(|line| match self.chosen(&catalog, line, &gateways) {
             Some(node) if node == self.nodes.plane().node_id() => (&line.id, own),
             Some(node) if !self.nodes.lacks_trunk_services(node) => (&line.id, Choice::Successor),
             Some(_) | None => (&line.id, Choice::Nobody),
@@ -133,11 +138,14 @@ impl Lines {
     #[must_use]
     pub fn gateway_of(&self, trunk: &TrunkId) -> LineGateway {
         let catalog = self.nodes.plane().catalog();
-        let Some(line) = catalog.outbound_trunk(trunk).filter(|one| is_line(one)) else {
+        let Some(line) = catalog
+            .outbound_trunk(trunk)
+            .filter(|one| one.spec.is_line())
+        else {
             return LineGateway::Any;
         };
         let gateways = self.candidates();
-        let Some(chosen) = chosen(&catalog, line, &gateways) else {
+        let Some(chosen) = self.chosen(&catalog, line, &gateways) else {
             return LineGateway::Any;
         };
         if self.nodes.lacks_trunk_services(chosen) {
@@ -158,6 +166,15 @@ impl Lines {
             None if has_failed => LineGateway::Any,
             from => LineGateway::Moving { from },
         }
+    }
+
+    /// Whether a stored trunk is a line that no running gateway has registered.
+    pub(crate) fn is_down(&self, trunk: &TrunkId) -> bool {
+        let catalog = self.nodes.plane().catalog();
+        let is_line = catalog
+            .outbound_trunk(trunk)
+            .is_some_and(|one| one.spec.is_line());
+        is_line && self.gateway_of(trunk).holder().is_none()
     }
 
     /// Whether a call over a stored trunk may leave from this gateway now.
@@ -235,6 +252,21 @@ impl Lines {
         })
     }
 
+    /// The gateway that should register a line.
+    fn chosen(
+        &self,
+        catalog: &Catalog,
+        line: &OutboundTrunk,
+        gateways: &[GatewayView],
+    ) -> Option<NodeId> {
+        let mut groups = lock(&self.groups);
+        if groups.revision() != catalog.revision() {
+            *groups = LineGroups::of(catalog);
+        }
+        let key = groups.key(&line.id);
+        registrar_of(catalog, line.spec.destination_country, key, gateways)
+    }
+
     /// Wakes the watchers of the table if this node's report changes.
     fn change(&self, change: impl FnOnce(&mut Table)) {
         self.table.send_if_modified(|table| {
@@ -243,26 +275,4 @@ impl Lines {
             table.version() != before
         });
     }
-}
-
-/// Takes the place of a line's id in the choice of its gateway.
-const ROUTE_SETS_KEY: &str = "route-sets";
-
-fn is_line(trunk: &OutboundTrunk) -> bool {
-    let options = trunk.spec.options.as_ref();
-    options.is_some_and(|options| options.registration.is_some())
-}
-
-fn chosen(catalog: &Catalog, line: &OutboundTrunk, gateways: &[GatewayView]) -> Option<NodeId> {
-    let country = line.spec.destination_country;
-    // All attempts of a call leave from one gateway, so that gateway must register every line that the call may try.
-    let is_in_set = catalog
-        .route_sets()
-        .any(|set| set.spec.target_ids().any(|id| *id == line.id));
-    let key = if is_in_set {
-        ROUTE_SETS_KEY
-    } else {
-        line.id.as_str()
-    };
-    registrar_of(catalog, country, key, gateways)
 }

@@ -87,6 +87,17 @@ impl Departures {
         since: Instant,
     ) -> Option<NodeId> {
         let trunk = request.dial.trunk_id.as_ref()?;
+        let untried = request
+            .dial
+            .route
+            .as_ref()
+            .map_or(0, |route| route.untried.len());
+        // Any gateway then takes the call, and chooses another trunk than this one.
+        let timeout = if request.is_emergency && untried > 1 {
+            Duration::ZERO
+        } else {
+            LINE_TIMEOUT
+        };
         // A full gateway keeps its lines.
         let stays = |node: &NodeId| matches!(refusal(*node), None | Some(GatewayState::Ready(_)));
         loop {
@@ -96,7 +107,7 @@ impl Departures {
                 LineGateway::At(_) => None,
                 LineGateway::Moving { from } => from.filter(stays),
             };
-            if since.elapsed() >= LINE_TIMEOUT {
+            if since.elapsed() >= timeout {
                 tracing::debug!(call = %request.call, %trunk, "a call no longer waits for its line");
                 return holder;
             }

@@ -3,8 +3,8 @@ use std::time::Duration;
 use tandem_consensus::decode_trunk;
 use tandem_model::{
     AccountId, AllowedDestinations, BranchRole, CallId, CallOrigin, Dialtone, DispatchRuleId,
-    Forwarded, ForwardingReason, ParticipantSid, PhoneNumber, Quota, ReasonCode, Residency,
-    Revision, RoomName, TrunkId, UsageLimits,
+    Evidence, FailoverPolicy, Forwarded, ForwardingReason, LocationObject, ParticipantSid,
+    PhoneNumber, Quota, ReasonCode, Residency, Revision, RoomName, TrunkId, UsageLimits,
 };
 use tandem_wire::internal as wire;
 
@@ -56,6 +56,7 @@ pub(super) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
             origin: CallOrigin {
                 is_withheld: request.is_withheld,
                 forwarded: request.forwarded.as_ref().map(forwarded),
+                evidence: evidence(request.evidence.unwrap_or_default()),
             },
             dtmf: request.dtmf.into(),
             phones: AccountId::try_new(request.account_id)
@@ -94,6 +95,7 @@ pub(super) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
         role,
         is_emergency: request.is_emergency,
         passes_early_media: request.passes_early_media,
+        correlation_id: request.correlation_id.map(Into::into),
     })
 }
 
@@ -103,6 +105,11 @@ fn route(route: wire::TrunkRoute) -> Option<Box<TrunkRoute>> {
         set: TrunkId::try_new(route.route_set_id).ok()?,
         untried: untried.collect::<Result<_, _>>().ok()?,
         attempt_timeout: route.attempt_timeout_ms.map(Duration::from_millis),
+        failover: FailoverPolicy::try_new(
+            &route.failover_statuses,
+            route.failover_after_early_media,
+        )
+        .ok()?,
         overrides: decode_trunk(route.overrides).ok()?,
         trunk_number: route.trunk_number.as_deref().map(PhoneNumber::new),
     }))
@@ -136,6 +143,20 @@ fn forwarded(call: &wire::ForwardedCall) -> Forwarded {
             wire::ForwardingReason::NoAnswer => ForwardingReason::NoAnswer,
             wire::ForwardingReason::Deflection => ForwardingReason::Deflection,
         },
+    }
+}
+
+fn evidence(evidence: wire::CallEvidence) -> Evidence {
+    let fields = evidence.fields.into_iter();
+    Evidence {
+        fields: fields
+            .map(|one| (one.name.into(), one.value.into()))
+            .collect(),
+        service: evidence.service.map(Into::into),
+        location: (!evidence.location.is_empty()).then(|| LocationObject {
+            content_id: evidence.location_id.into(),
+            document: evidence.location[..].into(),
+        }),
     }
 }
 

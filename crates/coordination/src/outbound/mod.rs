@@ -53,5 +53,5 @@ pub use script::{ScriptOutcome, ScriptRefusal, ScriptRequest};
 pub use service::CallsService;
 pub use transfer::{TransferError, TransferRequest, Transferred};
 pub use trunk_choice::{ChoiceStage, ChosenTrunk, LimitCheck, TrunkChooser};
-pub use trunk_health::TrunkHealth;
+pub use trunk_health::{TrunkFailure, TrunkHealth};
 pub use trunk_route::{NamedTrunk, TrunkRoute, TrunkRouter};

@@ -48,6 +48,8 @@ pub struct OutboundRequest {
     pub is_emergency: bool,
     /// The caller is a phone that rings, and can hear the early media of a callee behind a trunk.
     pub passes_early_media: bool,
+    /// The `Call-ID` of the first call of the conversation, by which Homer links its calls.
+    pub correlation_id: Option<Box<str>>,
 }
 
 /// The callee's address, and the caller's identity that the callee sees.

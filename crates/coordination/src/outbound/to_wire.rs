@@ -1,7 +1,7 @@
 use std::time::Duration;
 
 use tandem_consensus::{NodeId, encode_trunk};
-use tandem_model::{BranchRole, Dialtone, Forwarded, ForwardingReason};
+use tandem_model::{BranchRole, Dialtone, Evidence, Forwarded, ForwardingReason};
 use tandem_wire::internal as wire;
 
 use super::{CallFailed, NotTaken, OutboundRequest, PlacedCall, TrunkRoute};
@@ -37,6 +37,8 @@ pub(super) fn request(from: NodeId, request: &OutboundRequest) -> wire::PlaceReq
         display_name: text(&dial.display_name),
         is_withheld: dial.origin.is_withheld,
         forwarded: dial.origin.forwarded.as_ref().map(forwarded),
+        evidence: Some(evidence(&dial.origin.evidence)),
+        correlation_id: text(&request.correlation_id),
         dtmf: dial.dtmf.to_string(),
         room: participant.room.as_str().to_owned(),
         identity: participant.identity.to_string(),
@@ -109,6 +111,8 @@ fn route(route: &TrunkRoute) -> wire::TrunkRoute {
         route_set_id: route.set.to_string(),
         untried_trunk_ids: route.untried.iter().map(ToString::to_string).collect(),
         attempt_timeout_ms: timeout.and_then(|span| span.as_millis().try_into().ok()),
+        failover_statuses: route.failover.to_texts(),
+        failover_after_early_media: route.failover.follows_early_media(),
         overrides: encode_trunk(&route.overrides),
         trunk_number: number.map(|number| number.as_str().to_owned()),
     }
@@ -127,6 +131,27 @@ fn forwarded(call: &Forwarded) -> wire::ForwardedCall {
             .map(|number| number.as_str().to_owned()),
         called: call.called.as_str().to_owned(),
         reason: reason.into(),
+    }
+}
+
+fn evidence(evidence: &Evidence) -> wire::CallEvidence {
+    let fields = evidence
+        .fields
+        .iter()
+        .map(|(name, value)| wire::EvidenceField {
+            name: name.to_string(),
+            value: value.to_string(),
+        });
+    let location = evidence.location.as_ref();
+    wire::CallEvidence {
+        fields: fields.collect(),
+        service: evidence.service.as_deref().map(str::to_owned),
+        location: location
+            .map(|one| one.document.to_vec().into())
+            .unwrap_or_default(),
+        location_id: location
+            .map(|one| one.content_id.to_string())
+            .unwrap_or_default(),
     }
 }
 

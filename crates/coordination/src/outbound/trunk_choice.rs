@@ -58,7 +58,7 @@ pub struct TrunkChooser {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Prospect {
     Good,
-    /// No gateway for the trunk is ready, or another gateway has registered it.
+    /// No gateway for the trunk is ready, or another gateway has registered it, or none has for an emergency call.
     Doubtful,
     Failing,
 }
@@ -205,7 +205,9 @@ impl TrunkChooser {
         let serves = |gateway: &GatewayView| may_serve(catalog, country, gateway);
         let is_reachable = if stage == ChoiceStage::Placement {
             let is_ready = |one: &&GatewayView| matches!(one.state, GatewayState::Ready(_));
-            gateways.iter().filter(is_ready).any(serves)
+            // Other calls wait for their line, because the operator prefers it.
+            let would_wait = request.is_emergency && self.lines.is_down(&trunk.id);
+            !would_wait && gateways.iter().filter(is_ready).any(serves)
         } else {
             let own = self.nodes.plane().node_id();
             if gateways.iter().any(|one| one.node == own && !serves(one)) {

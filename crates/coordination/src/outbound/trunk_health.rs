@@ -8,7 +8,7 @@ use std::time::Instant;
 
 use tandem_call_log::trunks::{TargetHealth, TrunkStates};
 use tandem_dispatch::{AttemptOutcome, CircuitBreaker};
-use tandem_model::{OutboundTrunk, TrunkId};
+use tandem_model::{OutboundTrunk, ReasonCode, TrunkId};
 use tandem_provisioning::Catalog;
 use tandem_telemetry::instruments;
 
@@ -25,6 +25,18 @@ struct FailedTrunk {
     /// The settings with which the calls have failed.
     trunk: Arc<OutboundTrunk>,
     breaker: CircuitBreaker,
+    last: TrunkFailure,
+}
+
+/// The failure of a call that counts against its trunk.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct TrunkFailure {
+    /// Whether the caller had to wait for it.
+    pub outcome: AttemptOutcome,
+    /// Its reason code.
+    pub reason: ReasonCode,
+    /// The final status; `None` without a response.
+    pub status: Option<u16>,
 }
 
 impl TrunkHealth {
@@ -55,27 +67,41 @@ impl TrunkHealth {
         }
     }
 
-    /// Notes the result of a call over a trunk.
-    pub fn end_attempt(&self, trunk: &Arc<OutboundTrunk>, outcome: AttemptOutcome, now: Instant) {
-        let mut all = lock(&self.failed);
-        if outcome == AttemptOutcome::Served {
-            if all
-                .remove(&trunk.id)
-                .is_some_and(|one| one.breaker.is_open())
-            {
-                tracing::info!(trunk = %trunk.id, "route sets use a trunk again");
-            }
-            return;
+    /// Notes that a trunk has brought a call to its callee.
+    pub fn note_served(&self, trunk: &TrunkId) {
+        let failed = lock(&self.failed).remove(trunk);
+        if failed.is_some_and(|one| one.breaker.is_open()) {
+            tracing::info!(%trunk, "route sets use a trunk again");
         }
+    }
+
+    /// Notes that a call has failed because of its trunk.
+    pub fn note_failure(&self, trunk: &Arc<OutboundTrunk>, failure: TrunkFailure, now: Instant) {
+        let mut all = lock(&self.failed);
         let failed = all.entry(trunk.id.clone()).or_insert_with(|| FailedTrunk {
             trunk: Arc::clone(trunk),
             breaker: CircuitBreaker::default(),
+            last: failure,
         });
+        failed.last = failure;
         let was_open = failed.breaker.is_open();
-        failed.breaker.end_attempt(outcome, now);
+        failed.breaker.end_attempt(failure.outcome, now);
         if failed.breaker.is_open() && !was_open {
-            tracing::warn!(trunk = %trunk.id, ?outcome, "route sets skip a trunk whose calls fail");
+            tracing::warn!(
+                trunk = %trunk.id,
+                reason = %failure.reason,
+                status = failure.status,
+                "route sets skip a trunk whose calls fail"
+            );
         }
+    }
+
+    /// The trunks that are skipped because of their calls, each with its last failure.
+    #[must_use]
+    pub fn failing(&self) -> BTreeMap<TrunkId, TrunkFailure> {
+        let all = lock(&self.failed);
+        let failing = all.iter().filter(|(_, one)| one.breaker.is_open());
+        failing.map(|(id, one)| (id.clone(), one.last)).collect()
     }
 
     /// Takes in the results of OPTIONS requests, and returns the trunks that need them. Call it at least once a second.

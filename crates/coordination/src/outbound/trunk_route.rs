@@ -8,8 +8,8 @@ use std::time::Duration;
 use rand::seq::IndexedRandom as _;
 use tandem_dispatch::route_sets::{all_trunks, called_number, matched_form, route_of, trunks_of};
 use tandem_model::{
-    CountryCode, IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunk, OutboundTrunkSpec,
-    PhoneNumber, RouteSet, TrunkId, international_prefix,
+    CountryCode, FailoverPolicy, IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunk,
+    OutboundTrunkSpec, PhoneNumber, RouteSet, TrunkId, international_prefix,
 };
 use tandem_provisioning::Catalog;
 
@@ -25,6 +25,8 @@ pub struct TrunkRoute {
     pub untried: Vec<TrunkId>,
     /// The set's setting; `None` for the default.
     pub attempt_timeout: Option<Duration>,
+    /// The set's setting.
+    pub failover: FailoverPolicy,
     /// The request's own headers, media, host in From and destination country.
     pub overrides: OutboundTrunkSpec,
     /// The calling number, if it was taken from the trunk. Another trunk then shows a number of its own.
@@ -142,6 +144,7 @@ impl NamedTrunk {
             set: set.id.clone(),
             untried: trunks.iter().map(|trunk| trunk.id.clone()).collect(),
             attempt_timeout: set.spec.attempt_timeout,
+            failover: set.spec.failover.clone(),
             overrides: OutboundTrunkSpec::default(),
             trunk_number: from_number.clone(),
         };

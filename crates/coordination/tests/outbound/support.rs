@@ -372,6 +372,7 @@ pub(crate) fn call(id: &str, country: &str) -> OutboundRequest {
         may_be_repeat: false,
         is_emergency: false,
         passes_early_media: false,
+        correlation_id: None,
         role: None,
         revision: Revision(1),
     }

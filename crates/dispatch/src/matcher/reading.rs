@@ -4,9 +4,10 @@ use std::borrow::Cow;
 use std::net::IpAddr;
 
 use tandem_model::{InboundTrunk, normalize};
+use tandem_sip_proto::NameAddr;
 
 use super::Matcher;
-use crate::formats::{NormalizedNumbers, format_of};
+use crate::formats::{NormalizedNumbers, format_of, number_header_of};
 use crate::{Attempt, Refusal, Verdict};
 
 /// The numbers by which a call is routed and recorded, and which its participant shows.
@@ -67,6 +68,25 @@ impl Matcher {
             self.write_in_e164(&mut numbers, call);
         }
         numbers
+    }
+
+    /// The called number in a header field of a new call, if it leads to a trunk that names this field. It takes the place of
+    /// both To and the Request-URI in [`Self::read_numbers`]. `field` returns the first value of the field with a name.
+    #[must_use]
+    pub fn called_in_header<'a>(
+        &self,
+        call: &Attempt<'_>,
+        field: impl Fn(&str) -> Option<&'a [u8]>,
+    ) -> Option<Cow<'a, str>> {
+        self.number_headers.iter().find_map(|name| {
+            let called = number_in(field(name)?)?;
+            let retargeted = Attempt {
+                called: &called,
+                ..*call
+            };
+            let trunk = self.trunk_of(&self.compared_numbers(&retargeted), call.source);
+            (number_header_of(trunk.ok()??) == Some(name)).then_some(called)
+        })
     }
 
     fn prefers(&self, requested: &str, call: &Attempt<'_>) -> bool {
@@ -160,4 +180,18 @@ impl Matcher {
         let found = self.find_trunk(call, &numbers.called, caller, &mut ())?;
         Ok(found.map(|entry| &**entry.trunk()))
     }
+}
+
+/// The user of the first address in a header field, or the value itself if it is a bare number.
+fn number_in(value: &[u8]) -> Option<Cow<'_, str>> {
+    let number = match NameAddr::list(value).next()? {
+        Ok(address) => address.uri().user_decoded(),
+        Err(_) => std::str::from_utf8(value)
+            .ok()?
+            .split(';')
+            .next()?
+            .trim()
+            .into(),
+    };
+    (!number.is_empty()).then_some(number)
 }

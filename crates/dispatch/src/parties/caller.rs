@@ -55,7 +55,7 @@ impl<'a> Caller<'a> {
     }
 
     /// The forwarded call whose caller takes the place of the trunk's number.
-    fn passed_on(&self) -> Option<&'a Forwarded> {
+    pub(super) fn passed_on(&self) -> Option<&'a Forwarded> {
         self.forwarded()
             .filter(|_| self.style != ForwardingStyle::DisplayName)
     }
@@ -76,7 +76,7 @@ impl<'a> Caller<'a> {
             && self.habits.privacy.unwrap_or_default() == PrivacyStyle::Anonymous;
         let uri = match self.account {
             // The peer finds the account by this user, also in a withheld call.
-            Some(account) => uris.at_own_host(account),
+            Some(account) => uris.of_account(account),
             None if is_anonymous => ANONYMOUS_URI.to_owned(),
             None => uris.calling(self.shown_number()),
         };

@@ -4,16 +4,15 @@
 //! for *explain* alike.
 
 mod caller;
+mod forwarding;
 #[cfg(test)]
 mod tests;
 mod uris;
 
-use tandem_model::{
-    CallOrigin, CountryCode, Forwarded, ForwardingReason, ForwardingStyle, OutboundTrunkSpec,
-    PhoneNumber,
-};
+use tandem_model::{CallOrigin, CountryCode, OutboundTrunkSpec, PhoneNumber};
 
 use self::caller::Caller;
+use self::forwarding::Forwarding;
 use self::uris::Uris;
 pub use self::uris::{escaped, transport_parameter, with_plus_for_twilio};
 
@@ -65,7 +64,7 @@ impl Parties {
             None => request_uri.clone(),
         };
         let mut fields = caller.identity_field(&uris).into_iter().collect::<Vec<_>>();
-        if let Some(forwarded) = caller.forwarded() {
+        if let Some(forwarded) = caller.passed_on() {
             // Carriers accept a foreign caller only with a number of their customer.
             let is_own = trunk.numbers.contains(&forwarded.called);
             let own = if is_own {
@@ -73,13 +72,16 @@ impl Parties {
             } else {
                 call.calling
             };
-            let style = habits.forwarding.unwrap_or_default();
-            fields.extend(forwarding_field(
-                style,
-                forwarded,
-                &uris.calling(own),
-                &request_uri,
-            ));
+            let forwarding = Forwarding {
+                call: forwarded,
+                evidence: &call.origin.evidence,
+                own: &uris.calling(own),
+                target: &request_uri,
+            };
+            fields.extend(forwarding.fields(habits.forwarding.unwrap_or_default()));
+        }
+        if call.is_emergency {
+            fields.push(("Priority", "emergency".to_owned()));
         }
         fields.retain(|(name, _)| !has_custom_field(trunk, name));
         if caller.is_withheld() {
@@ -114,29 +116,4 @@ pub fn proxy_route(trunk: &OutboundTrunkSpec) -> Option<String> {
 fn has_custom_field(trunk: &OutboundTrunkSpec, name: &str) -> bool {
     let mut custom = trunk.headers.literal.iter();
     custom.any(|(custom, _)| custom.eq_ignore_ascii_case(name))
-}
-
-/// The field that names `own`, the URI of the forwarding number. `target` is the Request-URI.
-fn forwarding_field(
-    style: ForwardingStyle,
-    forwarded: &Forwarded,
-    own: &str,
-    target: &str,
-) -> Option<(&'static str, String)> {
-    // The reasons of RFC 5806 §4, and their causes in RFC 4458 §2.2.
-    let (reason, cause) = match forwarded.reason {
-        ForwardingReason::Unconditional => ("unconditional", 302),
-        ForwardingReason::NoAnswer => ("no-answer", 408),
-        ForwardingReason::Deflection => ("deflection", 480),
-    };
-    match style {
-        ForwardingStyle::Diversion => {
-            Some(("Diversion", format!("<{own}>;reason={reason};counter=1")))
-        }
-        ForwardingStyle::HistoryInfo => Some((
-            "History-Info",
-            format!("<{own}>;index=1, <{target};cause={cause}>;index=1.1;mp=1"),
-        )),
-        ForwardingStyle::DisplayName | ForwardingStyle::From | ForwardingStyle::Off => None,
-    }
 }

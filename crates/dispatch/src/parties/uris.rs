@@ -1,5 +1,6 @@
 //! Writes numbers and users as URIs of one trunk.
 
+use std::borrow::Cow;
 use std::fmt::Write as _;
 
 use tandem_model::{
@@ -15,7 +16,7 @@ const UNESCAPED: &[u8] = b"-_.!~*'()&=+$,";
 pub(super) struct Uris<'a> {
     trunk: &'a OutboundTrunkSpec,
     habits: &'a Habits,
-    own_host: &'a str,
+    own_host: Cow<'a, str>,
     home: Option<CountryCode>,
     caller_country: Option<CountryCode>,
 }
@@ -26,14 +27,10 @@ impl<'a> Uris<'a> {
         habits: &'a Habits,
         call: OutboundCall<'a>,
     ) -> Self {
-        let own_host = match &*trunk.from_host {
-            "" => call.gateway_host,
-            host => host,
-        };
         Self {
             trunk,
             habits,
-            own_host,
+            own_host: trunk.from_domain().unwrap_or(call.gateway_host.into()),
             home: call.home,
             caller_country: call.calling.country(),
         }
@@ -66,8 +63,16 @@ impl<'a> Uris<'a> {
         self.uri(user, &self.trunk.address)
     }
 
-    pub(super) fn at_own_host(&self, user: &str) -> String {
-        self.uri(user, self.own_host)
+    fn at_own_host(&self, user: &str) -> String {
+        self.uri(user, &self.own_host)
+    }
+
+    /// The URI of the trunk's account. Providers compare that of a line with its address-of-record, which has no transport.
+    pub(super) fn of_account(&self, user: &str) -> String {
+        if self.trunk.is_line() {
+            return format!("sip:{}@{}", escaped(user), self.own_host);
+        }
+        self.at_own_host(user)
     }
 
     fn uri(&self, user: &str, host: &str) -> String {

@@ -8,8 +8,7 @@ use tandem_model::{Account, ReasonCode};
 use tandem_sip_proto::digest::{Credentials, challenge};
 use tandem_sip_proto::{Endpoint, HeaderName, Message, Reply, ServerTx};
 
-use super::{Authenticator, CredentialCheck, Principal, limit_challenges};
-use crate::config::DigestAlgorithm;
+use super::{Authenticator, CredentialCheck, Principal, is_accepted, limit_challenges};
 use crate::edge::Edge;
 use crate::sip::request::{IncomingRequest, Refused};
 
@@ -73,10 +72,7 @@ impl Authenticator {
         request: &Message,
         source: IpAddr,
     ) -> Option<Arc<Account>> {
-        let algorithm = credentials.algorithm();
-        if algorithm != DigestAlgorithm::Sha256
-            && !self.config.registrar.digests.contains(&algorithm)
-        {
+        if !is_accepted(credentials.algorithm(), &self.config.registrar.digests) {
             return None;
         }
         let plane = &self.services.plane;

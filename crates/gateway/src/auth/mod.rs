@@ -2,6 +2,7 @@
 
 pub(crate) mod accounts;
 pub(crate) mod guessing;
+mod trunks;
 
 use std::collections::HashSet;
 use std::net::IpAddr;
@@ -10,10 +11,11 @@ use std::time::Instant;
 
 use ahash::RandomState;
 use tandem_limits::{Lockout, LockoutPolicy};
-use tandem_model::{Auth, TrunkId};
-use tandem_sip_proto::digest::{Credentials, Nonce, NonceKeeper, challenge};
+use tandem_model::Auth;
+use tandem_sip_proto::digest::{Algorithm, Credentials, Nonce, NonceKeeper, challenge};
 use tandem_sip_proto::{Flow, HeaderName, Message};
 
+pub(crate) use self::trunks::TrunkCredentials;
 use crate::config::GatewayConfig;
 use crate::edge::Edge;
 use crate::services::Services;
@@ -126,11 +128,11 @@ impl Authenticator {
     pub(crate) fn check_credentials(
         &self,
         request: &Message,
-        auth: &Auth,
-        trunk: Option<&TrunkId>,
+        expected: &TrunkCredentials,
         source: IpAddr,
         edge: &mut Edge,
     ) -> CredentialCheck {
+        let TrunkCredentials { auth, trunk, .. } = expected;
         let Some(password) = auth
             .password
             .as_ref()
@@ -147,7 +149,8 @@ impl Authenticator {
                 continue;
             };
             let method = request.method().as_bytes();
-            let is_right = credentials.prove(&auth.username, &realm, &password, method);
+            let is_right = is_accepted(credentials.algorithm(), expected.offered())
+                && credentials.prove(&auth.username, &realm, &password, method);
             match self.judge_digest(Principal::Trunk, &credentials, is_right, source, edge) {
                 CredentialCheck::Valid => return CredentialCheck::Valid,
                 CredentialCheck::Missing => {}
@@ -203,7 +206,7 @@ impl Authenticator {
     /// The values of `Proxy-Authenticate`, one for each offered digest algorithm.
     pub(crate) fn challenges(
         &self,
-        auth: &Auth,
+        expected: &TrunkCredentials,
         request: &Message,
         flow: Flow,
         is_stale: bool,
@@ -213,8 +216,8 @@ impl Authenticator {
         let nonce = self
             .nonces(Principal::Trunk, unix_s)
             .issue(flow.peer.ip(), unix_s);
-        let realm = self.realm(auth);
-        let digests = self.config.digests.iter();
+        let realm = self.realm(&expected.auth);
+        let digests = expected.offered().iter();
         let all = digests.map(|digest| challenge(realm, &nonce, *digest, is_stale));
         limit_challenges(all.collect(), request, flow, edge)
     }
@@ -227,6 +230,11 @@ impl Authenticator {
             own
         }
     }
+}
+
+/// SHA-256 is always accepted, and MD5 only if it is offered.
+fn is_accepted(algorithm: Algorithm, offered: &[Algorithm]) -> bool {
+    algorithm == Algorithm::Sha256 || offered.contains(&algorithm)
 }
 
 /// Keeps only the first challenge if a stranger could otherwise get 1.5 times the octets of its request.

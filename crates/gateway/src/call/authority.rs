@@ -8,11 +8,12 @@ use std::sync::Arc;
 
 use tandem_call_log::{CallRecord, Direction};
 use tandem_dispatch::{Attempt, PinInput};
-use tandem_model::{AllowedAddress, Auth, CallId, InboundTrunk, TrunkId};
+use tandem_model::{AllowedAddress, CallId, InboundTrunk};
 use tandem_sip_proto::{Flow, Message, ReferRequest, RefusedNetworks};
 
 use super::options::CallProfile;
 use super::{Inbound, Side};
+use crate::auth::TrunkCredentials;
 use crate::edge::lists;
 use crate::services::Services;
 use crate::sip::dialog_tags::named_call;
@@ -131,21 +132,12 @@ pub(crate) fn owns_both(
 }
 
 /// The credentials of the call's trunk, if it has a password.
-pub(super) fn credentials(
-    call: CallProfile<'_>,
-    services: &Services,
-) -> Option<(Auth, Option<TrunkId>)> {
+pub(super) fn credentials(call: CallProfile<'_>, services: &Services) -> Option<TrunkCredentials> {
     let credentials = match call.side {
-        Side::Inbound(inbound) => {
-            let trunk = current_trunk(inbound, services)?;
-            (trunk.spec.auth.clone(), Some(trunk.id.clone()))
-        }
-        Side::Outbound(outbound) => {
-            let dial = &outbound.request().dial;
-            (dial.trunk.auth.clone(), dial.trunk_id.clone())
-        }
+        Side::Inbound(inbound) => TrunkCredentials::of_inbound(&*current_trunk(inbound, services)?),
+        Side::Outbound(outbound) => TrunkCredentials::of_outbound(&outbound.request().dial),
     };
-    Some(credentials).filter(|(auth, _)| auth.password.is_some())
+    Some(credentials).filter(TrunkCredentials::has_password)
 }
 
 /// The trunk of a call as it is now, so that a withdrawn password or address stops working. A deleted trunk keeps

@@ -360,7 +360,7 @@ impl LiveCall {
         cx.calls.release(self.slot, &self.id);
         cx.services.coordination.usage().end(&self.id);
         self.transfer.end(cx.services);
-        let mut referrer = None;
+        let mut transfer = None;
         match &mut self.side {
             Side::Inbound(inbound) => {
                 if let Some(invite) = inbound.invite.take() {
@@ -368,7 +368,7 @@ impl LiveCall {
                 }
             }
             Side::Outbound(outbound) => {
-                referrer = outbound.take_referrer();
+                transfer = outbound.take_transfer();
                 outbound.end(reason);
             }
         }
@@ -381,10 +381,14 @@ impl LiveCall {
             self.finish(None, cx);
         }
         // The referrer must get a final NOTIFY even if this call has ended without a final response.
-        if let Some((referrer, status)) = referrer {
-            cx.with_call(referrer, |referrer, cx| {
+        match transfer {
+            Some((transfer, status)) if self.final_status != 200 => {
+                transfer.fail(status, reason, cx.command_sender);
+            }
+            Some((transfer, status)) => cx.with_call(transfer.referrer(), |referrer, cx| {
                 referrer.notify_referrer(status, cx)
-            });
+            }),
+            None => {}
         }
     }
 

@@ -16,6 +16,9 @@ use crate::sip::request::IncomingRequest;
 
 pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContext<'_>) {
     trace::media_event(call.side.sip_call_id(), event, cx.now, cx.services);
+    if let MediaEvent::Report(report) | MediaEvent::Closed(report) = &event {
+        trace::report_quality(call.side.sip_call_id(), &call.media, report, cx.services);
+    }
     match event {
         MediaEvent::Closed(report) => call.finish(Some(report), cx),
         MediaEvent::Report(report) => {

@@ -57,6 +57,15 @@ impl<'a> CallProfile<'a> {
         }
     }
 
+    /// The `Call-ID` of the first call of this call's conversation.
+    pub(super) fn correlation_id(&self) -> Box<str> {
+        let of_request = match self.side {
+            Side::Inbound(_) => None,
+            Side::Outbound(outbound) => outbound.request().correlation_id.clone(),
+        };
+        of_request.unwrap_or_else(|| headers::text(self.side.sip_call_id()))
+    }
+
     /// The regions that may have any part of this call.
     pub(super) fn residency(&self) -> Residency {
         self.facts.residency.clone()

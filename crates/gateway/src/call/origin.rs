@@ -1,10 +1,11 @@
 //! The caller of a call that this gateway places for another call.
 
 use tandem_coordination::outbound::Dial;
-use tandem_model::{CallOrigin, Forwarded, ForwardingReason, PhoneNumber};
+use tandem_model::{CallOrigin, Evidence, Forwarded, ForwardingReason, PhoneNumber};
 
 use super::Side;
 use super::options::CallProfile;
+use crate::sip::evidence;
 
 /// The user in From of a call to a phone, if the caller is hidden.
 pub(super) const ANONYMOUS: &str = "anonymous";
@@ -14,6 +15,17 @@ pub(super) fn dialled_by(call: CallProfile<'_>) -> CallOrigin {
     CallOrigin {
         is_withheld: call.facts.is_private && call.facts.account.is_some(),
         forwarded: None,
+        evidence: evidence_of(call),
+    }
+}
+
+/// The evidence of a carrier's call, also if that has reached `call`, the phone of an account. A phone's own fields prove
+/// nothing.
+pub(super) fn evidence_of(call: CallProfile<'_>) -> Evidence {
+    match (call.side, &call.facts.account) {
+        (Side::Inbound(_), None) => evidence::of_forwarded(&call.facts.remote_headers),
+        (Side::Outbound(outbound), Some(_)) => outbound.request().dial.origin.evidence.clone(),
+        (Side::Inbound(_), Some(_)) | (Side::Outbound(_), None) => Evidence::default(),
     }
 }
 

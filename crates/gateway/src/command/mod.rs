@@ -24,6 +24,7 @@ use tandem_twiml::{StreamId, Verb};
 use tokio::sync::oneshot;
 
 use self::orders::{CallOrder, MoveOrder, Referred, RoomBridge, ScriptOrder, TransferOrder};
+use crate::call::transfer::pending::{PendingTransfer, TransferOutcome};
 use crate::callbacks::CallbackError;
 use crate::saved_call::{RingingCall, SavedCall};
 use crate::slot::Slot;
@@ -139,12 +140,10 @@ pub enum RingCommand {
         sequence: u64,
         result: Result<Branch, PlaceError>,
     },
-    /// The final status of the phones that the peer of the call in this slot has referred to.
-    Referred {
-        slot: u64,
-        status: u16,
-        bridge: Option<RoomBridge>,
-    },
+    /// The target of a REFER has answered or failed.
+    Referred(Box<PendingTransfer>, TransferOutcome),
+    /// Nobody will join the other party of this bridge.
+    LeaveBridge(RoomBridge),
     /// Connect or end a branch.
     Settle(CallId, Settlement, oneshot::Sender<PlacedCall>),
 }

@@ -1,5 +1,6 @@
 //! Requests for calls, transfers and moves, with the way back to their requesters.
 
+use tandem_call_log::DialAttempt;
 use tandem_coordination::outbound::{
     CallFailed, MoveError, MoveRequest, NotTaken, OutboundRequest, OwnAddresses, ScriptOutcome,
     ScriptRequest, TransferError, TransferRequest, Transferred,
@@ -14,7 +15,7 @@ use tandem_sip_proto::{Flow, ForkTarget, Invitation, ReferRequest, Replaces};
 use tokio::sync::oneshot;
 use tracing::Span;
 
-use crate::slot::Slot;
+use crate::call::transfer::pending::PendingTransfer;
 
 /// An outbound call for the SIP thread to place.
 #[derive(Debug)]
@@ -24,6 +25,8 @@ pub struct CallOrder {
     pub(crate) targets: Vec<Flow>,
     /// The registered phones that ring together; empty for a call over a trunk.
     pub(crate) contacts: Vec<ForkTarget>,
+    /// The trunks of its route set that were preferred, and have no address.
+    pub(crate) unresolved: Vec<DialAttempt>,
     /// Looks up the targets of redirections.
     pub(crate) resolver: Resolver,
     pub(crate) requester: Requester,
@@ -131,8 +134,7 @@ pub struct Referred {
 /// The parts of the new INVITE that a REFER specifies, as the peer sent them.
 #[derive(Debug)]
 pub(crate) struct ReferTarget {
-    /// The call whose peer sent the REFER.
-    pub(crate) referrer: Slot,
+    pub(crate) transfer: Box<PendingTransfer>,
     pub(crate) refer_request: ReferRequest,
 }
 

@@ -28,10 +28,19 @@ pub(crate) fn set_attempts(record: &mut CallRecord, tried: &[TriedTarget], now: 
             status: target.status,
         }
     };
-    let attempts = &mut record.details.attempts;
+    let attempts = tried.iter().map(attempt).collect();
     // A route set tries each trunk once, so the attempts at other trunks are over.
-    attempts.retain(|earlier| earlier.trunk != trunk);
-    attempts.extend(tried.iter().map(attempt));
+    record
+        .details
+        .attempts
+        .retain(|earlier| earlier.trunk != trunk);
+    add_attempts(record, attempts);
+}
+
+/// Appends attempts.
+pub(crate) fn add_attempts(record: &mut CallRecord, later: Vec<DialAttempt>) {
+    let attempts = &mut record.details.attempts;
+    attempts.extend(later);
     attempts.drain(..attempts.len().saturating_sub(MAX_STEPS));
 }
 

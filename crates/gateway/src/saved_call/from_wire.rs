@@ -62,6 +62,7 @@ pub(crate) fn call(id: &CallId, facts: Bytes) -> Option<SavedCall> {
             caller: call.caller.into(),
             called: call.called.into(),
             route_answer: call.route_answer,
+            emergency: None,
             caller_host: call.caller_host.into(),
             is_private: call.record?.is_private,
             from_headers: pairs(call.header_attributes),

@@ -49,6 +49,8 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
         from_headers,
         remote_headers,
         route_answer,
+        // Only the INVITE to the carrier needs it.
+        emergency: _,
         residency,
         // The verdict of the record has these.
         is_private: _,

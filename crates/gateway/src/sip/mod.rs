@@ -1,6 +1,7 @@
 //! Reads and writes parts of SIP messages. Nothing here has the state of a call.
 
 pub(crate) mod dialog_tags;
+pub(crate) mod evidence;
 pub(crate) mod header_filter;
 pub(crate) mod headers;
 pub(crate) mod invitation;

@@ -7,11 +7,27 @@ use tandem_sip_proto::{Failure, HeaderName, Message, Refused, RefusedBy};
 /// Maximum length of the text that is taken from a refusal, in characters.
 const MAX_TEXT: usize = 200;
 
-/// Why the callee did not answer. `requires_encryption` if only encrypted media was offered.
-pub(crate) fn failed(refused: &Refused, requires_encryption: bool) -> CallFailed {
+/// The causes of Q.850 that tell of the callee: its number, its answer, or its barring of incoming calls.
+const CAUSES_OF_CALLEES: [u16; 13] = [1, 16, 17, 18, 19, 20, 21, 22, 23, 24, 54, 55, 87];
+
+/// The facts of a call that decide the meaning of a refusal.
+#[derive(Clone, Copy)]
+pub(crate) struct RefusedCall {
+    /// Only encrypted media was offered.
+    pub(crate) requires_encryption: bool,
+    /// The peer is the callee's phone, or has reported that this rings.
+    pub(crate) has_reached_callee: bool,
+}
+
+/// Why the callee did not answer.
+pub(crate) fn failed(refused: &Refused, call: RefusedCall) -> CallFailed {
+    let is_of_carrier = || !call.has_reached_callee && !has_cause_of_callee(refused);
     let reason = match refused.cause {
-        RefusedBy::Peer if is_encryption_refused(refused, requires_encryption) => {
+        RefusedBy::Peer if is_encryption_refused(refused, call.requires_encryption) => {
             ReasonCode::NoCommonCrypto
+        }
+        RefusedBy::Peer if matches!(refused.status, 402 | 403) && is_of_carrier() => {
+            ReasonCode::TrunkRefused
         }
         RefusedBy::Peer => reason_of(refused.status),
         RefusedBy::Failure(Failure::Timeout | Failure::Unreachable) => ReasonCode::TrunkSilent,
@@ -30,13 +46,46 @@ pub(crate) fn failed(refused: &Refused, requires_encryption: bool) -> CallFailed
     }
 }
 
-/// Whether the callee refused the media encryption: its Warning has code 302 (RFC 3261 §20.43), or there is no Warning
-/// and only encrypted media was offered.
+/// Whether a 403 stands for the callee's own refusal, by a cause in `Reason` (RFC 3326, RFC 3398 §8.2.6.1).
+pub(crate) fn has_cause_of_callee(refused: &Refused) -> bool {
+    let fields = refused
+        .message
+        .iter()
+        .flat_map(|one| one.list(HeaderName::Reason));
+    let mut causes = fields.filter_map(protocol_and_cause);
+    refused.status == 403
+        && causes.any(|(protocol, cause)| match protocol.as_str() {
+            "q.850" => CAUSES_OF_CALLEES.contains(&cause),
+            "sip" => matches!(cause, 480 | 486 | 600..=699),
+            _ => false,
+        })
+}
+
+/// The protocol is in lower case.
+fn protocol_and_cause(reason: &[u8]) -> Option<(String, u16)> {
+    let text = String::from_utf8_lossy(reason).to_ascii_lowercase();
+    let text = text.replace([' ', '\t'], "");
+    let (protocol, parameters) = text.split_once(';')?;
+    let cause = parameters
+        .split(';')
+        .find_map(|one| one.strip_prefix("cause="))?;
+    Some((protocol.to_owned(), cause.parse().ok()?))
+}
+
+/// Whether the callee refused the media encryption: it says so, in words or by the Warning 302 (RFC 3261 §20.43), or it has no
+/// Warning and only encrypted media was offered.
 fn is_encryption_refused(refused: &Refused, requires_encryption: bool) -> bool {
-    let warning = refused.message.as_ref();
-    let warning = warning.and_then(|message| message.header_by_text(b"Warning"));
-    let says = warning.map_or(requires_encryption, |text| text.starts_with(b"302 "));
-    matches!(refused.status, 415 | 488 | 606) && says
+    let Some(message) = &refused.message else {
+        return false;
+    };
+    let warning = message.header_by_text(b"Warning");
+    let words = [message.reason(), warning.unwrap_or_default()].concat();
+    let words = String::from_utf8_lossy(&words).to_ascii_lowercase();
+    let is_named = ["srtp", "crypt", "secure"]
+        .iter()
+        .any(|word| words.contains(word));
+    let is_implied = warning.map_or(requires_encryption, |text| text.starts_with(b"302 "));
+    matches!(refused.status, 415 | 488 | 606) && (is_named || is_implied)
 }
 
 fn reason_of(status: u16) -> ReasonCode {

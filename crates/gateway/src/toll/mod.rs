@@ -5,6 +5,7 @@
 
 pub(crate) mod policy;
 
+use tandem_call_log::DialAttempt;
 use tandem_control_plane::ControlPlane;
 use tandem_coordination::outbound::{OutboundRequest, TransferRequest};
 use tandem_coordination::usage::{Budget, CallOwner, Denied, NewDestination, QuotaOwner, Usage};
@@ -257,7 +258,18 @@ fn check_host(request: &OutboundRequest) -> Result<(), Denied> {
 
 pub(crate) fn record_refusal(plane: &ControlPlane, request: &OutboundRequest, denied: &Denied) {
     report(&request.call, &request.owner, denied);
+    record_unplaced(plane, request, denied.reason, Vec::new());
+}
+
+/// Records an outbound call that has ended before any INVITE.
+pub(crate) fn record_unplaced(
+    plane: &ControlPlane,
+    request: &OutboundRequest,
+    reason: ReasonCode,
+    attempts: Vec<DialAttempt>,
+) {
     let mut entry = record::unplaced(request);
+    record::steps::add_attempts(&mut entry, attempts);
     // Until it begins, a call that continues another one only has the regions of that call.
     let of_route = residency::of_outbound(&plane.catalog(), request.country());
     match request.residency.intersection(&of_route) {
@@ -267,7 +279,7 @@ pub(crate) fn record_refusal(plane: &ControlPlane, request: &OutboundRequest, de
     plane
         .calls()
         .refuse(entry, tandem_telemetry::now(), |record| {
-            record.reason = Some(denied.reason);
+            record.reason = Some(reason);
             count_attempt(record);
         });
 }

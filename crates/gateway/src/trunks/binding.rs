@@ -8,7 +8,7 @@ use tandem_sip_proto::digest::Login;
 use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{Binding, HostName};
 
-use crate::sip::next_hop::{destination_at, host_and_port, proxy};
+use crate::sip::next_hop::{destination_at, proxy};
 use tandem_dispatch::parties::transport_parameter;
 
 /// The Request-URI of OPTIONS to a trunk.
@@ -27,31 +27,20 @@ pub(crate) fn registration(spec: &OutboundTrunkSpec) -> Option<&Registration> {
 
 /// The destination of REGISTER: the outbound proxy, or else the registrar, which by default is the trunk's address.
 pub(crate) fn registrar_at(spec: &OutboundTrunkSpec) -> Option<Destination> {
-    registration(spec)?;
-    proxy(spec).or_else(|| Some(destination_at(registrar(spec), spec.transport)))
-}
-
-fn registrar(spec: &OutboundTrunkSpec) -> &str {
-    let own = registration(spec).map_or("", |registration| &registration.registrar);
-    match own {
-        "" => &spec.address,
-        own => own,
-    }
+    let registrar = spec.registrar()?;
+    proxy(spec).or_else(|| Some(destination_at(registrar, spec.transport)))
 }
 
 /// The binding to register: the user at the trunk's `from_host`, or at the registrar's host. `None` if the trunk has no
 /// registration, or its password cannot be decrypted. `host` is this node's name in Via and Contact.
 pub(crate) fn binding(spec: &OutboundTrunkSpec, vault: &Vault, host: HostName) -> Option<Binding> {
     let registration = registration(spec)?;
-    let registrar = registrar(spec);
+    let registrar = spec.registrar()?;
     let user = match &*registration.user {
         "" => &spec.auth.username,
         user => user,
     };
-    let domain = match &*spec.from_host {
-        "" => bare(registrar),
-        host => host.to_owned(),
-    };
+    let domain = spec.from_domain()?;
     let password = spec.auth.password.as_ref();
     let password = password.map(|sealed| vault.open(sealed)).transpose();
     let password = password.inspect_err(|_| {
@@ -73,16 +62,6 @@ pub(crate) fn binding(spec: &OutboundTrunkSpec, vault: &Vault, host: HostName) -
 
 fn seconds(time: Duration) -> u32 {
     u32::try_from(time.as_secs()).unwrap_or(u32::MAX)
-}
-
-/// A host without its port; IPv6 addresses in brackets.
-fn bare(address: &str) -> String {
-    let (host, _) = host_and_port(address);
-    if host.contains(':') {
-        format!("[{host}]")
-    } else {
-        host.to_owned()
-    }
 }
 
 #[cfg(test)]

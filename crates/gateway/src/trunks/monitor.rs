@@ -131,19 +131,39 @@ impl TrunkMonitor {
         }
     }
 
-    /// Moves targets that are known to be down behind the others.
-    pub(crate) fn prefer_up(&self, trunk: Option<&TrunkId>, targets: &mut [Flow]) {
+    /// The values of Route that the registrar of a line wants in its calls (RFC 3608).
+    pub(crate) fn service_route(&self, trunk: Option<&TrunkId>, now: Instant) -> Vec<Vec<u8>> {
+        let registered = self.registered_route(trunk, now);
+        registered
+            .map(|(_, route)| route.to_vec())
+            .unwrap_or_default()
+    }
+
+    fn registered_route(
+        &self,
+        trunk: Option<&TrunkId>,
+        now: Instant,
+    ) -> Option<(&Flow, &[Vec<u8>])> {
+        let owner = self.trunks.get(trunk?)?.registrant?;
+        self.registrant(owner)?.registered_route(now)
+    }
+
+    /// Moves targets that are known to be down behind the others. The server with which a line is registered comes first,
+    /// because the others may not know it.
+    pub(crate) fn prefer_up(&self, trunk: Option<&TrunkId>, targets: &mut [Flow], now: Instant) {
         let Some(monitored) = trunk.and_then(|id| self.trunks.get(id)) else {
             return;
         };
-        // The sort is stable, so the order from DNS is kept within both groups.
+        let registrar = self.registered_route(trunk, now).map(|(flow, _)| flow);
+        // The sort is stable, so the order from DNS is kept within each group.
         targets.sort_by_key(|flow| {
             let probe = monitored
                 .probes
                 .iter()
                 .filter_map(|owner| self.probe(*owner));
             let mut probe = probe.filter(|probe| is_same(probe.target(), flow));
-            probe.any(|probe| probe.health() == Health::Down)
+            let is_down = probe.any(|probe| probe.health() == Health::Down);
+            (is_down, !registrar.is_some_and(|one| is_same(one, flow)))
         });
     }
 

@@ -191,7 +191,7 @@ impl Bench {
         let clock = Arc::clone(&clock_offset);
         let config_of_sip = tandem_sip_io::Config::new(vec![listener]);
         let sip = tandem_sip_io::start(config_of_sip, |command_sender, _| GatewayWithClock {
-            gateway: Gateway::new(config, services, command_sender),
+            gateway: Gateway::new(config, services.clone(), command_sender),
             clock_offset: clock,
         });
         let sip = sip.expect("a port");
@@ -199,12 +199,8 @@ impl Bench {
         let resolver = Resolver::start(ResolverConfig::default(), sip.locals());
         let (resolver, resolver_owner) = resolver.expect("a thread");
         let cluster = Cluster::alone(rooms.clone());
-        let originator = Originator::new(
-            &coordination,
-            sip.command_sender(),
-            cluster,
-            resolver.clone(),
-        );
+        let originator =
+            Originator::new(&services, sip.command_sender(), cluster, resolver.clone());
         post_and_wait(&sip.command_sender(), GatewayCommand::Resolver(resolver));
         Self {
             address: sip.listeners()[0].address,

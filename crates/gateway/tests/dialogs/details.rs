@@ -381,6 +381,7 @@ fn place(bench: &Bench, callee: &ScriptedDialog, number: &str) -> CallId {
         may_be_repeat: false,
         is_emergency: false,
         passes_early_media: false,
+        correlation_id: None,
         revision: Revision(1),
         role: None,
     };

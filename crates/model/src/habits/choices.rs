@@ -141,3 +141,19 @@ choice! {
         Tones = "tones",
     }
 }
+
+choice! {
+    /// The digest algorithms that the challenges of an inbound trunk offer, in their order (RFC 8760).
+    #[derive(Default)]
+    DigestOffer {
+        /// The only offer that all peers understand. SHA-256 is accepted too.
+        #[default]
+        Md5 = "md5",
+        /// For peers that read the first challenge and know only MD5, or the last and know SHA-256.
+        Md5First = "md5,sha-256",
+        /// The order of RFC 8760 §2.3.
+        Sha256First = "sha-256,md5",
+        /// Credentials with MD5 are refused.
+        Sha256 = "sha-256",
+    }
+}

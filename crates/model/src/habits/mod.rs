@@ -5,9 +5,10 @@ mod origin;
 mod presets;
 
 pub use self::choices::{
-    DtmfMethod, ForwardingStyle, IdentityHeader, NumberFormat, Preset, PrivacyStyle, UnknownChoice,
+    DigestOffer, DtmfMethod, ForwardingStyle, IdentityHeader, NumberFormat, Preset, PrivacyStyle,
+    UnknownChoice,
 };
-pub use self::origin::{CallOrigin, Forwarded, ForwardingReason};
+pub use self::origin::{CallOrigin, Evidence, Forwarded, ForwardingReason, LocationObject};
 
 /// The conventions of an outbound trunk's carrier. `None` takes the value of the preset, or else the default.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]

@@ -86,6 +86,28 @@ impl EmergencyNumbers {
         }
         UNIVERSAL.iter().copied().find(|number| *number == digits)
     }
+
+    /// The number for a call that names a service in place of a number (RFC 5031): 911 or 112 if the list has it, or else
+    /// its first number.
+    #[must_use]
+    pub fn general(&self, homes: &[CountryCode]) -> &str {
+        let of_country = |country: &CountryCode| {
+            let numbers = numbers_of(*country)?;
+            // 911 comes first, because landlines in North America do not know 112.
+            let universal = UNIVERSAL.iter().rfind(|one| numbers.contains(one));
+            universal.or(numbers.first()).copied()
+        };
+        let listed = self.0.iter().find_map(|entry| match entry {
+            Entry::Country(country) => of_country(country),
+            Entry::ShortCode(code) => UNIVERSAL.iter().copied().find(|one| *one == &**code),
+        });
+        match self.0.first() {
+            Some(Entry::ShortCode(first)) => listed.unwrap_or(first),
+            Some(Entry::Country(_)) | None => listed
+                .or_else(|| homes.iter().find_map(of_country))
+                .unwrap_or(UNIVERSAL[0]),
+        }
+    }
 }
 
 /// Removes what phones add to every number: a code for the caller's number in front, and the `#` that ends the dialling.

@@ -75,8 +75,7 @@ impl Signalling {
         media.deliver_events_to(&io.command_sender());
         let (resolver, resolver_owner) =
             Resolver::start(resolver_config, io.locals()).context("the resolver of SIP servers")?;
-        let trunk_monitor =
-            start_calling(config, &coordination, rooms, resolver, io.command_sender());
+        let trunk_monitor = start_calling(config, &services, rooms, resolver, io.command_sender());
         // The gateway must have its resolver before it takes over calls.
         let mut hand_over = None;
         if let Some(failover) = &mut failover {
@@ -240,7 +239,7 @@ pub(super) async fn open_failover(
 /// Enables outbound calls and monitors outbound trunks, if this node is a gateway.
 fn start_calling(
     config: &Config,
-    coordination: &Coordination,
+    services: &Services,
     rooms: &Cluster,
     resolver: Resolver,
     command_sender: CommandSender<GatewayCommand>,
@@ -248,8 +247,9 @@ fn start_calling(
     if !config.node.has_role(Role::Gateway) {
         return None;
     }
+    let coordination = &services.coordination;
     let originator = Originator::new(
-        coordination,
+        services,
         command_sender.clone(),
         rooms.clone(),
         resolver.clone(),

@@ -71,8 +71,21 @@ pub(crate) fn check_inbound(spec: &InboundTrunkSpec) -> Result<(), Refusal> {
 /// Checks the fields of inbound and outbound trunks that LiveKit's API does not have.
 fn check_tandem_fields(options: Option<&TrunkOptions>) -> Result<(), Refusal> {
     numbers::check_prefix(options)?;
+    check_called_number_header(options.map_or("", |options| &options.called_number_header))?;
     let host = options.map_or("", |options| &options.advertised_host);
     outbound::check_name("trunk.advertised_host", host)
+}
+
+fn check_called_number_header(name: &str) -> Result<(), Refusal> {
+    const FIELD: &str = "trunk.called_number_header";
+    const MAX_NAME_LEN: usize = 64;
+    let is_allowed = |octet: u8| octet.is_ascii_alphanumeric() || b"-_.".contains(&octet);
+    if name.len() <= MAX_NAME_LEN && name.bytes().all(is_allowed) {
+        return Ok(());
+    }
+    let text =
+        format!("{FIELD} is {name:?}: write the name of a header field, such as P-Called-Party-ID");
+    Err(Refusal::invalid(FIELD, text))
 }
 
 /// Checks texts that are written into SIP messages: a line break would start another header.

@@ -317,7 +317,9 @@ impl Session {
     }
 
     fn cryptos(&self) -> Vec<Crypto> {
-        if self.policy.encryption == Encryption::Disable || self.webrtc.is_some() {
+        // A peer that has chosen plain RTP may refuse any later offer with keys in RTP/AVP, as FreeSWITCH does.
+        let is_plain = self.agreed.is_some_and(|stream| stream.srtp.is_none());
+        if self.policy.encryption == Encryption::Disable || self.webrtc.is_some() || is_plain {
             return Vec::new();
         }
         let line = |(tag, suite)| Crypto {

@@ -4,7 +4,7 @@ use super::{Endpoint, Reply};
 use crate::cursor::{list, trim};
 use crate::endpoint::reply::{reply_flow, reply_port};
 use crate::message::BodyRefusal;
-use crate::{Flow, HeaderName, Message, Method, Transmit};
+use crate::{Flow, HeaderName, Message, Method, Transmit, is_emergency_urn};
 
 /// The supported methods; the value of `Allow`.
 pub const ALLOW: &str =
@@ -132,6 +132,7 @@ fn has_served_scheme(request: &Message) -> bool {
     ["sip", "sips", "tel"]
         .iter()
         .any(|served| scheme.eq_ignore_ascii_case(served.as_bytes()))
+        || is_emergency_urn(request.request_uri())
 }
 
 /// The refusal of a body that is not understood (RFC 3261 §8.2.3), or of a caller that does not accept SDP (§21.4.7).

@@ -15,6 +15,7 @@ pub use normal::HeaderField;
 pub(crate) use normal::long_form;
 pub(crate) use scan::{Head, has_stray_nul, scan};
 pub(crate) use session_description::BodyRefusal;
+pub use session_description::LocationPart;
 
 use crate::cursor::{HeaderError, list, number, trim};
 

@@ -24,7 +24,22 @@ pub(crate) enum BodyRefusal {
     Type,
 }
 
+/// A PIDF-LO document in a body (RFC 6442 §4.1).
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct LocationPart {
+    /// The value of Content-ID, with its brackets; empty if there is none.
+    pub content_id: String,
+    /// The XML.
+    pub document: Vec<u8>,
+}
+
 impl Message {
+    /// The first location in the body.
+    #[must_use]
+    pub fn location(&self) -> Option<LocationPart> {
+        Entity::of_message(self).read(0).location
+    }
+
     /// The session description (SDP) in the body. Content of other types is ignored.
     #[must_use]
     pub fn session_description(&self) -> Option<Cow<'_, [u8]>> {
@@ -61,6 +76,7 @@ enum Unread {
 #[derive(Default)]
 struct Reading<'a> {
     description: Option<Cow<'a, [u8]>>,
+    location: Option<LocationPart>,
     unread: Unread,
 }
 
@@ -70,6 +86,7 @@ struct Entity<'a> {
     disposition: Cow<'a, [u8]>,
     encoding: Cow<'a, [u8]>,
     transfer_encoding: Cow<'a, [u8]>,
+    id: Cow<'a, [u8]>,
     content: &'a [u8],
 }
 
@@ -86,6 +103,7 @@ impl<'a> Entity<'a> {
             disposition: field(message.header_by_text(b"Content-Disposition")),
             encoding: field(message.header(HeaderName::ContentEncoding)),
             transfer_encoding: field(message.header_by_text(b"Content-Transfer-Encoding")),
+            id: Cow::default(),
             content: message.body(),
         }
     }
@@ -98,6 +116,7 @@ impl<'a> Entity<'a> {
             disposition: Cow::default(),
             encoding: Cow::default(),
             transfer_encoding: Cow::default(),
+            id: Cow::default(),
             content: b"",
         };
         let mut rest = part;
@@ -122,6 +141,8 @@ impl<'a> Entity<'a> {
                 &mut entity.disposition
             } else if name.eq_ignore_ascii_case(b"Content-Transfer-Encoding") {
                 &mut entity.transfer_encoding
+            } else if name.eq_ignore_ascii_case(b"Content-ID") {
+                &mut entity.id
             } else {
                 continue;
             };
@@ -135,8 +156,8 @@ impl<'a> Entity<'a> {
         let is_encoded =
             !self.encoding.is_empty() && !self.encoding.eq_ignore_ascii_case(b"identity");
         let unread = |unread| Reading {
-            description: None,
             unread,
+            ..Reading::default()
         };
         if trim(self.content).is_empty() {
             Reading::default()
@@ -144,6 +165,8 @@ impl<'a> Entity<'a> {
             unread(Unread::Encoded)
         } else if kind.eq_ignore_ascii_case(b"application/sdp") && !is_encoded {
             self.description()
+        } else if kind.eq_ignore_ascii_case(b"application/pidf+xml") && !is_encoded && depth > 0 {
+            self.location()
         } else if is_multipart(&kind) && depth < MAX_DEPTH {
             self.parts(&kind, depth)
         } else {
@@ -156,20 +179,38 @@ impl<'a> Entity<'a> {
         if without_parameters(&self.disposition).eq_ignore_ascii_case(b"early-session") {
             return Reading::default();
         }
-        let encoding = trim(&self.transfer_encoding);
-        let description = if encoding.eq_ignore_ascii_case(b"base64") {
-            let is_letter = |octet: &u8| !octet.is_ascii_whitespace();
-            let letters: Vec<u8> = self.content.iter().copied().filter(is_letter).collect();
-            STANDARD.decode(letters).ok().map(Cow::Owned)
-        } else {
-            Some(Cow::Borrowed(self.content))
-        };
+        let description = self.decoded();
         Reading {
             unread: match description {
                 Some(_) => Unread::Nothing,
                 None => Unread::Required,
             },
             description,
+            location: None,
+        }
+    }
+
+    /// A location is never a reason to refuse a call, whatever its `handling` is: the call may be an emergency.
+    fn location(&self) -> Reading<'a> {
+        let location = self.decoded().map(|document| LocationPart {
+            content_id: String::from_utf8_lossy(&self.id).into_owned(),
+            document: document.into_owned(),
+        });
+        Reading {
+            location,
+            ..Reading::default()
+        }
+    }
+
+    /// The content without its transfer encoding; `None` if that is broken.
+    fn decoded(&self) -> Option<Cow<'a, [u8]>> {
+        let encoding = trim(&self.transfer_encoding);
+        if encoding.eq_ignore_ascii_case(b"base64") {
+            let is_letter = |octet: &u8| !octet.is_ascii_whitespace();
+            let letters: Vec<u8> = self.content.iter().copied().filter(is_letter).collect();
+            STANDARD.decode(letters).ok().map(Cow::Owned)
+        } else {
+            Some(Cow::Borrowed(self.content))
         }
     }
 
@@ -184,6 +225,7 @@ impl<'a> Entity<'a> {
         for part in parts(self.content, &boundary) {
             let part = Entity::of_part(part).read(depth + 1);
             whole.unread = whole.unread.max(part.unread);
+            whole.location = whole.location.or(part.location);
             if is_alternative || whole.description.is_none() {
                 whole.description = part.description.or(whole.description);
             }

@@ -2,7 +2,7 @@ use std::time::{Duration, Instant};
 
 use smallvec::{SmallVec, smallvec};
 
-use super::{Refused, RefusedBy, Silence, TriedTarget, Uac, UacEvent, UacPolicy};
+use super::{InviteForm, Refused, RefusedBy, Silence, TriedTarget, Uac, UacEvent, UacPolicy};
 use crate::{ClientTx, Dialog, Endpoint, Failure, Flow, Message, PendingInvite};
 
 /// How long a contact may take for its first response: three retransmissions. With 64·T1, an unplugged phone would delay
@@ -19,6 +19,8 @@ pub struct ForkingUac {
     tried: Vec<TriedTarget>,
     /// The highest CSeq number of the branches that have ended.
     sequence: u32,
+    /// That of the branch with the last event.
+    form: InviteForm,
 }
 
 /// A registered contact.
@@ -54,6 +56,7 @@ impl ForkingUac {
             refusal: None,
             tried: Vec::new(),
             sequence: 0,
+            form: InviteForm::default(),
         }
     }
 
@@ -171,6 +174,7 @@ impl ForkingUac {
         loop {
             let next = |(index, uac): (usize, &mut Uac)| Some((index, uac.poll_event()?));
             let (index, event) = self.uacs().enumerate().find_map(next)?;
+            self.form = self.branches[index].uac.fallbacks.form();
             match event {
                 UacEvent::Progress(_) | UacEvent::Redirected { .. } => return Some(event),
                 UacEvent::Answered(_) => {
@@ -200,6 +204,12 @@ impl ForkingUac {
                 }
             }
         }
+    }
+
+    /// The form of the INVITE that the last event belongs to. Each contact may have accepted another offer.
+    #[must_use]
+    pub fn form(&self) -> InviteForm {
+        self.form
     }
 
     /// When to call [`Self::handle_timeout`] next.
@@ -271,7 +281,8 @@ impl Branch {
             redirections: 0,
             ..call.policy.clone()
         };
-        let uac = Uac::new(invitation, policy, call.owner, call.seed).ok()?;
+        let mut uac = Uac::new(invitation, policy, call.owner, call.seed).ok()?;
+        uac.fallbacks.clone_from(&call.fallbacks);
         Some(Self {
             uac,
             flow: Some(contact.flow),

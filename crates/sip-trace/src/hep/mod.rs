@@ -10,11 +10,12 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use crossbeam_channel::{Receiver, bounded};
-use packet::Packet;
+use packet::{Packet, PayloadType};
 use tandem_sip_proto::masked;
 
 use crate::call_id::call_id;
 use crate::clock::Clock;
+use crate::correlations::Correlations;
 use crate::hep_queue::{HepQueue, QueuedMessage};
 use crate::withheld::Withheld;
 use crate::{Bounds, Capture, Direction};
@@ -62,6 +63,7 @@ impl HepOwner {
             queue,
             next: None,
             withheld: hep.withheld().clone(),
+            correlations: hep.correlations().clone(),
             dropped,
             stop: Arc::clone(&stop),
             target: None,
@@ -89,6 +91,7 @@ struct Exporter {
     /// The oldest message, which has left the queue and is not due yet.
     next: Option<QueuedMessage>,
     withheld: Withheld,
+    correlations: Correlations,
     dropped: Arc<AtomicU64>,
     stop: Arc<AtomicBool>,
     target: Option<(UdpSocket, SocketAddr)>,
@@ -129,7 +132,15 @@ impl Exporter {
         let Some((socket, target)) = &self.target else {
             return false;
         };
-        let message = masked(&queued.octets);
+        // Homer finds a report by the `Call-ID` of its own call, and the other calls of a message by that of the first.
+        let (payload_type, payload, correlation_id) = match &queued.report_of {
+            Some(id) => (PayloadType::Rtcp, queued.octets.to_vec(), id[..].into()),
+            None => {
+                let id = call_id(&queued.octets);
+                let first = self.correlations.get(id).unwrap_or_else(|| id.into());
+                (PayloadType::Sip, masked(&queued.octets), first)
+            }
+        };
         let (source, destination) = match queued.direction {
             Direction::Received => (queued.flow.peer, queued.flow.local),
             Direction::Sent => (queued.flow.local, queued.flow.peer),
@@ -141,8 +152,9 @@ impl Exporter {
             at: clock.wall(queued.at),
             capture_id: self.config.capture_id,
             password: self.config.password.as_deref(),
-            call_id: call_id(&message),
-            message: &message,
+            correlation_id: &correlation_id,
+            payload_type,
+            payload: &payload,
         };
         packet
             .encode()

@@ -29,7 +29,14 @@ const FAMILY_IPV4: u8 = 2;
 const FAMILY_IPV6: u8 = 10;
 const PROTOCOL_TCP: u8 = 6;
 const PROTOCOL_UDP: u8 = 17;
-const PAYLOAD_SIP: u8 = 1;
+
+/// The values of the chunk with this name.
+#[derive(Clone, Copy)]
+pub(super) enum PayloadType {
+    Sip = 1,
+    /// As JSON.
+    Rtcp = 5,
+}
 
 /// The contents of one HEP packet.
 pub(super) struct Packet<'a> {
@@ -39,8 +46,9 @@ pub(super) struct Packet<'a> {
     pub(super) at: SystemTime,
     pub(super) capture_id: u32,
     pub(super) password: Option<&'a str>,
-    pub(super) call_id: &'a [u8],
-    pub(super) message: &'a [u8],
+    pub(super) correlation_id: &'a [u8],
+    pub(super) payload_type: PayloadType,
+    pub(super) payload: &'a [u8],
 }
 
 /// The message does not fit into one packet.
@@ -88,13 +96,13 @@ impl Packet<'_> {
             chunk::MICROSECONDS,
             &since.subsec_micros().to_be_bytes(),
         )?;
-        put(&mut out, chunk::PAYLOAD_TYPE, &[PAYLOAD_SIP])?;
+        put(&mut out, chunk::PAYLOAD_TYPE, &[self.payload_type as u8])?;
         put(&mut out, chunk::CAPTURE_ID, &self.capture_id.to_be_bytes())?;
         if let Some(password) = self.password {
             put(&mut out, chunk::PASSWORD, password.as_bytes())?;
         }
-        put(&mut out, chunk::CORRELATION_ID, self.call_id)?;
-        put(&mut out, chunk::PAYLOAD, self.message)?;
+        put(&mut out, chunk::CORRELATION_ID, self.correlation_id)?;
+        put(&mut out, chunk::PAYLOAD, self.payload)?;
         let length = u16::try_from(out.len()).map_err(|_| TooLong)?;
         out[4..6].copy_from_slice(&length.to_be_bytes());
         Ok(out)

@@ -3009,6 +3009,14 @@ pub struct SipInboundTrunkInfo {
     /// E.164. Empty is none. Absent in a replace keeps what is stored.
     #[prost(string, optional, tag = "85")]
     pub number_country: ::core::option::Option<::prost::alloc::string::String>,
+    /// Tandem's own: the header field that has the called number, such as P-Called-Party-ID. Empty reads To and the
+    /// Request-URI alone. Absent in a replace keeps what is stored.
+    #[prost(string, optional, tag = "86")]
+    pub called_number_header: ::core::option::Option<::prost::alloc::string::String>,
+    /// Tandem's own: the algorithms of challenges, in their order: "md5" (default), "md5,sha-256", "sha-256,md5" or
+    /// "sha-256", which refuses MD5. Absent in a replace keeps what is stored.
+    #[prost(string, optional, tag = "87")]
+    pub digests: ::core::option::Option<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SipInboundTrunkUpdate {
@@ -3050,6 +3058,12 @@ pub struct SipInboundTrunkUpdate {
     /// Tandem's own. Empty removes the country.
     #[prost(string, optional, tag = "85")]
     pub number_country: ::core::option::Option<::prost::alloc::string::String>,
+    /// Tandem's own. Empty removes the header field.
+    #[prost(string, optional, tag = "86")]
+    pub called_number_header: ::core::option::Option<::prost::alloc::string::String>,
+    /// Tandem's own. Empty restores the default.
+    #[prost(string, optional, tag = "87")]
+    pub digests: ::core::option::Option<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SipOutboundTrunkInfo {

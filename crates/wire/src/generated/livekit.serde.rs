@@ -16474,6 +16474,12 @@ impl serde::Serialize for SipInboundTrunkInfo {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("livekit.SIPInboundTrunkInfo", len)?;
         if true {
             struct_ser.serialize_field("sip_trunk_id", &self.sip_trunk_id)?;
@@ -16552,6 +16558,12 @@ impl serde::Serialize for SipInboundTrunkInfo {
         if let Some(v) = self.number_country.as_ref() {
             struct_ser.serialize_field("number_country", v)?;
         }
+        if let Some(v) = self.called_number_header.as_ref() {
+            struct_ser.serialize_field("called_number_header", v)?;
+        }
+        if let Some(v) = self.digests.as_ref() {
+            struct_ser.serialize_field("digests", v)?;
+        }
         struct_ser.end()
     }
 }
@@ -16609,6 +16621,9 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
             "regions",
             "number_country",
             "numberCountry",
+            "called_number_header",
+            "calledNumberHeader",
+            "digests",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -16640,6 +16655,8 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
             Limits,
             Regions,
             NumberCountry,
+            CalledNumberHeader,
+            Digests,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -16689,6 +16706,8 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                             "limits" => Ok(GeneratedField::Limits),
                             "regions" => Ok(GeneratedField::Regions),
                             "numberCountry" | "number_country" => Ok(GeneratedField::NumberCountry),
+                            "calledNumberHeader" | "called_number_header" => Ok(GeneratedField::CalledNumberHeader),
+                            "digests" => Ok(GeneratedField::Digests),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -16735,6 +16754,8 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                 let mut limits__ = None;
                 let mut regions__ = None;
                 let mut number_country__ = None;
+                let mut called_number_header__ = None;
+                let mut digests__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::SipTrunkId => {
@@ -16905,6 +16926,18 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                             }
                             number_country__ = map_.next_value()?;
                         }
+                        GeneratedField::CalledNumberHeader => {
+                            if called_number_header__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("calledNumberHeader"));
+                            }
+                            called_number_header__ = map_.next_value()?;
+                        }
+                        GeneratedField::Digests => {
+                            if digests__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("digests"));
+                            }
+                            digests__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -16938,6 +16971,8 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                     limits: limits__,
                     regions: regions__.unwrap_or_default(),
                     number_country: number_country__,
+                    called_number_header: called_number_header__,
+                    digests: digests__,
                 })
             }
         }
@@ -16952,6 +16987,12 @@ impl serde::Serialize for SipInboundTrunkUpdate {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -17049,6 +17090,12 @@ impl serde::Serialize for SipInboundTrunkUpdate {
         if let Some(v) = self.number_country.as_ref() {
             struct_ser.serialize_field("number_country", v)?;
         }
+        if let Some(v) = self.called_number_header.as_ref() {
+            struct_ser.serialize_field("called_number_header", v)?;
+        }
+        if let Some(v) = self.digests.as_ref() {
+            struct_ser.serialize_field("digests", v)?;
+        }
         struct_ser.end()
     }
 }
@@ -17087,6 +17134,9 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
             "regions",
             "number_country",
             "numberCountry",
+            "called_number_header",
+            "calledNumberHeader",
+            "digests",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -17108,6 +17158,8 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
             RingingTimeoutStatus,
             Regions,
             NumberCountry,
+            CalledNumberHeader,
+            Digests,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -17147,6 +17199,8 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                             "ringingTimeoutStatus" | "ringing_timeout_status" => Ok(GeneratedField::RingingTimeoutStatus),
                             "regions" => Ok(GeneratedField::Regions),
                             "numberCountry" | "number_country" => Ok(GeneratedField::NumberCountry),
+                            "calledNumberHeader" | "called_number_header" => Ok(GeneratedField::CalledNumberHeader),
+                            "digests" => Ok(GeneratedField::Digests),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -17183,6 +17237,8 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                 let mut ringing_timeout_status__ = None;
                 let mut regions__ = None;
                 let mut number_country__ = None;
+                let mut called_number_header__ = None;
+                let mut digests__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Numbers => {
@@ -17287,6 +17343,18 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                             }
                             number_country__ = map_.next_value()?;
                         }
+                        GeneratedField::CalledNumberHeader => {
+                            if called_number_header__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("calledNumberHeader"));
+                            }
+                            called_number_header__ = map_.next_value()?;
+                        }
+                        GeneratedField::Digests => {
+                            if digests__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("digests"));
+                            }
+                            digests__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -17310,6 +17378,8 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                     ringing_timeout_status: ringing_timeout_status__,
                     regions: regions__,
                     number_country: number_country__,
+                    called_number_header: called_number_header__,
+                    digests: digests__,
                 })
             }
         }

@@ -330,6 +330,13 @@ pub struct RouteSet {
     pub created_at: ::core::option::Option<crate::well_known::Timestamp>,
     #[prost(message, optional, tag = "7")]
     pub updated_at: ::core::option::Option<crate::well_known::Timestamp>,
+    /// The statuses that count against a trunk, and move the call to the next one: "400" to "699", "4xx", "5xx" or "6xx".
+    /// At most 32. Empty for "402", "403", "408" and "5xx". A 403 with the callee's cause in Reason never counts.
+    #[prost(string, repeated, tag = "8")]
+    pub failover_statuses: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether a call also moves on after 183. It never does after 180.
+    #[prost(bool, tag = "9")]
+    pub failover_after_early_media: bool,
 }
 /// The targets for the called numbers that begin with a prefix.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -2844,6 +2851,19 @@ pub struct TrunkHealth {
     /// Absent if this gateway does not register the trunk.
     #[prost(message, optional, tag = "6")]
     pub registration: ::core::option::Option<TrunkRegistration>,
+    /// Present while the route sets of this gateway skip the trunk, because its last calls have failed.
+    #[prost(message, optional, tag = "7")]
+    pub failure: ::core::option::Option<TrunkFailure>,
+}
+/// The last failure of a call over a trunk.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TrunkFailure {
+    /// A reason code, such as "trunk-auth-failed".
+    #[prost(string, tag = "1")]
+    pub reason: ::prost::alloc::string::String,
+    /// The final status; 0 without an answer.
+    #[prost(uint32, tag = "2")]
+    pub status: u32,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct TargetHealth {

@@ -23490,6 +23490,12 @@ impl serde::Serialize for RouteSet {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.RouteSet", len)?;
         if true {
             struct_ser.serialize_field("id", &self.id)?;
@@ -23506,6 +23512,12 @@ impl serde::Serialize for RouteSet {
         struct_ser.serialize_field("attempt_timeout", &self.attempt_timeout)?;
         struct_ser.serialize_field("created_at", &self.created_at)?;
         struct_ser.serialize_field("updated_at", &self.updated_at)?;
+        if true {
+            struct_ser.serialize_field("failover_statuses", &self.failover_statuses)?;
+        }
+        if true {
+            struct_ser.serialize_field("failover_after_early_media", &self.failover_after_early_media)?;
+        }
         struct_ser.end()
     }
 }
@@ -23526,6 +23538,10 @@ impl<'de> serde::Deserialize<'de> for RouteSet {
             "createdAt",
             "updated_at",
             "updatedAt",
+            "failover_statuses",
+            "failoverStatuses",
+            "failover_after_early_media",
+            "failoverAfterEarlyMedia",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -23537,6 +23553,8 @@ impl<'de> serde::Deserialize<'de> for RouteSet {
             AttemptTimeout,
             CreatedAt,
             UpdatedAt,
+            FailoverStatuses,
+            FailoverAfterEarlyMedia,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -23566,6 +23584,8 @@ impl<'de> serde::Deserialize<'de> for RouteSet {
                             "attemptTimeout" | "attempt_timeout" => Ok(GeneratedField::AttemptTimeout),
                             "createdAt" | "created_at" => Ok(GeneratedField::CreatedAt),
                             "updatedAt" | "updated_at" => Ok(GeneratedField::UpdatedAt),
+                            "failoverStatuses" | "failover_statuses" => Ok(GeneratedField::FailoverStatuses),
+                            "failoverAfterEarlyMedia" | "failover_after_early_media" => Ok(GeneratedField::FailoverAfterEarlyMedia),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -23592,6 +23612,8 @@ impl<'de> serde::Deserialize<'de> for RouteSet {
                 let mut attempt_timeout__ = None;
                 let mut created_at__ = None;
                 let mut updated_at__ = None;
+                let mut failover_statuses__ = None;
+                let mut failover_after_early_media__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Id => {
@@ -23636,6 +23658,18 @@ impl<'de> serde::Deserialize<'de> for RouteSet {
                             }
                             updated_at__ = map_.next_value()?;
                         }
+                        GeneratedField::FailoverStatuses => {
+                            if failover_statuses__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("failoverStatuses"));
+                            }
+                            failover_statuses__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::FailoverAfterEarlyMedia => {
+                            if failover_after_early_media__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("failoverAfterEarlyMedia"));
+                            }
+                            failover_after_early_media__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -23649,6 +23683,8 @@ impl<'de> serde::Deserialize<'de> for RouteSet {
                     attempt_timeout: attempt_timeout__,
                     created_at: created_at__,
                     updated_at: updated_at__,
+                    failover_statuses: failover_statuses__.unwrap_or_default(),
+                    failover_after_early_media: failover_after_early_media__.unwrap_or_default(),
                 })
             }
         }
@@ -27568,6 +27604,120 @@ impl<'de> serde::Deserialize<'de> for TraceEntry {
         deserializer.deserialize_struct("tandem.admin.v1.TraceEntry", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for TrunkFailure {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.TrunkFailure", len)?;
+        if true {
+            struct_ser.serialize_field("reason", &self.reason)?;
+        }
+        if true {
+            struct_ser.serialize_field("status", &self.status)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for TrunkFailure {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "reason",
+            "status",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Reason,
+            Status,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "reason" => Ok(GeneratedField::Reason),
+                            "status" => Ok(GeneratedField::Status),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = TrunkFailure;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.TrunkFailure")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<TrunkFailure, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut reason__ = None;
+                let mut status__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Reason => {
+                            if reason__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("reason"));
+                            }
+                            reason__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Status => {
+                            if status__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("status"));
+                            }
+                            status__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(TrunkFailure {
+                    reason: reason__.unwrap_or_default(),
+                    status: status__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.TrunkFailure", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for TrunkHealth {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -27576,6 +27726,9 @@ impl serde::Serialize for TrunkHealth {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -27613,6 +27766,7 @@ impl serde::Serialize for TrunkHealth {
             struct_ser.serialize_field("targets", &self.targets)?;
         }
         struct_ser.serialize_field("registration", &self.registration)?;
+        struct_ser.serialize_field("failure", &self.failure)?;
         struct_ser.end()
     }
 }
@@ -27631,6 +27785,7 @@ impl<'de> serde::Deserialize<'de> for TrunkHealth {
             "fault",
             "targets",
             "registration",
+            "failure",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -27641,6 +27796,7 @@ impl<'de> serde::Deserialize<'de> for TrunkHealth {
             Fault,
             Targets,
             Registration,
+            Failure,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -27669,6 +27825,7 @@ impl<'de> serde::Deserialize<'de> for TrunkHealth {
                             "fault" => Ok(GeneratedField::Fault),
                             "targets" => Ok(GeneratedField::Targets),
                             "registration" => Ok(GeneratedField::Registration),
+                            "failure" => Ok(GeneratedField::Failure),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -27694,6 +27851,7 @@ impl<'de> serde::Deserialize<'de> for TrunkHealth {
                 let mut fault__ = None;
                 let mut targets__ = None;
                 let mut registration__ = None;
+                let mut failure__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::TrunkId => {
@@ -27734,6 +27892,12 @@ impl<'de> serde::Deserialize<'de> for TrunkHealth {
                             }
                             registration__ = map_.next_value()?;
                         }
+                        GeneratedField::Failure => {
+                            if failure__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("failure"));
+                            }
+                            failure__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -27746,6 +27910,7 @@ impl<'de> serde::Deserialize<'de> for TrunkHealth {
                     fault: fault__.unwrap_or_default(),
                     targets: targets__.unwrap_or_default(),
                     registration: registration__,
+                    failure: failure__,
                 })
             }
         }

@@ -49,6 +49,11 @@ pub struct PlaceRequest {
     /// Absent unless the call continues that of another caller.
     #[prost(message, optional, tag = "81")]
     pub forwarded: ::core::option::Option<ForwardedCall>,
+    #[prost(message, optional, tag = "82")]
+    pub evidence: ::core::option::Option<CallEvidence>,
+    /// The Call-ID of the first call of the conversation, for Homer.
+    #[prost(string, optional, tag = "83")]
+    pub correlation_id: ::core::option::Option<::prost::alloc::string::String>,
     #[prost(string, tag = "8")]
     pub room: ::prost::alloc::string::String,
     #[prost(string, tag = "9")]
@@ -146,6 +151,11 @@ pub struct TrunkRoute {
     /// The calling number, if it was taken from the trunk. Another trunk then shows a number of its own.
     #[prost(string, optional, tag = "5")]
     pub trunk_number: ::core::option::Option<::prost::alloc::string::String>,
+    /// As in the set.
+    #[prost(string, repeated, tag = "6")]
+    pub failover_statuses: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(bool, tag = "7")]
+    pub failover_after_early_media: bool,
 }
 /// The call that a fallback, a Dial or a transfer passes on.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -158,6 +168,27 @@ pub struct ForwardedCall {
     pub called: ::prost::alloc::string::String,
     #[prost(enumeration = "ForwardingReason", tag = "3")]
     pub reason: i32,
+}
+/// The parts of a caller's INVITE that the next carrier needs.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CallEvidence {
+    #[prost(message, repeated, tag = "1")]
+    pub fields: ::prost::alloc::vec::Vec<EvidenceField>,
+    /// The service URN of an emergency call.
+    #[prost(string, optional, tag = "2")]
+    pub service: ::core::option::Option<::prost::alloc::string::String>,
+    /// The PIDF-LO of an emergency call, and its Content-ID. Empty for none.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub location: ::prost::bytes::Bytes,
+    #[prost(string, tag = "4")]
+    pub location_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EvidenceField {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub value: ::prost::alloc::string::String,
 }
 /// The API key that a call counts for, with its limits.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -288,6 +288,7 @@ export interface TrunkHealth {
   fault: string;
   targets: {transport: string; address: string; state: string; round_trip_ms: number}[];
   registration?: {registrar: string; state: string};
+  failure?: {reason: string; status: number};
 }
 
 export interface Room {

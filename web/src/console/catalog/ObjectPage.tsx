@@ -31,13 +31,14 @@ const HEALTH_COLUMNS: Column<TrunkHealth>[] = [
   {title: "Node", cell: (health) => health.node_id},
   {
     title: "Servers",
-    cell: ({fault, targets, registration}) => (
+    cell: ({fault, targets, registration, failure}) => (
       <>
         {fault && healthLine("failed", fault)}
         {targets.map(({state, address, round_trip_ms}) =>
           healthLine(state, round_trip_ms ? `${address}, ${round_trip_ms.toFixed(1)} ms` : address),
         )}
         {registration && healthLine(registration.state, registration.registrar)}
+        {failure && healthLine("failed", `calls: ${failure.reason}${failure.status ? ` (${failure.status})` : ""}`)}
       </>
     ),
   },

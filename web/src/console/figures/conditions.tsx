@@ -46,6 +46,7 @@ export interface Condition {
 const OUTAGES: Partial<Record<Reachability, Trouble>> = {
   down: {tone: "danger", label: "Down", text: "None of its servers answers."},
   unregistered: {tone: "danger", label: "Not registered", text: "Its registration fails."},
+  failing: {tone: "danger", label: "Failing", text: "Route sets skip it, because its last calls have failed."},
   "partly down": {
     tone: "warning",
     label: "Partly down",

@@ -132,7 +132,7 @@ export function findLossyTrunks(calls: Call[]) {
   return found;
 }
 
-export type Reachability = "up" | "partly down" | "down" | "unregistered";
+export type Reachability = "up" | "partly down" | "down" | "unregistered" | "failing";
 
 /** Sums up the probes of one trunk at all gateways. `undefined` if none of them has a result. */
 export function reachabilityOf(probes: TrunkHealth[]): Reachability | undefined {
@@ -140,6 +140,7 @@ export function reachabilityOf(probes: TrunkHealth[]): Reachability | undefined 
   const registrations = probes.map(({registration}) => registration?.state);
   if (states.includes("down") && !states.includes("up")) return "down";
   if (registrations.includes("failed")) return "unregistered";
+  if (probes.some(({failure}) => failure)) return "failing";
   if (states.includes("down")) return "partly down";
   return states.includes("up") || registrations.includes("registered") ? "up" : undefined;
 }

@@ -9,8 +9,8 @@ use std::collections::BTreeMap;
 use prost::Message as _;
 use tandem_control_plane::Vault;
 use tandem_model::{
-    AgentDispatch, Auth, DispatchRule, InboundTrunk, IncludeHeaders, MediaConfig, MediaEncryption,
-    OutboundTrunk, PhoneNumber, RoomConfig, RuleKind, SipTransport, Timestamp,
+    AgentDispatch, Auth, DigestOffer, DispatchRule, InboundTrunk, IncludeHeaders, MediaConfig,
+    MediaEncryption, OutboundTrunk, PhoneNumber, RoomConfig, RuleKind, SipTransport, Timestamp,
 };
 use tandem_rooms::{
     Departure, ParticipantInfo, ParticipantKind, Permissions, Publishing, RemovalReason, RoomInfo,
@@ -84,6 +84,8 @@ impl Writer<'_> {
             regions: trunk.residency().names(),
             number_country: options
                 .and_then(|options| Some(options.number_country?.as_str().to_owned())),
+            called_number_header: shown_text(options, |options| &options.called_number_header),
+            digests: shown_text(options, |options| DigestOffer::name_of(options.digests)),
         }
     }
 

@@ -20,6 +20,12 @@ pub struct RouteSetOptions {
     /// How long a trunk may stay silent before the next one is tried, such as 4s
     #[arg(long, value_name = "DURATION", value_parser = parse_duration)]
     attempt_timeout: Option<Duration>,
+    /// Statuses after which the next trunk is tried, separated by commas; "" restores 402,403,408,5xx
+    #[arg(long, value_name = "STATUSES")]
+    failover_statuses: Option<String>,
+    /// Whether the next trunk is also tried after early media
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    failover_after_early_media: Option<bool>,
     /// Free text for programs
     #[arg(long, value_name = "TEXT")]
     metadata: Option<String>,
@@ -49,6 +55,13 @@ impl RouteSetOptions {
                 seconds: i64::try_from(timeout.as_secs()).unwrap_or(i64::MAX),
                 nanos: timeout.subsec_nanos().cast_signed(),
             });
+        }
+        if let Some(statuses) = &self.failover_statuses {
+            let statuses = statuses.split_terminator(',');
+            set.failover_statuses = statuses.map(|one| one.trim().to_owned()).collect();
+        }
+        if let Some(is_allowed) = self.failover_after_early_media {
+            set.failover_after_early_media = is_allowed;
         }
         if let Some(metadata) = &self.metadata {
             set.metadata.clone_from(metadata);

@@ -22,7 +22,7 @@ const COLUMNS: &[Column<Row>] = &[
     ("UNTIL", |row| Cell::time(&row.expires_at)),
 ];
 
-/// A target, the registration or the fault of a trunk, as one gateway sees it.
+/// A target, the registration, the failing calls or the fault of a trunk, as one gateway sees it.
 #[derive(Clone, Default)]
 struct Row {
     trunk_id: String,
@@ -77,6 +77,14 @@ fn rows(trunk: &TrunkHealth) -> Vec<Row> {
             state: registration.state.clone(),
             status: Some(registration.status),
             expires_at: registration.expires_at,
+            ..common.clone()
+        });
+    }
+    if let Some(failure) = &trunk.failure {
+        rows.push(Row {
+            kind: "calls".to_owned(),
+            state: format!("failing: {}", failure.reason),
+            status: Some(failure.status),
             ..common.clone()
         });
     }

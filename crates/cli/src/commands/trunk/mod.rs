@@ -197,6 +197,12 @@ pub struct InboundOptions {
     /// Country whose national numbers the carrier sends, such as DE; "" removes it
     #[arg(long, value_name = "CODE")]
     number_country: Option<String>,
+    /// Header field that has the called number, such as P-Called-Party-ID; "" removes it
+    #[arg(long, value_name = "NAME")]
+    called_number_header: Option<String>,
+    /// Algorithms of challenges: md5 (default), md5,sha-256, sha-256,md5 or sha-256
+    #[arg(long, value_name = "ALGORITHMS")]
+    digests: Option<String>,
 }
 
 /// Fields of an outbound trunk.

@@ -33,7 +33,11 @@ impl LiveCall {
             Method::Bye => self.handle_bye(request, cx),
             Method::Invite | Method::Update => reinvite::handle(self, request, cx),
             // The peer asks whether the call still exists (RFC 3261 §12.2.2).
-            Method::Options => cx.endpoint.respond(request.tx, &capabilities(200), cx.now),
+            Method::Options => {
+                let contact = self.side.contact(self.peer.flow());
+                let reply = capabilities(200).header("Contact", &contact);
+                cx.endpoint.respond(request.tx, &reply, cx.now);
+            }
             Method::Prack => self.handle_prack(request, cx),
             Method::Info => media_events::handle_info(self, request, cx),
             Method::Notify => transfer::handle_notify(self, request, cx),

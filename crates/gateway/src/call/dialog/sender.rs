@@ -3,10 +3,10 @@
 
 use std::net::IpAddr;
 
-use tandem_model::{Auth, CallId, ReasonCode};
+use tandem_model::{CallId, ReasonCode};
 use tandem_sip_proto::{Method, Reply};
 
-use crate::auth::CredentialCheck;
+use crate::auth::{CredentialCheck, TrunkCredentials};
 use crate::call::authority::Claimant;
 use crate::call::options::CallProfile;
 use crate::call::peer::CallPeer;
@@ -84,18 +84,18 @@ impl<'a> Sender<'a> {
                 cx.now,
             );
         }
-        let Some((auth, trunk)) = authority::credentials(call, cx.services) else {
+        let Some(expected) = authority::credentials(call, cx.services) else {
             refuse_foreign(call.id, request, cx);
             return false;
         };
         let source = request.flow.peer.ip();
         match cx
             .auth
-            .check_credentials(request.message, &auth, trunk.as_ref(), source, cx.edge)
+            .check_credentials(request.message, &expected, source, cx.edge)
         {
             CredentialCheck::Valid => return true,
-            CredentialCheck::Missing => challenge(request, &auth, false, cx),
-            CredentialCheck::Stale => challenge(request, &auth, true, cx),
+            CredentialCheck::Missing => challenge(request, &expected, false, cx),
+            CredentialCheck::Stale => challenge(request, &expected, true, cx),
             CredentialCheck::Wrong => refuse_foreign(call.id, request, cx),
         }
         false
@@ -108,10 +108,15 @@ fn refuse_foreign(call: &CallId, request: IncomingRequest<'_>, cx: &mut CallCont
     request.refuse_in_call(call, &refused, cx.endpoint, cx.now);
 }
 
-fn challenge(request: IncomingRequest<'_>, auth: &Auth, is_stale: bool, cx: &mut CallContext<'_>) {
+fn challenge(
+    request: IncomingRequest<'_>,
+    expected: &TrunkCredentials,
+    is_stale: bool,
+    cx: &mut CallContext<'_>,
+) {
     let challenges = cx
         .auth
-        .challenges(auth, request.message, request.flow, is_stale, cx.edge);
+        .challenges(expected, request.message, request.flow, is_stale, cx.edge);
     let mut reply = Reply::new(407).reason("Unauthorized");
     for challenge in &challenges {
         reply = reply.header("Proxy-Authenticate", challenge);

@@ -15,13 +15,13 @@ use tandem_dispatch::{
     header_rules,
 };
 use tandem_model::{
-    Auth, CallId, DispatchRule, InboundTrunk, ReasonCode, Residency, RoutingPolicy, TrunkId,
+    CallId, DispatchRule, InboundTrunk, ReasonCode, Residency, RoutingPolicy, TrunkId,
 };
-use tandem_sip_proto::{Dialog, Flow, Message, Reliable, Reply, ServerTx};
+use tandem_sip_proto::{Dialog, Flow, Message, Reliable, Reply, ServerTx, is_emergency_urn};
 use tandem_telemetry::{instruments, spans};
 use tracing::Span;
 
-use crate::auth::CredentialCheck;
+use crate::auth::{CredentialCheck, TrunkCredentials};
 use crate::call::inbound::routing::CallRouting;
 use crate::call::media::{CallMedia, trace};
 use crate::call::session_timer::SessionRefresh;
@@ -33,10 +33,10 @@ use crate::facts::Facts;
 use crate::figures::count_attempt;
 use crate::services::Services;
 use crate::sip::header_filter::HeaderFilter;
-use crate::sip::headers;
 use crate::sip::offer::{accept_invite, inbound_media};
 use crate::sip::remote_headers::RemoteHeaders;
 use crate::sip::request::{IncomingRequest, Refused};
+use crate::sip::{evidence, headers};
 use crate::slot::Slot;
 use crate::{record, toll};
 
@@ -77,6 +77,10 @@ pub(crate) fn handle_invite(invite: IncomingRequest<'_>, cx: &mut CallContext<'_
     if intake.needs_account(&decision, cx) {
         return intake.admit_account(&decision, cx);
     }
+    // Only the phone of an account can reach an emergency service.
+    if is_emergency_urn(invite.message.request_uri()) {
+        return intake.refuse(None, &Refused::new(416, ReasonCode::BadRequest), cx);
+    }
     if intake.awaits_bindings(cx) {
         return;
     }
@@ -85,7 +89,7 @@ pub(crate) fn handle_invite(invite: IncomingRequest<'_>, cx: &mut CallContext<'_
         Some(trunk) if decision.verdict == Verdict::Challenge => {
             // The regions come first, so that a gateway outside them keeps no trace of a challenged INVITE.
             if intake.check_regions(&decision, cx).is_some()
-                && intake.authenticate(Some(&decision), &trunk.spec.auth, Some(&trunk.id), cx)
+                && intake.authenticate(Some(&decision), &TrunkCredentials::of_inbound(trunk), cx)
             {
                 let decision = intake.decide(Some(&trunk.id), cx.services);
                 intake.admit(&decision, cx);
@@ -149,14 +153,13 @@ impl Intake<'_> {
     pub(crate) fn authenticate(
         &self,
         decision: Option<&Decision>,
-        auth: &Auth,
-        trunk: Option<&TrunkId>,
+        expected: &TrunkCredentials,
         cx: &mut CallContext<'_>,
     ) -> bool {
         let source = self.flow.peer.ip();
         let is_stale = match cx
             .auth
-            .check_credentials(self.invite, auth, trunk, source, cx.edge)
+            .check_credentials(self.invite, expected, source, cx.edge)
         {
             CredentialCheck::Valid => return true,
             CredentialCheck::Wrong => {
@@ -170,7 +173,7 @@ impl Intake<'_> {
         tracing::debug!(call = %self.id, is_stale, "an INVITE is challenged");
         let challenges = cx
             .auth
-            .challenges(auth, self.invite, self.flow, is_stale, cx.edge);
+            .challenges(expected, self.invite, self.flow, is_stale, cx.edge);
         let mut reply = Reply::new(407)
             .reason("Unauthorized")
             .to_tag(self.id.as_str());
@@ -217,6 +220,7 @@ impl Intake<'_> {
             return;
         };
         self.facts.residency = residency;
+        self.facts.emergency = is_emergency.then(|| Box::new(evidence::of_emergency(self.invite)));
         // After a PIN, another rule may take the call.
         let policy = rule.spec.attributes.routing_policy().filter(|_| !asks_pin);
         if let Some(status) = policy.and_then(RoutingPolicy::refuses_all) {

@@ -79,6 +79,18 @@ impl Inbound {
         None
     }
 
+    /// Sends 180 to a peer that has taken the caller's place. Returns an answer that has waited for the caller's PRACK.
+    pub(in crate::call) fn ring_anew(
+        &mut self,
+        flow: Flow,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) -> Option<Input> {
+        let early = self.early.take().filter(|early| early.has_deferred_answer);
+        self.ring(flow, endpoint, now);
+        early.map(|_| Input::Rung(RingOutcome::Answered))
+    }
+
     fn sent_description(&self) -> Option<&str> {
         let early = self.early.as_ref().filter(|early| early.is_sent)?;
         Some(&early.description)

@@ -175,6 +175,21 @@ impl CallMedia {
         self.update_webrtc(None, flow, services);
     }
 
+    /// Stops the audio to a trunk that has failed after early media. The room hears `ringback` again.
+    pub(super) fn leave_early_media(
+        &mut self,
+        ringback: Option<Dialtone>,
+        flow: Flow,
+        services: &Services,
+    ) {
+        self.stop_sending(flow, services);
+        self.has_early_media = false;
+        if let Some(tone) = ringback {
+            self.resume_ringback(tone, services);
+        }
+        self.await_answer();
+    }
+
     /// Forgets the stream of a former peer.
     pub(super) fn await_answer(&mut self) {
         self.stream = None;

@@ -5,15 +5,22 @@ use std::time::{Duration, Instant};
 use tandem_model::ReasonCode;
 use tandem_rtp_io::{LegReport, MediaEvent};
 use tandem_rtp_proto::sdp::AudioStream;
-use tandem_sip_trace::{MediaFact, Quality};
+use tandem_sip_trace::{MediaFact, Quality, QualityReport};
 
 use super::CallMedia;
+use crate::call::Side;
 use crate::call::options::CallProfile;
 use crate::services::Services;
 
 /// Starts the trace of a call with its negotiated media.
 pub(in crate::call) fn begun(call: CallProfile<'_>, media: &CallMedia, services: &Services) {
     services.capture.begin(call.side.sip_call_id());
+    if services.capture.has_homer() && matches!(call.side, Side::Outbound(_)) {
+        let first = call.correlation_id();
+        services
+            .capture
+            .correlate(call.side.sip_call_id(), first.as_bytes());
+    }
     if let Some(stream) = media.stream() {
         agreed(call, media, stream, services);
     }
@@ -71,6 +78,41 @@ pub(in crate::call) fn media_event(
         | MediaEvent::AfterEnd { .. } => return,
     };
     services.capture.note(sip_call_id, fact, now);
+}
+
+/// Tells Homer the quality of the received audio, and that of the sent audio if the peer has reported it.
+pub(in crate::call) fn report_quality(
+    sip_call_id: &[u8],
+    media: &CallMedia,
+    report: &LegReport,
+    services: &Services,
+) {
+    let Some(stream) = media.stream() else { return };
+    let received = QualityReport {
+        receiver: media.local(),
+        sender: stream.remote,
+        expected: report.packets_in + report.lost,
+        lost: report.lost,
+        jitter: Duration::from_micros(report.jitter_us),
+        clock: stream.codec.clock(),
+        packets_sent: report.packets_out,
+        octets_sent: report.octets_out,
+    };
+    let sent = report.peer.map(|peer| QualityReport {
+        receiver: received.sender,
+        sender: received.receiver,
+        expected: peer.packets_out.into(),
+        lost: peer.lost.into(),
+        jitter: Duration::from_micros(peer.jitter_us.into()),
+        clock: received.clock,
+        packets_sent: received.expected,
+        octets_sent: report.octets_in,
+    });
+    for report in [received].into_iter().chain(sent) {
+        services
+            .capture
+            .report_quality(sip_call_id, report, Instant::now());
+    }
 }
 
 /// Ends the trace with the statistics of the media leg.

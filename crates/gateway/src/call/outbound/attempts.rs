@@ -1,13 +1,15 @@
-//! Decides when a call over a route set leaves its trunk: after 408, 5xx or silence, but never once the callee has rung.
+//! Decides when a call over a route set leaves its trunk: after its carrier has failed or refused it, but never once the callee has rung.
 
 use std::time::{Duration, Instant};
 
-use tandem_coordination::outbound::{OutboundRequest, TrunkRoute};
+use tandem_coordination::outbound::{CallFailed, OutboundRequest, TrunkFailure, TrunkRoute};
 use tandem_dispatch::AttemptOutcome;
 use tandem_dispatch::route_sets::DEFAULT_ATTEMPT_TIMEOUT;
-use tandem_sip_proto::{Refused, RefusedBy, Silence, UacEvent};
+use tandem_model::{FailoverPolicy, ReasonCode};
+use tandem_sip_proto::{Refused, RefusedBy, Silence};
 use tokio::sync::oneshot;
 
+use crate::sip::outcome::has_cause_of_callee;
 use crate::trunk_search::{TrunkSearch, failure_after};
 
 /// How long a trunk that has sent 100 may take until the callee rings, unless `attempt_timeout` is longer. Mobile
@@ -18,6 +20,7 @@ const MIN_PROGRESS_TIMEOUT: Duration = Duration::from_secs(8);
 pub(super) struct TrunkAttempt {
     search: TrunkSearch,
     timeout: Duration,
+    policy: FailoverPolicy,
     began: Instant,
     state: State,
 }
@@ -40,6 +43,7 @@ impl TrunkAttempt {
         Self {
             search,
             timeout: route.attempt_timeout.unwrap_or(DEFAULT_ATTEMPT_TIMEOUT),
+            policy: route.failover.clone(),
             began: now,
             state: State::Pending,
         }
@@ -51,46 +55,57 @@ impl TrunkAttempt {
         self.state = State::Pending;
     }
 
-    /// Notes an event of the INVITE. Returns the trunk's failure, if another trunk may be tried.
-    pub(super) fn handle_event(
+    /// Notes a provisional response above 100.
+    pub(super) fn handle_progress(&mut self, status: u16, request: &OutboundRequest) {
+        if status == 180 || !self.policy.follows_early_media() {
+            self.note_served(request);
+        }
+    }
+
+    /// Notes that the callee has rung or has decided.
+    pub(super) fn note_served(&mut self, request: &OutboundRequest) {
+        if self.is_open() {
+            self.state = State::Served;
+            self.search.report_served(request);
+        }
+    }
+
+    /// Returns the trunk's failure, if another trunk may be tried.
+    pub(super) fn handle_refusal(
         &mut self,
-        event: &UacEvent,
+        refused: &Refused,
+        why: &CallFailed,
         request: &OutboundRequest,
         now: Instant,
     ) -> Option<AttemptOutcome> {
-        match event {
-            UacEvent::Refused(refused) if is_trunk_failure(refused) => {
-                return self.note_failure(request, now);
-            }
-            // Many trunks refuse emergency numbers. They have not failed, but the call must try the others.
-            UacEvent::Refused(refused) if request.is_emergency && is_from_trunk(refused) => {
-                let has_not_rung = matches!(self.state, State::Pending | State::Overdue);
-                return has_not_rung
-                    .then(|| failure_after(now.saturating_duration_since(self.began)));
-            }
-            UacEvent::Progress(_) | UacEvent::Answered(_) | UacEvent::Refused(_) => {
-                self.note_served(request);
-            }
-            UacEvent::Redirected { .. } => {}
+        let failure = TrunkFailure {
+            outcome: failure_after(now.saturating_duration_since(self.began)),
+            reason: why.reason,
+            status: why.sip_status,
+        };
+        // Many trunks refuse emergency numbers. They have not failed, but the call must try the others.
+        let is_exempt = request.is_emergency && is_from_trunk(refused);
+        if !is_exempt && !self.is_trunk_failure(refused) {
+            self.note_served(request);
         }
-        None
+        if !is_exempt && matches!(self.state, State::Pending) {
+            self.search.report_failure(request, failure);
+        }
+        self.is_open().then_some(failure.outcome)
     }
 
-    fn note_served(&mut self, request: &OutboundRequest) {
-        if matches!(self.state, State::Pending | State::Overdue) {
-            self.state = State::Served;
-            self.search.report(request, AttemptOutcome::Served);
-        }
+    fn is_open(&self) -> bool {
+        matches!(self.state, State::Pending | State::Overdue)
     }
 
-    fn note_failure(&self, request: &OutboundRequest, now: Instant) -> Option<AttemptOutcome> {
-        let outcome = failure_after(now.saturating_duration_since(self.began));
-        match self.state {
-            State::Pending => self.search.report(request, outcome),
-            State::Overdue => {}
-            State::Served | State::Failed { .. } => return None,
+    /// Whether the way to the callee has failed. Any other refusal would be the same over the next trunk, or would ring a
+    /// callee who has declined.
+    fn is_trunk_failure(&self, refused: &Refused) -> bool {
+        match refused.cause {
+            RefusedBy::Peer => self.policy.counts(refused.status) && !has_cause_of_callee(refused),
+            RefusedBy::Failure(_) | RefusedBy::Digest(_) => true,
+            RefusedBy::NoAnswer | RefusedBy::Us | RefusedBy::BrokenAnswer => false,
         }
-        Some(outcome)
     }
 
     /// When the trunk has been silent for too long.
@@ -106,7 +121,12 @@ impl TrunkAttempt {
     /// Notes that the deadline has passed. Returns whether the INVITE should be given up for another trunk.
     pub(super) fn handle_silence(&mut self, request: &OutboundRequest, silence: Silence) -> bool {
         self.state = State::Overdue;
-        self.search.report(request, AttemptOutcome::Silent);
+        let failure = TrunkFailure {
+            outcome: AttemptOutcome::Silent,
+            reason: ReasonCode::TrunkSilent,
+            status: None,
+        };
+        self.search.report_failure(request, failure);
         // After an outage of all trunks, any of them may be the first to return. One that has sent 100 may be that one.
         self.search.has_working_trunk(request)
             || (!silence.has_response && self.search.can_leave_failing_trunk(request))
@@ -133,16 +153,4 @@ impl TrunkAttempt {
 
 fn is_from_trunk(refused: &Refused) -> bool {
     matches!(refused.cause, RefusedBy::Peer | RefusedBy::Digest(_))
-}
-
-/// Whether the way to the callee has failed. Any other refusal would be the same over the next trunk, or would ring a
-/// callee who has declined.
-fn is_trunk_failure(refused: &Refused) -> bool {
-    match refused.cause {
-        RefusedBy::Peer => matches!(refused.status, 408 | 500..=599),
-        RefusedBy::Failure(_) => true,
-        RefusedBy::Digest(_) | RefusedBy::NoAnswer | RefusedBy::Us | RefusedBy::BrokenAnswer => {
-            false
-        }
-    }
 }

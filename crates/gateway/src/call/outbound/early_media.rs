@@ -15,14 +15,25 @@ pub(in crate::call) fn begin(call: &mut LiveCall, services: &Services) {
 
 /// Handles a 180 without SDP. A phone that has had our 183 no longer plays its own ringback.
 pub(super) fn handle_ringing(call: &LiveCall, services: &Services) {
+    if let Some(tone) = ringback(call) {
+        call.media.resume_ringback(tone, services);
+    }
+}
+
+/// Ends the early media of a trunk that has failed, if it has sent any.
+pub(super) fn abandon(call: &mut LiveCall, services: &Services) {
+    let tone = ringback(call);
+    call.media
+        .leave_early_media(tone, call.peer.flow(), services);
+}
+
+fn ringback(call: &LiveCall) -> Option<Dialtone> {
     let Side::Outbound(outbound) = &call.side else {
-        return;
+        return None;
     };
     let request = &outbound.request;
     let for_phone = request.rings_in_room().then_some(Dialtone::Etsi);
-    if let Some(tone) = request.participant.dialtone.or(for_phone) {
-        call.media.resume_ringback(tone, services);
-    }
+    request.participant.dialtone.or(for_phone)
 }
 
 /// Handles the first packets from a source of the peer.

@@ -4,6 +4,7 @@
 mod attempts;
 pub(super) mod early_media;
 pub(super) mod forwarding;
+mod offers;
 pub(crate) mod placing;
 mod redirect;
 pub(crate) mod reroute;
@@ -14,17 +15,18 @@ use std::time::Instant;
 
 use tandem_coordination::outbound::{CallFailed, OutboundRequest};
 use tandem_dispatch::Entry;
-use tandem_model::{BRIDGE_ATTRIBUTE, CallId, ReasonCode};
+use tandem_model::{BRIDGE_ATTRIBUTE, CallId, REFERRER_ATTRIBUTE, ReasonCode};
 use tandem_rtp_proto::sdp::Session as Description;
 use tandem_sip_io::Resolver;
 use tandem_sip_proto::{Dialog, Endpoint, Flow, ForkingUac, Message, PendingInvite};
 use tracing::Span;
 
 use self::attempts::TrunkAttempt;
+use self::offers::OfferedSessions;
 use self::redirect::Redirects;
+use crate::call::transfer::pending::PendingTransfer;
 use crate::command::orders::Requester;
 use crate::sip::invitation;
-use crate::slot::Slot;
 
 /// State of an outbound call.
 pub(crate) struct Outbound {
@@ -36,8 +38,11 @@ pub(crate) struct Outbound {
     attempt: Option<TrunkAttempt>,
     /// The CSeq number of the last INVITE to an earlier trunk.
     sequence: u32,
-    /// The call whose peer requested this one by REFER.
-    referrer: Option<Slot>,
+    offered: OfferedSessions,
+    /// Whether the current trunk has sent 180.
+    has_rung: bool,
+    /// The transfer for which a peer has requested this call by REFER.
+    transfer: Option<Box<PendingTransfer>>,
     /// Addresses of the trunk. Empty once another peer has replaced the callee.
     addresses: Vec<IpAddr>,
     sip_call_id: Box<[u8]>,
@@ -77,10 +82,16 @@ impl Outbound {
         self.requester.report_answered();
     }
 
-    /// The call whose peer has requested this one by REFER, and the final status for it in case it has not received one.
-    pub(super) fn take_referrer(&mut self) -> Option<(Slot, u16)> {
+    /// The transfer that has requested this call, and the status for its referrer if the call ends without an answer.
+    pub(super) fn take_transfer(&mut self) -> Option<(Box<PendingTransfer>, u16)> {
         let status = self.failure.as_ref().and_then(|why| why.sip_status);
-        Some((self.referrer.take()?, status.unwrap_or(503)))
+        Some((self.transfer.take()?, status.unwrap_or(503)))
+    }
+
+    /// Whether this is the target of a transfer in a bridge.
+    pub(super) fn is_referred(&self) -> bool {
+        let attributes = &self.request.participant.attributes;
+        attributes.contains_key(REFERRER_ATTRIBUTE)
     }
 
     /// The state of an answered call that another process has placed.
@@ -92,7 +103,9 @@ impl Outbound {
             redirects: Redirects::new(Default::default()),
             attempt: None,
             sequence: 0,
-            referrer: None,
+            offered: OfferedSessions::default(),
+            has_rung: false,
+            transfer: None,
             addresses: Vec::new(),
             sip_call_id: dialog.call_id().into(),
             stage: Stage::Talking(Box::new(dialog)),

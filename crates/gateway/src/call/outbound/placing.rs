@@ -10,7 +10,7 @@ use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::PseudonymKey;
 use tandem_model::{
     Attributes, BranchRole, CallId, Dialtone, DispatchRuleId, ParticipantSid, PhoneNumber,
-    ReasonCode, Revision, RoomName, StatusEvent, TrunkId,
+    ReasonCode, Residency, Revision, RoomName, StatusEvent, TrunkId,
 };
 use tandem_rtp_io::Toward;
 use tandem_rtp_proto::sdp::Session;
@@ -20,6 +20,7 @@ use tandem_telemetry::instruments;
 use tracing::Span;
 
 use super::attempts::TrunkAttempt;
+use super::offers::{OfferedSessions, Offers};
 use super::redirect::Redirects;
 use super::{Outbound, Stage};
 use crate::call::media::{CallMedia, ringback, trace};
@@ -33,97 +34,125 @@ use crate::login::outbound_login;
 use crate::owner::Owner;
 use crate::record::{SentInvite, steps};
 use crate::services::Services;
-use crate::sip::offer::{outbound_media, reason_of, session_for_caller};
-use crate::sip::{headers, invitation};
+use crate::sip::next_hop::is_at_trunk;
+use crate::sip::offer::reason_of;
+use crate::sip::{evidence, headers, invitation};
 use crate::slot::Slot;
 use crate::trunk_search::TrunkSearch;
 use crate::{record, toll};
 
 /// Begins a call, or reports to the requester why it cannot.
-pub(crate) fn begin(order: CallOrder, cx: &mut CallContext<'_>) {
-    let CallOrder {
-        mut request,
-        mut targets,
-        contacts,
-        resolver,
-        mut requester,
-        referral,
-    } = order;
+pub(crate) fn begin(mut order: CallOrder, cx: &mut CallContext<'_>) {
+    let trunk = order.request.dial.trunk_id.as_ref();
     cx.shared
         .trunk_monitor()
-        .prefer_up(request.dial.trunk_id.as_ref(), &mut targets);
-    // The `Gateways` reasons let the requester try another gateway, which is safe until the INVITE is sent.
-    if cx.is_draining {
-        return requester
-            .report_refused(ReasonCode::GatewaysDraining, "the gateway is shutting down");
-    }
-    if cx.overload().is_some() && !request.is_emergency {
-        return requester.report_refused(
-            ReasonCode::GatewaysFull,
-            "the gateway has reached its limit of calls or of load",
-        );
-    }
-    request.residency = match cx.location().admit_outbound(&request) {
-        Ok(residency) => residency,
-        Err(breach) => {
-            tracing::debug!(call = %request.call, %breach, "an outbound call cannot stay within its regions");
-            return requester.report_refused(ReasonCode::OutsideRegions, breach.to_string());
-        }
-    };
-    let Some(first) = targets.first().copied() else {
-        return requester.report_refused(ReasonCode::TrunkUnresolved, "the trunk has no address");
-    };
-    let sip_call_id = format!("{:032x}", rand::random::<u128>());
-    match prepare(&request, referral.as_ref(), first, sip_call_id.clone(), cx) {
+        .prefer_up(trunk, &mut order.targets, cx.now);
+    match prepare(&mut order, cx) {
+        Ok(prepared) => start(order, prepared, cx),
         Err((reason, text)) => {
-            tracing::debug!(call = %request.call, %reason, "an outbound call cannot begin");
-            requester.report_refused(reason, text);
-        }
-        Ok((media, uac)) => {
-            // Each phone of an account has a Request-URI of its own, and the record has that of the first.
-            let contact = contacts.first().map(|contact| contact.uri.as_bytes());
-            let invite = SentInvite {
-                sip_call_id: &sip_call_id,
-                from: uac.from(),
-                request_uri: contact.unwrap_or(uac.uri()),
-            };
-            let entry = record::outbound(&request, invite, first);
-            cx.services.plane.calls().begin(entry);
-            let attempt = request.dial.route.as_deref().map(|route| {
-                let search = TrunkSearch::new(&cx.services.coordination, resolver.clone());
-                TrunkAttempt::new(search, route, cx.now)
-            });
-            let outbound = Outbound {
-                attempt,
-                sequence: 0,
-                request,
-                requester,
-                resolver,
-                redirects: Redirects::new(uac.uri()),
-                referrer: referral.map(|referral| referral.referrer),
-                addresses: targets
-                    .iter()
-                    .map(|flow| flow.peer.ip().to_canonical())
-                    .collect(),
-                sip_call_id: sip_call_id.into_bytes().into(),
-                stage: Stage::Waiting(Box::new(ForkingUac::new(uac, &contacts)), targets),
-                updated: None,
-                failure: None,
-                forward_to: None,
-            };
-            add_call(outbound, media, first, cx);
+            tracing::debug!(call = %order.request.call, %reason, "an outbound call cannot begin");
+            order.requester.report_refused(reason, text);
+            if let Some(referral) = order.referral {
+                referral.transfer.fail(503, reason, cx.command_sender);
+            }
         }
     }
 }
 
-/// Reserves an RTP port, and builds the offer and the INVITE.
-fn prepare(
-    request: &OutboundRequest,
-    referral: Option<&ReferTarget>,
+/// The parts of a call that may begin.
+struct Prepared {
+    sip_call_id: String,
+    /// To the first target.
     flow: Flow,
-    call_id: String,
+    media: CallMedia,
+    offered: OfferedSessions,
+    uac: Uac,
+}
+
+fn start(order: CallOrder, prepared: Prepared, cx: &mut CallContext<'_>) {
+    let Prepared {
+        sip_call_id,
+        flow,
+        media,
+        offered,
+        uac,
+    } = prepared;
+    // Each phone of an account has a Request-URI of its own, and the record has that of the first.
+    let contact = order.contacts.first().map(|contact| contact.uri.as_bytes());
+    let invite = SentInvite {
+        sip_call_id: &sip_call_id,
+        from: uac.from(),
+        request_uri: contact.unwrap_or(uac.uri()),
+    };
+    let mut entry = record::outbound(&order.request, invite, flow);
+    steps::add_attempts(&mut entry, order.unresolved);
+    cx.services.plane.calls().begin(entry);
+    let attempt = order.request.dial.route.as_deref().map(|route| {
+        let search = TrunkSearch::new(&cx.services.coordination, order.resolver.clone());
+        TrunkAttempt::new(search, route, cx.now)
+    });
+    let addresses = order
+        .targets
+        .iter()
+        .map(|flow| flow.peer.ip().to_canonical());
+    let outbound = Outbound {
+        attempt,
+        sequence: 0,
+        request: order.request,
+        requester: order.requester,
+        resolver: order.resolver,
+        redirects: Redirects::new(uac.uri()),
+        transfer: order.referral.map(|referral| referral.transfer),
+        offered,
+        has_rung: false,
+        addresses: addresses.collect(),
+        sip_call_id: sip_call_id.into_bytes().into(),
+        stage: Stage::Waiting(
+            Box::new(ForkingUac::new(uac, &order.contacts)),
+            order.targets,
+        ),
+        updated: None,
+        failure: None,
+        forward_to: None,
+    };
+    add_call(outbound, media, flow, cx);
+}
+
+/// Checks that this gateway may take a call, and returns its regions.
+fn admit(
+    request: &OutboundRequest,
     cx: &CallContext<'_>,
-) -> Result<(CallMedia, Uac), (ReasonCode, String)> {
+) -> Result<Residency, (ReasonCode, String)> {
+    // The `Gateways` reasons let the requester try another gateway, which is safe until the INVITE is sent.
+    if cx.is_draining {
+        return Err((
+            ReasonCode::GatewaysDraining,
+            "the gateway is shutting down".to_owned(),
+        ));
+    }
+    if cx.overload().is_some() && !request.is_emergency {
+        let text = "the gateway has reached its limit of calls or of load";
+        return Err((ReasonCode::GatewaysFull, text.to_owned()));
+    }
+    cx.location().admit_outbound(request).map_err(|breach| {
+        tracing::debug!(call = %request.call, %breach, "an outbound call cannot stay within its regions");
+        (ReasonCode::OutsideRegions, breach.to_string())
+    })
+}
+
+/// Admits a call, reserves an RTP port, and builds the offer and the INVITE.
+fn prepare(order: &mut CallOrder, cx: &CallContext<'_>) -> Result<Prepared, (ReasonCode, String)> {
+    order.request.residency = admit(&order.request, cx)?;
+    let request = &order.request;
+    let referral = order.referral.as_ref();
+    let unresolved = || {
+        (
+            ReasonCode::TrunkUnresolved,
+            "the trunk has no address".to_owned(),
+        )
+    };
+    let flow = *order.targets.first().ok_or_else(unresolved)?;
+    let sip_call_id = format!("{:032x}", rand::random::<u128>());
     let (bind, advertised) = cx.config.media_ips(flow);
     let reservation = cx
         .services
@@ -131,15 +160,21 @@ fn prepare(
         .reserve(bind, advertised)
         .map_err(|error| (ReasonCode::GatewaysFull, error.to_string()))?;
     let local = reservation.address();
-    let (media, uac) = invite(request, referral, flow, local, call_id, cx)?;
+    let (session, offered, uac) = invite(request, referral, flow, local, sip_call_id.clone(), cx)?;
     let replaced =
         referral.and_then(|referral| authority::replaced_call(referral.request(), cx.services));
     // Last, so that a call that fails above does not count for any quota.
     toll::admit_outbound(cx.services, request, replaced.is_some())
         .map_err(|denied| (denied.reason, denied.text))?;
     // The operator has chosen the address of the trunk.
-    let media = CallMedia::new(media, Some(reservation), local, Trust::Admitted);
-    Ok((media, uac))
+    let media = CallMedia::new(session, Some(reservation), local, Trust::Admitted);
+    Ok(Prepared {
+        sip_call_id,
+        flow,
+        media,
+        offered,
+        uac,
+    })
 }
 
 /// Builds the offer for the media address `local`, and the INVITE.
@@ -150,12 +185,9 @@ pub(super) fn invite(
     local: SocketAddr,
     call_id: String,
     cx: &CallContext<'_>,
-) -> Result<(Session, Uac), (ReasonCode, String)> {
+) -> Result<(Session, OfferedSessions, Uac), (ReasonCode, String)> {
     let trunk = &request.dial.trunk;
-    let codec = request.participant.caller_codec.as_deref();
-    let mut media = session_for_caller(&outbound_media(trunk), flow.transport, codec);
-    let offer = media
-        .offer(local)
+    let offers = Offers::new(request, flow.transport, local)
         .map_err(|error| (reason_of(&error), error.to_string()))?;
     let session = cx.config.session_interval;
     let host = cx.config.host_name(trunk.options.as_deref(), flow);
@@ -163,7 +195,13 @@ pub(super) fn invite(
     let own_host = host.or_ip(flow.advertised.ip());
     let parties = invitation::parties(request, &cx.services.plane.catalog(), &own_host);
     let mut invitation =
-        invitation::invitation(request, host, parties, call_id, tag, offer, session);
+        invitation::invitation(request, host, parties, call_id, tag, offers.first, session);
+    if is_at_trunk(request) {
+        let monitor = cx.shared.trunk_monitor();
+        let route = monitor.service_route(request.dial.trunk_id.as_ref(), cx.now);
+        let fields = route.into_iter().map(|entry| ("Route".to_owned(), entry));
+        invitation.headers.extend(fields);
+    }
     if let Some(referral) = referral {
         referral.complete(&mut invitation, &request.dial.own);
     }
@@ -178,9 +216,15 @@ pub(super) fn invite(
         ..UacPolicy::default()
     };
     // The call has no slot yet, so `send_invite` sets the owner.
-    let uac = Uac::new(invitation, policy, 0, rand::random())
-        .map_err(|error| (ReasonCode::ProtocolError, error.to_string()))?;
-    Ok((media, uac))
+    let mut uac = Uac::new(invitation, policy, 0, rand::random())
+        .map_err(|error| (ReasonCode::ProtocolError, error.to_string()))?
+        .with_further_offers(offers.further);
+    if request.is_emergency
+        && let Some(content) = evidence::emergency_content(&request.dial.origin.evidence)
+    {
+        uac = uac.with_optional(content);
+    }
+    Ok((offers.session, offers.sessions, uac))
 }
 
 fn add_call(mut outbound: Outbound, media: CallMedia, flow: Flow, cx: &mut CallContext<'_>) {
@@ -331,6 +375,7 @@ pub(in crate::call) fn request_into_room(
         may_be_repeat: false,
         is_emergency: false,
         passes_early_media: false,
+        correlation_id: Some(origin.correlation_id()),
         role: None,
         revision,
     }

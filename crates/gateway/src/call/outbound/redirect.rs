@@ -44,12 +44,12 @@ impl Redirects {
         let (message, contacts) = self.open.as_mut()?;
         while !contacts.0.is_empty() {
             let uri: Box<[u8]> = contacts.0.remove(0).into();
-            let Ok(mut hop) = Destination::of_uri(&uri) else {
+            let Some(mut hop) = allowed_hop(&uri, policy, trunk) else {
                 continue;
             };
             // A signing service may return the Request-URI itself, which is no loop if the INVITE gets its signature.
             let signs = !self.is_signed && !Contacts::identities(message, &uri).is_empty();
-            if (self.visited.contains(&uri) && !signs) || !policy.allows(&hop.host, trunk) {
+            if self.visited.contains(&uri) && !signs {
                 continue;
             }
             self.is_signed |= signs;
@@ -70,6 +70,21 @@ impl Redirects {
         open.map(|(message, _)| Contacts::identities(message, contact))
             .unwrap_or_default()
     }
+}
+
+/// The host of a contact, or its `maddr`; `None` unless the policy allows it.
+fn allowed_hop(
+    uri: &[u8],
+    policy: &RedirectPolicy,
+    trunk: &OutboundTrunkSpec,
+) -> Option<Destination> {
+    let named = Destination::of_uri(uri).ok()?;
+    // A proxy may follow either of the two.
+    if proxy(trunk).is_some() && !policy.allows(&named.host, trunk) {
+        return None;
+    }
+    let hop = named.with_maddr(uri).ok()?;
+    policy.allows(&hop.host, trunk).then_some(hop)
 }
 
 impl Outbound {
@@ -106,7 +121,9 @@ impl Outbound {
         let Some(uac) = self.invite().and_then(ForkingUac::redirected) else {
             return false;
         };
-        uac.set_identities(identities);
+        if !targets.is_empty() {
+            uac.add_identities(identities);
+        }
         if !targets.is_empty() && uac.redirect(uri, targets, endpoint, now).is_ok() {
             self.redirects.open = None;
         } else {
@@ -170,6 +187,8 @@ mod tests {
             "sip:f@192.0.2.7",
             "sip:g@192.0.2.8",
             "tel:+4930",
+            "sip:h@elsewhere.test;maddr=192.0.2.7",
+            "sip:i@192.0.2.7;maddr=192.0.2.8",
         ];
         let contacts = Contacts(uris.map(|uri| uri.as_bytes().to_vec()).into());
         redirects.open = Some((moved(), contacts.clone()));
@@ -179,7 +198,7 @@ mod tests {
         }
         assert_eq!(
             called.iter().map(|uri| &**uri).collect::<Vec<_>>(),
-            [uris[1], uris[3], uris[5]].map(str::as_bytes)
+            [uris[1], uris[3], uris[5], uris[8]].map(str::as_bytes)
         );
         // The same contacts again are a loop.
         redirects.open = Some((moved(), contacts));

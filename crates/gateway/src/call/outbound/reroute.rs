@@ -107,7 +107,7 @@ fn send_invite(
     let mut targets = found.targets.clone();
     cx.shared
         .trunk_monitor()
-        .prefer_up(request.dial.trunk_id.as_ref(), &mut targets);
+        .prefer_up(request.dial.trunk_id.as_ref(), &mut targets, cx.now);
     let flow = *targets.first().ok_or(ReasonCode::TrunkUnresolved)?;
     // The room knows the leg, so the call keeps its port. Only the announced address may depend on the peer.
     let mut local = call.media.local();
@@ -116,14 +116,17 @@ fn send_invite(
         local.set_ip(advertised);
     }
     let sip_call_id = headers::text(call.side.sip_call_id());
-    let (session, uac) = placing::invite(request, None, flow, local, sip_call_id.into(), cx)
-        .map_err(|(reason, _)| reason)?;
+    let (session, offered, uac) =
+        placing::invite(request, None, flow, local, sip_call_id.into(), cx)
+            .map_err(|(reason, _)| reason)?;
     toll::admit_attempt(cx.services, request).map_err(|denied| denied.reason)?;
     tracing::debug!(call = %call.id, trunk = ?request.dial.trunk_id, "a call goes on to its next trunk");
     call.media.redial(session, local, flow, cx.services);
     call.peer.set_flow(flow);
     change_trunk(call, request, &uac, flow, cx);
     if let Side::Outbound(outbound) = &mut call.side {
+        outbound.offered = offered;
+        outbound.updated = None;
         outbound.redirects = Redirects::new(uac.uri());
         let addresses = targets.iter().map(|flow| flow.peer.ip().to_canonical());
         outbound.addresses = addresses.collect();

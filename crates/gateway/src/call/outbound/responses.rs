@@ -6,9 +6,11 @@ use tandem_call::Input;
 use tandem_coordination::outbound::CallFailed;
 use tandem_model::{Attributes, MediaEncryption, ReasonCode, StatusEvent};
 use tandem_rtp_proto::sdp::NotAgreed;
-use tandem_sip_proto::{Answered, DialogClient, Message, TriedTarget, UacEvent};
+use tandem_sip_proto::{
+    Answered, DialogClient, InviteForm, Message, Refused, TriedTarget, UacEvent,
+};
 
-use super::{Stage, early_media};
+use super::{Outbound, Stage, early_media};
 use crate::call::room::RoomParticipant;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::{CallContext, LiveCall, Side};
@@ -18,7 +20,7 @@ use crate::record::steps;
 use crate::services::Services;
 use crate::sip::headers;
 use crate::sip::offer::{outbound_media, reason_of};
-use crate::sip::outcome::failed;
+use crate::sip::outcome::{RefusedCall, failed};
 use crate::sip::remote_headers::RemoteHeaders;
 
 /// Handles the next event of a call's INVITE, and returns the inputs for the state machine.
@@ -26,69 +28,123 @@ pub(crate) fn next_inputs(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Opti
     let Side::Outbound(outbound) = &mut call.side else {
         return None;
     };
-    let referrer = outbound.referrer;
+    let referrer = outbound.transfer.as_ref().map(|one| one.referrer());
     let invite = outbound.invite()?;
     let event = invite.poll_event(cx.endpoint, cx.now)?;
     let tried = invite.tried();
+    let form = invite.form();
     outbound.sequence = invite.sequence();
-    let attempt = outbound.attempt.as_mut();
-    let failure = attempt.and_then(|one| one.handle_event(&event, &outbound.request, cx.now));
-    let mut reported = None;
-    let inputs = match event {
+    if let Some(session) = outbound.offered.switch_to(form.offer) {
+        tracing::debug!(call = %call.id, offer = form.offer, "a callee has responded to another offer");
+        *call.media.session_mut() = session;
+        outbound.updated = None;
+    }
+    let (inputs, status) = match event {
         UacEvent::Progress(message) => {
-            reported = Some(message.status());
+            outbound.note_progress(message.status());
             if matches!(message.status(), 180 | 183) {
                 call.details.note_ringing(&call.id, cx.services, |record| {
                     steps::set_attempts(record, &tried, cx.now);
                 });
                 call.report_status(StatusEvent::Ringing, cx.services);
             }
-            apply_progress(call, &message, cx.services)
+            (
+                apply_progress(call, &message, cx.services),
+                message.status(),
+            )
         }
         UacEvent::Answered(answered) => {
+            outbound.note_answer(form, cx.services);
             let input = apply_answer(call, *answered, &tried, cx.now, cx.services);
             // An answer with unusable SDP is hung up, so the referrer must not take it for a success.
-            reported = Some(if input == Input::Answered { 200 } else { 488 });
-            vec![input]
+            let status = if input == Input::Answered { 200 } else { 488 };
+            (vec![input], status)
         }
         UacEvent::Redirected { message, contacts } => {
             outbound.handle_redirection(message, contacts, call.slot, cx.node());
-            Vec::new()
+            return Some(Vec::new());
         }
+        // The referrer learns of a refusal when the call has ended.
         UacEvent::Refused(refused) => {
-            let media = outbound_media(&outbound.request.dial.trunk);
-            let requires_encryption =
-                media.encryption == Some(MediaEncryption::Require) || media.dtls_srtp == Some(true);
-            let mut why = failed(&refused, requires_encryption);
-            if why.reason == ReasonCode::TrunkSilent && call.facts.account.is_some() {
-                why = CallFailed::unavailable(ReasonCode::PhoneSilent);
-            }
-            let why = outbound.with_forwarding(why);
-            let reason = why.reason;
-            call.final_status = refused.status;
-            let said = refused.message.as_ref().and_then(headers::peer_reason);
-            let calls = cx.services.plane.calls();
-            calls.update(&call.id, |record| {
-                record.peer_reason = said;
-                steps::set_attempts(record, &tried, cx.now);
-            });
-            reported = Some(refused.status);
-            outbound.failure = Some(why);
-            outbound.stage = Stage::Over;
-            if let Some(failure) = failure
-                && outbound.seek_trunk(outbound.request.clone(), failure, call.slot, cx.node())
-            {
-                return Some(Vec::new());
-            }
-            vec![Input::Refused(reason)]
+            return Some(Vec::from_iter(apply_refusal(call, &refused, &tried, cx)));
         }
     };
-    if let (Some(referrer), Some(status)) = (referrer, reported) {
+    if let Some(referrer) = referrer {
         cx.with_call(referrer, |referrer, cx| {
             referrer.notify_referrer(status, cx)
         });
     }
     Some(inputs)
+}
+
+impl Outbound {
+    fn note_progress(&mut self, status: u16) {
+        self.has_rung |= status == 180;
+        if let Some(attempt) = &mut self.attempt {
+            attempt.handle_progress(status, &self.request);
+        }
+    }
+
+    /// Records what the callee has not accepted, and drops the state of the INVITE.
+    fn note_answer(&mut self, form: InviteForm, services: &Services) {
+        if let Some(attempt) = &mut self.attempt {
+            attempt.note_served(&self.request);
+        }
+        if form.lacks_optional {
+            services.notice(&self.request.call, ReasonCode::LocationRefused);
+        }
+        if std::mem::take(&mut self.offered).has_declined_encryption() {
+            services.notice(&self.request.call, ReasonCode::EncryptionDeclined);
+        }
+        // It would otherwise be in every copy of the call.
+        self.request.dial.origin.evidence.location = None;
+    }
+
+    fn failure_of(&mut self, refused: &Refused) -> CallFailed {
+        let dial = &self.request.dial;
+        let media = outbound_media(&dial.trunk);
+        let call = RefusedCall {
+            requires_encryption: media.encryption == Some(MediaEncryption::Require)
+                || media.dtls_srtp == Some(true),
+            has_reached_callee: self.has_rung || dial.phones.is_some(),
+        };
+        let mut why = failed(refused, call);
+        if why.reason == ReasonCode::TrunkSilent && dial.phones.is_some() {
+            why = CallFailed::unavailable(ReasonCode::PhoneSilent);
+        }
+        self.with_forwarding(why)
+    }
+}
+
+/// Returns no input if the call goes on to another trunk.
+fn apply_refusal(
+    call: &mut LiveCall,
+    refused: &Refused,
+    tried: &[TriedTarget],
+    cx: &CallContext<'_>,
+) -> Option<Input> {
+    let Side::Outbound(outbound) = &mut call.side else {
+        return None;
+    };
+    call.final_status = refused.status;
+    cx.services.plane.calls().update(&call.id, |record| {
+        record.peer_reason = refused.message.as_ref().and_then(headers::peer_reason);
+        steps::set_attempts(record, tried, cx.now);
+    });
+    let why = outbound.failure_of(refused);
+    let attempt = outbound.attempt.as_mut();
+    let failure =
+        attempt.and_then(|one| one.handle_refusal(refused, &why, &outbound.request, cx.now));
+    let input = Input::Refused(why.reason);
+    outbound.failure = Some(why);
+    outbound.stage = Stage::Over;
+    if let Some(failure) = failure
+        && outbound.seek_trunk(outbound.request.clone(), failure, call.slot, cx.node())
+    {
+        early_media::abandon(call, cx.services);
+        return None;
+    }
+    Some(input)
 }
 
 fn apply_progress(call: &mut LiveCall, message: &Message, services: &Services) -> Vec<Input> {

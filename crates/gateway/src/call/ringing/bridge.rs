@@ -9,24 +9,10 @@ use crate::call::room::RoomParticipant;
 use crate::command::orders::RoomBridge;
 use crate::facts::Facts;
 use crate::services::Services;
-use crate::slot::Slot;
 
 /// How often the other party of an ended call is sought. It may be on its way into the room, like that call.
 const SEARCHES: usize = 5;
 const SEARCH_PAUSE: Duration = Duration::from_secs(1);
-
-/// Ends the other party of a failed transfer if the referrer has hung up. The room only learns of the failure from
-/// a target that has entered it.
-pub(super) fn end_abandoned(referrer: Slot, bridge: RoomBridge, cx: &CallContext<'_>) {
-    if cx
-        .calls
-        .get(referrer)
-        .is_some_and(|call| call.closing.is_none())
-    {
-        return;
-    }
-    leave_from_outside(bridge, cx);
-}
 
 /// Ends the other party of a call that has ended outside its room. If that fails, the room ends it after a timeout.
 pub(crate) fn leave_from_outside(bridge: RoomBridge, cx: &CallContext<'_>) {

@@ -218,6 +218,14 @@ impl Callees<'_> {
         of_call.or_else(of_transfers).or_else(of_number)
     }
 
+    /// The call to the number or user that the peer's phone has dialled.
+    pub(super) fn dialled_by_phone(&self, dialled: &str) -> Option<OutboundRequest> {
+        let account = || Some(self.account(self.catalog.accounts().dialled(dialled)?));
+        self.emergency(dialled)
+            .or_else(account)
+            .or_else(|| self.outside(dialled))
+    }
+
     /// The call to the account with this id, user or number.
     pub(super) fn named(&self, name: &str) -> Option<OutboundRequest> {
         Some(self.account(self.catalog.accounts().named(name)?))
@@ -229,7 +237,7 @@ impl Callees<'_> {
     }
 
     /// The call to a number over the trunk of the peer's account, within the account's destinations and quota.
-    pub(super) fn outside(&self, dialled: &str) -> Option<OutboundRequest> {
+    fn outside(&self, dialled: &str) -> Option<OutboundRequest> {
         let account = &self.call.facts.account.as_ref()?.id;
         let account = self.catalog.accounts().by_id(account.as_str())?;
         let options = Some(account.spec.options()).filter(|options| !options.is_disabled)?;
@@ -244,7 +252,7 @@ impl Callees<'_> {
     }
 
     /// The call to an emergency number of the peer's account; `None` for other numbers.
-    pub(super) fn emergency(&self, dialled: &str) -> Option<OutboundRequest> {
+    fn emergency(&self, dialled: &str) -> Option<OutboundRequest> {
         let account = self.call.facts.account_id()?;
         let account = self.catalog.accounts().by_id(account.as_str())?;
         let number = PhoneNumber::new(emergency::number(&self.catalog, account, dialled)?);
@@ -256,7 +264,16 @@ impl Callees<'_> {
         request.is_emergency = true;
         // The emergency service finds the caller's address by this number, and calls it back, so it is never withheld.
         request.dial.show_number_of(account);
-        request.dial.origin = CallOrigin::default();
+        request.dial.origin = CallOrigin {
+            evidence: self
+                .call
+                .facts
+                .emergency
+                .as_deref()
+                .cloned()
+                .unwrap_or_default(),
+            ..CallOrigin::default()
+        };
         request.dial.display_name = Some(account.spec.name.clone()).filter(|name| !name.is_empty());
         Some(request)
     }
@@ -286,7 +303,11 @@ impl Callees<'_> {
             own: OwnAddresses::default(),
             from_number: PhoneNumber::new(from_number),
             display_name: display_name.filter(|name| !name.is_empty()),
-            origin: CallOrigin::default(),
+            // A phone that rings may forward the call.
+            origin: CallOrigin {
+                evidence: origin::evidence_of(self.call),
+                ..CallOrigin::default()
+            },
             dtmf: "".into(),
             phones: None,
         };

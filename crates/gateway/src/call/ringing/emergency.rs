@@ -7,14 +7,14 @@ use tandem_telemetry::instruments;
 use crate::services::Services;
 
 /// Raises the webhook and the alert. This precedes the outbound call, so that they also come if that fails.
-pub(super) fn report_dialled(call: &CallId, services: &Services) {
+pub(in crate::call) fn report_dialled(call: &CallId, services: &Services) {
     tracing::warn!(%call, "a phone calls an emergency number");
     instruments::emergency_call("dialled");
     services.plane.calls().tell(call, CallEvent::Emergency);
 }
 
 /// Reports that the emergency service was not reached.
-pub(super) fn report_failed(call: &CallId, reason: ReasonCode) {
+pub(in crate::call) fn report_failed(call: &CallId, reason: ReasonCode) {
     tracing::error!(%call, %reason, "an emergency call has failed");
     instruments::emergency_call("failed");
 }

@@ -7,7 +7,7 @@
 pub(super) mod bridge;
 mod callees;
 pub(super) mod dial;
-mod emergency;
+pub(super) mod emergency;
 pub(crate) mod revocation;
 pub(super) mod transfer;
 
@@ -289,19 +289,8 @@ pub(crate) fn handle_command(command: RingCommand, cx: &mut CallContext<'_>) {
                 settle_branch(call, settlement, requester, cx)
             });
         }
-        RingCommand::Referred {
-            slot,
-            status,
-            bridge,
-        } => {
-            let referrer = Slot::of(slot);
-            if let Some(bridge) = bridge.filter(|_| status >= 300) {
-                bridge::end_abandoned(referrer, bridge, cx);
-            }
-            cx.with_call(referrer, |referrer, cx| {
-                referrer.notify_referrer(status, cx)
-            });
-        }
+        RingCommand::Referred(transfer, outcome) => transfer.finish(outcome, cx),
+        RingCommand::LeaveBridge(bridge) => bridge::leave_from_outside(bridge, cx),
         RingCommand::Outcome {
             slot,
             sequence,
@@ -410,9 +399,14 @@ pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<
     if let Some(target) = cx.ringing.moving.remove(call.slot) {
         cx.services.coordination.ringer().dismiss(target);
     }
-    // A call that goes on at another gateway stays in its bridge.
-    if reason != ReasonCode::TakenOver {
-        let is_referring = call.referral.is_pending();
+    let is_failed_target = call.final_status != 200
+        && matches!(&call.side, Side::Outbound(outbound) if outbound.is_referred());
+    // A call that goes on at another gateway stays in its bridge. So does a failed transfer target: the gateway of its
+    // referrer decides on the other party, which the room's timeout ends if that gateway is lost.
+    if reason != ReasonCode::TakenOver && !is_failed_target {
+        let stranded = call.referral.take_stranded_party();
+        let stranded = stranded.filter(|_| is_hangup_of_peer(reason));
+        let is_referring = call.referral.is_pending() || stranded.is_some();
         bridge::leave(
             &mut call.participant,
             &mut call.facts,
@@ -422,13 +416,20 @@ pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<
         if let Some(bridge) = call.failover.take_bridge() {
             bridge::leave_from_outside(bridge, cx);
         }
+        if let Some(party) = stranded {
+            party.call_back(cx);
+        }
     }
     call.release_account(cx.services);
 }
 
+fn is_hangup_of_peer(reason: ReasonCode) -> bool {
+    matches!(reason, ReasonCode::CallerHangup | ReasonCode::CalleeHangup)
+}
+
 /// The status for a caller whose callees have failed. Other statuses of callees concern their own hop: a caller would
 /// answer a challenge, follow a redirection, or avoid this gateway after 503 (RFC 3261 §16.7).
-fn status_for_caller(error: &PlaceError) -> u16 {
+pub(super) fn status_for_caller(error: &PlaceError) -> u16 {
     match error {
         PlaceError::Failed(failed) if failed.reason == ReasonCode::Busy => 486,
         PlaceError::Failed(failed) => {

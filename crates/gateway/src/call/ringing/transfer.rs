@@ -2,31 +2,31 @@
 
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::time::Duration;
 
 use tandem_call_log::{CallRecord, Direction, TransferStep};
 use tandem_coordination::outbound::{
     Branch, MoveError, OutboundRequest, PlaceError, RingStep, TransferError, TransferRequest,
     Transferred,
 };
-use tandem_coordination::phones::Lookup;
 use tandem_model::{
-    ACCOUNTS_TRUNK, Account, BranchRole, Dialtone, IdSuffix, MediaConfig, ReasonCode, RoomName,
+    ACCOUNTS_TRUNK, Account, BranchRole, CallId, Dialtone, IdSuffix, MediaConfig, ReasonCode,
+    RoomName,
 };
 use tandem_rtp_io::Toward;
 use tandem_sip_proto::{NameAddr, ReferRequest, RefusedNetworks, Replaces, Uri, reason_phrase};
 
 use super::callees::Callees;
-use super::{AccountTransfer, Purpose, bridge, emergency, status_for_caller};
+use super::{AccountTransfer, Purpose, bridge, status_for_caller};
 use crate::call::media::{CallMedia, ringback};
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
 use crate::call::room::{RoomParticipant, move_room};
 use crate::call::{CallContext, LiveCall, authority};
-use crate::command::RingCommand;
-use crate::command::orders::{RoomBridge, TransferOrder};
+use crate::command::orders::TransferOrder;
 use crate::record::steps::transfer_status;
+use crate::sip::dialog_tags::named_call;
 use crate::sip::headers;
-use crate::toll;
 
 /// The account that a URI names. A URI with a foreign host names none, whatever its user is.
 fn account_at(call: CallProfile<'_>, uri: Uri<'_>, node: LocalNode<'_>) -> Option<Arc<Account>> {
@@ -72,54 +72,82 @@ pub(in crate::call) fn referred_by_phone(
         }
     }
     let uri = Uri::parse(&refer.to.uri).ok()?;
-    let dial = |dialled: &str| {
-        let account = || Some(callees.account(callees.catalog.accounts().dialled(dialled)?));
-        callees
-            .emergency(dialled)
-            .or_else(account)
-            .or_else(|| callees.outside(dialled))
-    };
-    let mut request = match (
+    let request = match (
         call.facts.account_id(),
         authority::replaced_call(refer, node.services),
     ) {
         // An attended transfer by a peer without an account takes the path of `refer_in.rs`.
         (None, Some(_)) => return None,
         (None, None) => callees.account(&*account_at(call, uri, node)?),
-        (Some(_), Some(replaced)) if replaced.times.answered.is_some() => {
-            return call_to_self(call, replaced, own, node);
+        (Some(_), Some(replaced)) => {
+            return call_to_self(call, replaced, own, node).or_else(|| redial(call, refer, node));
         }
-        // The consultation still rings, and such a call cannot be replaced (RFC 3891 §3). It is dialled again.
-        (Some(_), Some(replaced)) => dial(replaced.parties.to.as_str())?,
         // Phones write the domain that they register at, which may be any name of this node.
-        (Some(_), None) => dial(&uri.user_decoded())?,
+        (Some(_), None) => callees.dialled_by_phone(&uri.user_decoded())?,
     };
+    Some(as_target(request, &callees, refer, node))
+}
+
+/// A new call to the target of a phone's consultation; `None` unless the REFER replaces one that still rings.
+pub(in crate::call) fn redial(
+    call: CallProfile<'_>,
+    refer: &ReferRequest,
+    node: LocalNode<'_>,
+) -> Option<OutboundRequest> {
+    let replaced = authority::replaced_call(refer, node.services)?;
+    if replaced.times.answered.is_some() || replaced.direction == Direction::Outbound {
+        return None;
+    }
+    let callees = Callees::of(call, node).filter(|_| call.facts.account.is_some())?;
+    let request = callees.dialled_by_phone(replaced.parties.to.as_str())?;
+    Some(as_target(request, &callees, refer, node))
+}
+
+/// The call that brings a transferred party back to the account of `call`; `None` for a call without an account.
+pub(in crate::call) fn call_back(
+    call: CallProfile<'_>,
+    timeout: Duration,
+    node: LocalNode<'_>,
+) -> Option<OutboundRequest> {
+    let mut callees = Callees::of(call, node)?;
+    callees.timeout = Some(timeout);
+    let request = callees.named(call.facts.account_id()?.as_str())?;
+    Some(in_place_of_referrer(request, &callees))
+}
+
+fn in_place_of_referrer(mut request: OutboundRequest, callees: &Callees<'_>) -> OutboundRequest {
     callees.show_other_party(&mut request.dial);
     request.role = Some(BranchRole::Lead);
     request.participant.dialtone = Some(Dialtone::Etsi);
-    let foreign = refer
-        .to
-        .replaces
-        .as_ref()
-        .filter(|_| authority::replaced_call(refer, node.services).is_none());
-    for (name, value) in [
-        (
-            "Referred-By",
-            refer
-                .referred_by
-                .as_deref()
-                .map(|written| callees.referred_by(written)),
-        ),
-        ("Replaces", foreign.map(Replaces::value)),
-    ] {
-        if let Some(value) = value {
-            request.dial.set_header(name, &headers::text(&value));
-        }
-    }
-    Some(request)
+    request
 }
 
-/// The call with which this node takes the referrer's place in its consultation (RFC 5589 §7).
+fn as_target(
+    request: OutboundRequest,
+    callees: &Callees<'_>,
+    refer: &ReferRequest,
+    node: LocalNode<'_>,
+) -> OutboundRequest {
+    let mut request = in_place_of_referrer(request, callees);
+    if let Some(written) = &refer.referred_by {
+        let value = headers::text(&callees.referred_by(written));
+        request.dial.set_header("Referred-By", &value);
+    }
+    // The target of a consultation that was never answered has no dialog to replace.
+    let is_unanswered = |replaces: &&Replaces| {
+        let id = CallId::try_new(named_call(&replaces.to_tag));
+        let record = id.ok().and_then(|id| node.services.plane.calls().get(&id));
+        record.is_some_and(|record| record.times.answered.is_none())
+    };
+    if let Some(foreign) = refer.to.replaces.as_ref().filter(|one| !is_unanswered(one)) {
+        request
+            .dial
+            .set_header("Replaces", &headers::text(&foreign.value()));
+    }
+    request
+}
+
+/// The call with which this node takes the referrer's place in its consultation (RFC 5589 §7), also while that rings.
 fn call_to_self(
     call: CallProfile<'_>,
     replaced: CallRecord,
@@ -132,10 +160,12 @@ fn call_to_self(
         return None;
     }
     let (transport, address) = own.own_listener(call.flow.local.ip())?;
+    let is_ringing = replaced.times.answered.is_none();
     let mut request = callees.request(match replaced.direction {
         Direction::Inbound => replaced.parties.to,
         Direction::Outbound => replaced.parties.from,
     });
+    request.participant.dialtone = is_ringing.then_some(Dialtone::Etsi);
     let transport = transport.as_str().to_ascii_lowercase();
     request.dial.own.request_uri = Some(format!("sip:{address};transport={transport}").into());
     request.dial.trunk.address = address.to_string().into();
@@ -146,55 +176,6 @@ fn call_to_self(
         ..call.media_options()
     });
     Some(callees.with_own_identity(request))
-}
-
-/// Rings the target of a REFER. The ringing goes on if the referrer hangs up.
-pub(crate) fn ring_referred(
-    call: &mut LiveCall,
-    request: OutboundRequest,
-    cx: &mut CallContext<'_>,
-) {
-    let plane = &cx.services.plane;
-    let sender = cx.command_sender.clone();
-    let emergency_call = request.is_emergency.then(|| call.id.clone());
-    if request.is_emergency {
-        emergency::report_dialled(&call.id, cx.services);
-    }
-    // These fail at once, so that a referrer that hangs up does not leave its other party waiting.
-    if let Err(denied) = toll::check_destination(plane, &request) {
-        return call.notify_referrer(toll::status_of(&denied), cx);
-    }
-    let registry = cx.services.coordination.phones();
-    // If another node must be asked first, the ring fails in the same way, a round trip later.
-    if request.dial.phones.as_ref().is_some_and(|phones| {
-        registry.poll_lookup(&phones.account) != Lookup::Waiting
-            && registry.bindings(&phones.account).is_empty()
-    }) {
-        return call.notify_referrer(480, cx);
-    }
-    let bridge = call
-        .facts
-        .bridge
-        .clone()
-        .map(|id| RoomBridge::new(request.participant.room.clone(), id, call.id.clone()));
-    let referrer = call.slot;
-    let handle =
-        cx.services
-            .coordination
-            .ringer()
-            .ring(vec![RingStep::All(vec![request])], move |result| {
-                if let (Some(call), Err(error)) = (&emergency_call, &result) {
-                    emergency::report_failed(call, error.reason());
-                }
-                let status = result.as_ref().map_or_else(status_for_caller, |_| 200);
-                RingCommand::Referred {
-                    slot: referrer.number(),
-                    status,
-                    bridge,
-                }
-                .post(&sender);
-            });
-    handle.detach();
 }
 
 /// Begins a transfer to an account, and returns the order if it has any other target. No REFER is sent: a provider

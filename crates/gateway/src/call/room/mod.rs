@@ -216,6 +216,7 @@ fn departure(reason: ReasonCode, is_reached: bool) -> Departure {
         ReasonCode::Busy
         | ReasonCode::Declined
         | ReasonCode::TrunkAuthFailed
+        | ReasonCode::TrunkRefused
         | ReasonCode::NoCommonCodec
         | ReasonCode::NoCommonCrypto
         | ReasonCode::BadSdp => Departure::Rejected,

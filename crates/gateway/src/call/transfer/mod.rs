@@ -3,15 +3,16 @@
 //! We send a REFER in `refer_out.rs`, and the peer sends one in `refer_in.rs`. In `replaces.rs`, a new peer takes the
 //! place of the old one. This file passes the events of both kinds of REFER to their parts of a call.
 
+pub(crate) mod pending;
 pub(crate) mod refer_in;
 pub(super) mod refer_out;
 pub(crate) mod replaces;
 mod sip_target;
 
 use tandem_coordination::outbound::{TransferError, TransferRequest};
-use tandem_model::REFERRER_ATTRIBUTE;
 use tandem_sip_proto::{Dialog, Message, ReferProgress, Reply, Uri};
 
+use self::pending::PendingTransfer;
 use self::refer_in::ReferrerStep;
 use super::{CallContext, LiveCall, ringing};
 use crate::command::orders::{ReferTarget, TransferOrder};
@@ -156,11 +157,7 @@ pub(super) fn handle_refer(
         Ok(all) => all,
         Err(refused) => return refer.refuse_in_call(&call.id, &refused, cx.endpoint, cx.now),
     };
-    request.limits.transfers = refer_in::transfers(call.profile()) + 1;
-    if call.facts.bridge.is_some() {
-        let attributes = &mut request.participant.attributes;
-        attributes.insert(REFERRER_ATTRIBUTE.into(), call.id.as_str().into());
-    }
+    let transfer = PendingTransfer::new(call.profile(), &refer_request, &mut request, cx.node());
     let contact = call.side.contact(call.peer.flow());
     call.referral.accept(
         refer,
@@ -174,10 +171,10 @@ pub(super) fn handle_refer(
     call.notify_referrer(100, cx);
     // A call with a role rings as a branch, which another gateway may place.
     if request.role.is_some() {
-        return ringing::transfer::ring_referred(call, request, cx);
+        return transfer.ring(request, cx);
     }
     let referral = ReferTarget {
-        referrer: call.slot,
+        transfer,
         refer_request,
     };
     refer_in::look_up_referred(referral, request, resolver, cx.node());

@@ -17,6 +17,7 @@ use tandem_sip_proto::{
 };
 use tracing::Span;
 
+use super::pending::TransferredParty;
 use crate::call::authority::{live_record, owns_both};
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
@@ -50,6 +51,8 @@ struct Subscription {
     state_machine: Referral,
     /// The `id` in its NOTIFYs. Absent for the first REFER of a dialog (RFC 3515 §2.4.6).
     id: Option<u32>,
+    /// The other party of the peer, once the target has failed.
+    party: Option<TransferredParty>,
 }
 
 /// The next work of a call whose peer has sent a REFER.
@@ -66,6 +69,20 @@ impl IncomingTransfer {
         self.last
             .as_ref()
             .is_some_and(|last| !last.state_machine.is_over())
+    }
+
+    /// Keeps the other party of a failed transfer, in case the peer's BYE is already on its way.
+    pub(super) fn keep_party(&mut self, party: Option<TransferredParty>) {
+        if let Some(last) = &mut self.last {
+            last.party = party;
+        }
+    }
+
+    /// The other party of a peer that leaves before it has learnt that its transfer has failed.
+    pub(crate) fn take_stranded_party(&mut self) -> Option<TransferredParty> {
+        let last = self.last.as_mut()?;
+        last.party
+            .take_if(|_| last.state_machine.has_unanswered_notify())
     }
 
     /// Responds to a REFER with 202, and begins its subscription.
@@ -87,6 +104,7 @@ impl IncomingTransfer {
         self.last = Some(Box::new(Subscription {
             state_machine: Referral::new(wants_notify),
             id: sequence.filter(|_| self.last.is_some()),
+            party: None,
         }));
     }
 
@@ -347,7 +365,7 @@ pub(crate) fn begin_referred(referred: Referred, cx: &mut CallContext<'_>) {
     let mut targets = referred.found.unwrap_or_default();
     targets.truncate(MAX_TARGETS);
     let id = referred.request.call.clone();
-    let referrer = referred.referral.referrer;
+    let referrer = referred.referral.transfer.referrer();
     let span = cx
         .calls
         .get(referrer)
@@ -358,14 +376,14 @@ pub(crate) fn begin_referred(referred: Referred, cx: &mut CallContext<'_>) {
         resolver: referred.resolver,
         requester: Requester::none(span),
         contacts: Vec::new(),
+        unresolved: Vec::new(),
         referral: Some(referred.referral),
     };
     placing::begin(order, cx);
-    // The call could not begin, so it will neither free its quota nor report a status itself.
+    // The call could not begin, so it will not free its quota itself.
     if cx.calls.slot_of(id.as_str()).is_none() {
         // It has been counted since the REFER, so that a limit could refuse the REFER itself.
         cx.services.coordination.usage().cancel(&id);
-        cx.with_call(referrer, |referrer, cx| referrer.notify_referrer(503, cx));
     }
 }
 

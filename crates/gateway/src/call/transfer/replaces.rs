@@ -40,7 +40,9 @@ struct Replacement {
 /// Handles an INVITE with Replaces. It adds no call, so the limits of new calls do not apply.
 pub(crate) fn handle_invite(invite: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
     let intake = Intake::new(invite, cx);
-    match find_replaced(invite.message, cx) {
+    let sender = Claimant::in_dialog(cx.services, invite.flow);
+    let is_transfer = sender.is_own_transfer(invite.message, &cx.endpoint.refused_networks());
+    match find_replaced(invite.message, is_transfer, cx) {
         Ok((slot, replaces)) => cx.with_call(slot, |call, cx| {
             replace_if_allowed(call, &intake, &replaces, cx)
         }),
@@ -86,8 +88,12 @@ fn own_tag(call: &mut LiveCall, services: &Services) -> String {
     services.tags().of(call.id.as_str())
 }
 
-/// The call to replace, and the field that names it.
-fn find_replaced(invite: &Message, cx: &CallContext<'_>) -> Result<(Slot, Replaces), Refused> {
+/// The call to replace, and the field that names it. `is_transfer` if this node has sent the INVITE for a phone's REFER.
+fn find_replaced(
+    invite: &Message,
+    is_transfer: bool,
+    cx: &CallContext<'_>,
+) -> Result<(Slot, Replaces), Refused> {
     let broken = || Refused::new(400, ReasonCode::ProtocolError);
     let mut fields = invite
         .all_headers()
@@ -98,6 +104,18 @@ fn find_replaced(invite: &Message, cx: &CallContext<'_>) -> Result<(Slot, Replac
     let value = field.filter(|_| more.is_none()).map(|(_, value)| value);
     let replaces = Replaces::parse(value.ok_or_else(broken)?).map_err(|_| broken())?;
     let (slot, target) = replaces_target(&replaces, cx);
+    let target = match target {
+        // RFC 3891 §3 protects the caller of a ringing call, which has itself asked for this.
+        ReplacesTarget::RingingInbound if is_transfer => ReplacesTarget::RingingOutbound,
+        // The transfer must tell this from a target that declines with 603.
+        ReplacesTarget::Ended if is_transfer => ReplacesTarget::Unknown,
+        ReplacesTarget::Unknown
+        | ReplacesTarget::Ended
+        | ReplacesTarget::RingingInbound
+        | ReplacesTarget::RingingOutbound
+        | ReplacesTarget::Unconfirmed
+        | ReplacesTarget::Confirmed => target,
+    };
     target
         .check_replace(replaces.is_early_only)
         .map_err(|why| match why {
@@ -160,8 +178,8 @@ fn authenticate_or_refuse(
             cx.now,
         );
     }
-    if let Some((auth, trunk)) = authority::credentials(call, cx.services) {
-        return intake.authenticate(None, &auth, trunk.as_ref(), cx);
+    if let Some(expected) = authority::credentials(call, cx.services) {
+        return intake.authenticate(None, &expected, cx);
     }
     let refused = Refused::new(403, ReasonCode::SourceNotAllowed);
     intake.refuse(None, &refused, cx);
@@ -208,8 +226,8 @@ fn prepare_replacement(
     })
 }
 
-/// Sends BYE to the old peer, or CANCEL if it was still ringing, and 200 to the new one. Participant, media leg and
-/// record stay.
+/// Ends the dialog of the old peer, and sends 200 to the new one, or 180 if the call's callees still ring. Participant, media
+/// leg and record stay.
 fn replace(
     call: &mut LiveCall,
     replacement: Replacement,
@@ -220,9 +238,8 @@ fn replace(
         .dialog
         .with_refused_networks(cx.endpoint.refused_networks());
     call.open_leg(cx);
-    // The BYE needs the dialog of the old peer, so it is sent before the call changes.
-    call.send_bye(ReasonCode::Replaced, cx);
-    cx.services.capture.end(call.side.sip_call_id());
+    let correlation_id = call.profile().correlation_id();
+    dismiss_peer(call, cx);
     call.transfer.end(cx.services);
     let was_answered = call.is_answered();
     call.requests = DialogClient::new(Owner::Call(call.slot).pack(), None, rand::random());
@@ -240,7 +257,7 @@ fn replace(
         Side::Inbound(inbound) => {
             inbound.dialog = dialog;
             inbound.invite = Some(invite.tx);
-            // The 200 follows at once, without provisional responses.
+            // Only this node's own INVITE gets a provisional response, and needs no reliable one.
             inbound.reliable = None;
         }
         Side::Outbound(outbound) => outbound.continue_in(dialog, cx.endpoint, cx.now),
@@ -248,6 +265,13 @@ fn replace(
     call.peer.begin_dialog(call.side.dialog(), &call.facts);
     cx.calls.await_ack(invite.tx, call.slot);
     peer_changed(call, replacement.stream, cx.services);
+    let capture = &cx.services.capture;
+    capture.correlate(call.side.sip_call_id(), correlation_id.as_bytes());
+    if !was_answered && let Side::Inbound(inbound) = &mut call.side {
+        let answered = inbound.ring_anew(invite.flow, cx.endpoint, cx.now);
+        call.handle_inputs(answered, cx.now);
+        return call.drive(cx);
+    }
     let timer = call.session.begin(cx.now);
     let contact = call.side.contact(call.peer.flow());
     let tag = own_tag(call, cx.services);
@@ -267,6 +291,19 @@ fn replace(
         call.handle_input(Input::Answered, cx.now);
     }
     call.drive(cx);
+}
+
+/// Sends the old peer BYE, or 487 if it is a caller that still waits. `Outbound::continue_in` cancels a callee that rings.
+fn dismiss_peer(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+    match call.side.received_invite().filter(|_| !call.is_answered()) {
+        Some(invite) => {
+            call.refuse(487, ReasonCode::Replaced, cx);
+            call.final_status = 0;
+            cx.calls.end_ack_wait(invite);
+        }
+        None => call.send_bye(ReasonCode::Replaced, cx),
+    }
+    cx.services.capture.end(call.side.sip_call_id());
 }
 
 /// Updates trace, record, attributes and media of a call that has a new peer.

@@ -87,6 +87,7 @@ fn look_up(
             resolver,
             requester,
             contacts: Vec::new(),
+            unresolved: Vec::new(),
             referral: None,
         });
         command_sender.reply(GatewayCommand::FallbackCall(caller.number(), order));

@@ -2,7 +2,7 @@
 
 use tandem_coordination::phones::Binding;
 use tandem_dispatch::{Decision, Verdict, emergency};
-use tandem_sip_proto::Uri;
+use tandem_sip_proto::{Uri, is_emergency_urn};
 
 use super::Intake;
 use super::claim::Origin;
@@ -18,6 +18,9 @@ impl Intake<'_> {
         let matcher = cx.services.plane.matcher();
         if matcher.accounts().is_empty() {
             return false;
+        }
+        if is_emergency_urn(self.invite.request_uri()) {
+            return true;
         }
         let trunk = decision.trunk.as_ref();
         let challenging = trunk.filter(|_| decision.verdict == Verdict::Challenge);

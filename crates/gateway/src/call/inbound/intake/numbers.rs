@@ -2,12 +2,13 @@
 
 use std::borrow::Cow;
 
-use tandem_dispatch::emergency;
+use tandem_dispatch::{Attempt, emergency};
 use tandem_model::Account;
 use tandem_sip_proto::{HeaderError, NameAddr, Uri};
 
 use super::Intake;
 use crate::services::Services;
+use crate::sip::evidence;
 
 impl Intake<'_> {
     /// Replaces the users of From and To by the numbers that the call is routed with. All later steps, the record and
@@ -16,13 +17,20 @@ impl Intake<'_> {
         let uri = Uri::parse(self.invite.request_uri());
         let requested = uri.map(|uri| uri.user_decoded()).unwrap_or_default();
         let written = self.attempt(None);
-        let read = services.plane.matcher().read_numbers(&written, &requested);
+        let matcher = services.plane.matcher();
+        let field = |name: &str| self.invite.header_by_text(name.as_bytes());
+        let in_header = matcher.called_in_header(&written, field);
+        let read = match &in_header {
+            Some(called) => matcher.read_numbers(&Attempt { called, ..written }, ""),
+            None => matcher.read_numbers(&written, &requested),
+        };
         if read.caller == written.caller && read.called == written.called {
             return;
         }
         tracing::debug!(
             call = %self.id,
             is_from_request_uri = read.is_from_request_uri,
+            is_from_header = in_header.is_some(),
             "the numbers of an INVITE differ from its From and To"
         );
         let caller = read.caller.into();
@@ -37,12 +45,16 @@ impl Intake<'_> {
     }
 
     /// The user in To, unless the Request-URI has an emergency number: a proxy that removes the prefix for outside calls
-    /// leaves To unchanged.
+    /// leaves To unchanged. A service URN stands for the account's emergency number.
     pub(super) fn dialled_by(&self, account: &Account, services: &Services) -> Cow<'_, str> {
         let uri = Uri::parse(self.invite.request_uri());
         let requested = uri.map(|uri| uri.user_decoded()).unwrap_or_default();
         if emergency::number(&services.plane.catalog(), account, &requested).is_some() {
             return requested;
+        }
+        if evidence::service_urn(self.invite).is_some() {
+            let number = emergency::general_number(&services.plane.catalog(), account);
+            return number.to_owned().into();
         }
         user(self.invite.to())
     }
