@@ -263,10 +263,10 @@ async function accounts() {
 
 async function nestedSettings() {
   await openObject("Trunks", "Carrier");
-  await edit({"Calls at once": "20", "Allowed destinations": "DE"}, "limits.calls_at_once");
+  await edit({"Calls at once": "20", "Allowed destinations": "DE"}, "limits.concurrent_calls");
   await edit({"Calls a day": "500"}, "limits.calls_per_day");
   const [{limits}] = (await api("ListSIPOutboundTrunk")).items;
-  assert.deepEqual([limits.calls_at_once, limits.calls_per_day, limits.allowed_destinations], [20, 500, ["DE"]]);
+  assert.deepEqual([limits.concurrent_calls, limits.calls_per_day, limits.allowed_destinations], [20, 500, ["DE"]]);
   await openObject("Rules", "Support");
   await edit({"Ring accounts": "desk200"}, "tandem.ring.accounts");
   assert.deepEqual((await storedRule("Support")).attributes, {"tandem.ring.accounts": "desk200"});

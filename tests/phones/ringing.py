@@ -293,10 +293,10 @@ def dial(trunk, **request):
     return api("SIP/CreateSIPParticipant", {"sip_trunk_id": trunk, "sip_call_to": "+49401234567", "room_name": trunk, **request})
 
 
-def test_habits_match_their_explanation():
+def test_profile_matches_its_explanation():
     proxy = DeskPhone("proxy", gateways[0], PROVIDER_HOST)
-    habits = {"number_format": "national", "tech_prefix": "77", "user_phone": True, "outbound_proxy": proxy.address, "identity_header": "preferred"}
-    _, trunk = provider(address="carrier.invalid", from_host="own.invalid", habits=habits)
+    profile = {"number_format": "national", "tech_prefix": "77", "user_phone": True, "outbound_proxy": proxy.address, "identity_header": "preferred"}
+    _, trunk = provider(address="carrier.invalid", from_host="own.invalid", profile=profile)
     explained = api("Admin/ExplainInvite", {"trunk_id": trunk, "to": "+49401234567"})
     assert explained["request_uri"] == "sip:770401234567@carrier.invalid;user=phone", explained
     fields = {field["name"]: field["value"] for field in explained["fields"]}
@@ -309,11 +309,11 @@ def test_habits_match_their_explanation():
     assert {name: invite[name].split(";tag=")[0] for name in fields} == fields
 
 
-def test_bad_habits():
+def test_bad_profile():
     _, trunk = provider()
-    for habits, example in [({"tech_prefix": "1@"}, "sip:1@+1415"), ({"from_user": "a b"}, "sip:a b@"), ({"from_user": "{account}"}, "sip:@"),
+    for profile, example in [({"tech_prefix": "1@"}, "sip:1@+1415"), ({"from_user": "a b"}, "sip:a b@"), ({"from_user": "{account}"}, "sip:@"),
                             ({"outbound_proxy": "sip:p.test"}, "<sip:sip:p.test;lr>"), ({"number_format": "e.164"}, "e164, plain")]:
-        error = background.submit(api, "SIP/UpdateSIPOutboundTrunk", {"sip_trunk_id": trunk, "update": {"habits": habits}}).exception()
+        error = background.submit(api, "SIP/UpdateSIPOutboundTrunk", {"sip_trunk_id": trunk, "update": {"profile": profile}}).exception()
         assert " 400 " in str(error) and example in str(error), error
 
 
@@ -325,7 +325,7 @@ def test_withheld_number():
 
 
 def test_line_names_its_account():
-    server, trunk = provider(auth_username="line", auth_password=PASSWORD, habits={"from_user": "{account}"})
+    server, trunk = provider(auth_username="line", auth_password=PASSWORD, profile={"from_user": "{account}"})
     dial(trunk)
     invite = server.rings().answer(486).invite
     assert "<sip:line@" in invite["From"] and "<sip:+49301000@" in invite["P-Asserted-Identity"]
@@ -335,7 +335,7 @@ def test_forwarded_call_names_its_caller():
     server, trunk = provider()
     invite = refused_invite(server, outside_call(group([account()], fallback="number:+49303000", trunk=trunk)))
     assert invite["From"].startswith('"Eve +49302000" <sip:+49301000@'), invite["From"]
-    server, trunk = provider(habits={"preset": "asterisk"})
+    server, trunk = provider(profile={"preset": "asterisk"})
     forward = {"tandem.route.forward": "number:+49303000", "tandem.route.trunk": trunk}
     invite = refused_invite(server, outside_call(rule(forward)))
     assert "<sip:+49302000@" in invite["From"] and invite["Diversion"].startswith("<sip:+49301000@")
@@ -350,7 +350,7 @@ def test_forwarded_call_names_its_caller():
 
 
 def test_transfer_names_its_caller():
-    server, trunk = provider(habits={"forwarding": "diversion"})
+    server, trunk = provider(profile={"forwarding": "diversion"})
     ann = registered(account(outbound_trunk_id=trunk))
     call, first = outside_call(group([ann])), ann.rings().answer()
     call.ends_with(200)
@@ -364,7 +364,7 @@ def test_transfer_names_its_caller():
 
 
 def test_keys_by_info():
-    server, trunk = provider(habits={"dtmf_method": "info"})
+    server, trunk = provider(profile={"dtmf_method": "info"})
     placed = background.submit(dial, trunk, dtmf="1w#", wait_until_answered=True)
     answered = server.rings().answer()
     for key in "1#":
@@ -402,7 +402,7 @@ def test_forwarded_call_keeps_its_evidence():
     diversion, history = "<sip:+49304000@example.test>;reason=user-busy", "<sip:+49304000@example.test>;index=1"
     evidence = {"y": identity, "Diversion": diversion, "History-Info": history}
     caller = DeskPhone("+49302000", gateways[0], PROVIDER_HOST)
-    server, trunk = provider(habits={"forwarding": "diversion"})
+    server, trunk = provider(profile={"forwarding": "diversion"})
     forward = {"tandem.route.forward": "number:+49303000", "tandem.route.trunk": trunk}
     call = caller.dialog_to(rule(forward)).send("INVITE", evidence)
     first = next_invite(server)
@@ -678,7 +678,7 @@ def test_account_pays_for_outside_calls():
     answered.gets("BYE")
     own = presence(ann)["sip_account_id"]
     usage = until(lambda: [one for one in api("Admin/ListUsage", {})["items"] if one["id"] == own and one["known_destinations"]])[0]
-    assert (usage["calls_today"], usage["known_destinations"], usage["limits"]["calls_at_once"]) == (1, ["DE"], 5), usage
+    assert (usage["calls_today"], usage["known_destinations"], usage["limits"]["concurrent_calls"]) == (1, ["DE"], 5), usage
 
 
 def test_replaces_needs_the_password_of_the_account():

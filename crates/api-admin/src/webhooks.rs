@@ -85,7 +85,7 @@ impl WebhookService {
             .await;
         for reply in replies {
             let list = reply.read::<wire::ListWebhookEventsResponse>()?;
-            events.extend(list.events.into_iter().map(with_create_time));
+            events.extend(list.events);
         }
         let page = paging.select(events, position);
         Ok(wire::ListWebhookEventsResponse {
@@ -177,14 +177,6 @@ fn position(event: &wire::WebhookEvent) -> Position {
         event.receiver.clone(),
         event.node_id,
     )
-}
-
-/// Nodes of an earlier release send the time only as text, which is also the JSON form of a timestamp.
-fn with_create_time(mut event: wire::WebhookEvent) -> wire::WebhookEvent {
-    if event.create_time.is_none() {
-        event.create_time = serde_json::from_value(event.created_at.as_str().into()).ok();
-    }
-    event
 }
 
 fn selector(

@@ -207,7 +207,7 @@ pub(crate) struct AccountChange {
     #[schema(nullable = false)]
     minutes_per_day: Option<u32>,
     #[schema(nullable = false)]
-    calls_at_once: Option<u32>,
+    concurrent_calls: Option<u32>,
     #[schema(nullable = false)]
     calls_per_second: Option<u32>,
     #[schema(nullable = false)]
@@ -241,7 +241,7 @@ impl From<AccountChange> for wire::SipAccountUpdate {
             limits: Some(wire::SipAccountLimits {
                 calls_per_day: change.calls_per_day,
                 minutes_per_day: change.minutes_per_day,
-                calls_at_once: change.calls_at_once,
+                concurrent_calls: change.concurrent_calls,
                 calls_per_second: change.calls_per_second,
             }),
             disabled: change.disabled,
@@ -267,7 +267,7 @@ pub(crate) struct Account {
     gateway_id: Option<String>,
     calls_per_day: u32,
     minutes_per_day: u32,
-    calls_at_once: u32,
+    concurrent_calls: u32,
     calls_per_second: u32,
     disabled: bool,
     #[schema(nullable = false)]
@@ -293,7 +293,7 @@ impl Account {
             gateway_id: non_empty(info.outbound_trunk_id),
             calls_per_day: limits.calls_per_day(),
             minutes_per_day: limits.minutes_per_day(),
-            calls_at_once: limits.calls_at_once(),
+            concurrent_calls: limits.concurrent_calls(),
             calls_per_second: limits.calls_per_second(),
             disabled: info.disabled,
             created_at: info.created_at.map(time_of),

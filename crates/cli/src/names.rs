@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 use tandem_model::{AccountId, DispatchRuleId, RouteSet, TrunkId};
 
 use crate::Fault;
-use crate::client::{Client, ClientError, Connection};
+use crate::client::{Client, Connection};
 use crate::style::Style;
 
 /// A kind of object that has both an id and a name.
@@ -177,7 +177,7 @@ pub(crate) fn outbound_target(connection: &Connection, text: &str) -> Result<Str
     if let Some(id) = Named::OUTBOUND_TRUNK.find(connection, text)? {
         return Ok(id);
     }
-    route_set_id(connection, text)
+    Named::ROUTE_SET.id(connection, text)
 }
 
 /// Like [`outbound_target`], for the field of a request. Changes nothing if the field is no text.
@@ -189,15 +189,4 @@ pub(crate) fn replace_outbound_target(
         *text = outbound_target(connection, text)?;
     }
     Ok(())
-}
-
-/// Like [`Named::id`], for a text that may also name another kind of object.
-pub(crate) fn route_set_id(connection: &Connection, text: &str) -> Result<String, Fault> {
-    match Named::ROUTE_SET.id(connection, text) {
-        // Nodes of earlier releases have no route sets, and do not know the method.
-        Err(Fault::Client(ClientError::Refused { code, .. })) if code == "bad_route" => {
-            Ok(text.to_owned())
-        }
-        other => other,
-    }
 }

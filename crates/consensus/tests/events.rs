@@ -394,14 +394,14 @@ fn settings_for_carriers_are_stored() {
         prefer_wideband: Some(true),
         ..media()
     });
-    let habits = tandem_model::Habits {
+    let profile = tandem_model::TrunkProfile {
         number_format: Some(tandem_model::NumberFormat::National),
         tech_prefix: "77".into(),
         user_phone: true,
-        ..tandem_model::Habits::default()
+        ..tandem_model::TrunkProfile::default()
     };
     trunk.spec.options = Some(Box::new(TrunkOptions {
-        habits: habits.boxed(),
+        profile: profile.boxed(),
         max_queue_time: Some(Duration::ZERO),
         ..TrunkOptions::default()
     }));

@@ -42,8 +42,7 @@ impl Resumer {
 
     /// `None` unless the facts are those of a ringing call.
     fn read_ringing(&self, id: &CallId, facts: Bytes) -> Option<RingingCall> {
-        let here = self.services.coordination.nodes().here();
-        from_wire::ringing(id, facts, &self.locals, here.region.as_ref())
+        from_wire::ringing(id, facts, &self.locals)
     }
 
     fn end_ringing(&self, mut call: RingingCall, take_overs: u32) {

@@ -115,7 +115,7 @@ impl AccountOptions {
     pub const DEFAULT_QUOTA: Quota = Quota {
         calls_per_day: 100,
         minutes_per_day: 500,
-        calls_at_once: 5,
+        concurrent_calls: 5,
         calls_per_second: 5,
     };
 
@@ -129,7 +129,10 @@ impl AccountOptions {
                 self.quota.minutes_per_day,
                 Self::DEFAULT_QUOTA.minutes_per_day,
             ),
-            calls_at_once: or(self.quota.calls_at_once, Self::DEFAULT_QUOTA.calls_at_once),
+            concurrent_calls: or(
+                self.quota.concurrent_calls,
+                Self::DEFAULT_QUOTA.concurrent_calls,
+            ),
             calls_per_second: or(
                 self.quota.calls_per_second,
                 Self::DEFAULT_QUOTA.calls_per_second,

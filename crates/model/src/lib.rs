@@ -9,7 +9,6 @@ mod api_key;
 mod asserted;
 mod call_status;
 mod dialtone;
-mod habits;
 mod header_rules;
 mod hold;
 mod id;
@@ -23,6 +22,7 @@ mod pattern;
 mod place;
 mod policy;
 mod policy_test;
+mod profile;
 mod reason;
 mod registration;
 mod residency;
@@ -48,10 +48,6 @@ pub use api_key::{ApiKey, ApiKeySpec, KeyLimits, KeyState};
 pub use asserted::AssertedAttribute;
 pub use call_status::{CallStatus, SEND_ONLY_ATTRIBUTE, is_listening};
 pub use dialtone::Dialtone;
-pub use habits::{
-    CallOrigin, DigestOffer, DtmfMethod, Evidence, Forwarded, ForwardingReason, ForwardingStyle,
-    Habits, IdentityHeader, LocationObject, NumberFormat, Preset, PrivacyStyle, UnknownChoice,
-};
 pub use header_rules::{HeaderRules, IncludeHeaders};
 pub use hold::Hold;
 pub use id::{
@@ -76,6 +72,11 @@ pub use policy::{
     WeightedAgent, is_private_attribute,
 };
 pub use policy_test::{Expectation, PolicyTest};
+pub use profile::{
+    CallOrigin, DigestOffer, DtmfMethod, Evidence, Forwarded, ForwardingReason, ForwardingStyle,
+    IdentityHeader, LocationObject, NumberFormat, Preset, PrivacyStyle, TrunkProfile,
+    UnknownChoice,
+};
 pub use reason::ReasonCode;
 pub use registration::Registration;
 pub use residency::Residency;

@@ -1,8 +1,8 @@
 use std::time::Duration;
 
 use crate::{
-    AllowedAddress, CallerPattern, CountryCode, DigestOffer, Habits, HeaderRules, ReceivedFormat,
-    Registration, Residency, TrunkId, UsageLimits,
+    AllowedAddress, CallerPattern, CountryCode, DigestOffer, HeaderRules, ReceivedFormat,
+    Registration, Residency, TrunkId, TrunkProfile, UsageLimits,
 };
 
 /// Settings of a dispatch rule that LiveKit's API does not have.
@@ -68,7 +68,7 @@ pub struct TrunkOptions {
     /// Outbound trunks only.
     pub max_queue_time: Option<Duration>,
     /// The conventions of the carrier; `None` if none is set. Outbound trunks only.
-    pub habits: Option<Box<Habits>>,
+    pub profile: Option<Box<TrunkProfile>>,
     /// The outbound trunk for calls that peers request by REFER; `None` rejects such requests.
     pub refer_trunk: Option<TrunkId>,
     /// This node's host name in Via and Contact of the trunk's calls; empty uses the configured one.

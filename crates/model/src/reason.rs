@@ -235,7 +235,7 @@ reasons! {
     /// The trunk, API key or account has used up its minutes for today.
     MinutesPerDay = "minutes-per-day", "The trunk, API key or account has used up its minutes for today.", "Check with tandem usage that the calls are yours; raise minutes_per_day, or wait until 00:00 UTC.";
     /// The trunk, API key or account has reached its limit of concurrent calls.
-    CallsAtOnce = "calls-at-once", "The trunk, API key or account has reached its limit of concurrent calls.", "Wait until a call ends, or raise calls_at_once.";
+    CallsAtOnce = "calls-at-once", "The trunk, API key or account has reached its limit of concurrent calls.", "Wait until a call ends, or raise concurrent_calls.";
     /// The trunk, API key or account has reached its limit of new calls a second.
     CallsPerSecond = "calls-per-second", "The trunk, API key or account has reached its limit of new calls a second.", "Call more slowly, or raise calls_per_second or the outbound trunk's max_queue_time.";
     /// The call's account was disabled or deleted.

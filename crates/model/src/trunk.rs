@@ -4,8 +4,8 @@ use std::net::Ipv6Addr;
 use std::time::Duration;
 
 use crate::{
-    AllowedAddress, CountryCode, Habits, HeaderRules, MediaConfig, MediaEncryption, PhoneNumber,
-    Residency, Sealed, Stamps, TrunkId, TrunkOptions,
+    AllowedAddress, CountryCode, HeaderRules, MediaConfig, MediaEncryption, PhoneNumber, Residency,
+    Sealed, Stamps, TrunkId, TrunkOptions, TrunkProfile,
 };
 
 /// A trunk that accepts incoming calls.
@@ -116,16 +116,18 @@ impl OutboundTrunkSpec {
         self.destination_country.or_else(of_numbers)
     }
 
-    /// The trunk's habits, completed by those of their preset.
+    /// The trunk's profile, completed by that of its preset.
     #[must_use]
-    pub fn habits(&self) -> Habits {
-        self.own_habits().map(Habits::completed).unwrap_or_default()
+    pub fn profile(&self) -> TrunkProfile {
+        self.own_profile()
+            .map(TrunkProfile::completed)
+            .unwrap_or_default()
     }
 
     /// The host and optional port of the outbound proxy.
     #[must_use]
     pub fn outbound_proxy(&self) -> Option<&str> {
-        let proxy = &*self.own_habits()?.outbound_proxy;
+        let proxy = &*self.own_profile()?.outbound_proxy;
         Some(proxy).filter(|proxy| !proxy.is_empty())
     }
 
@@ -138,10 +140,10 @@ impl OutboundTrunkSpec {
             .map(|registration| &*registration.user)
             .filter(|user| !user.is_empty())
             .unwrap_or(&self.auth.username);
-        match self.own_habits().map_or("", |habits| &habits.from_user) {
+        match self.own_profile().map_or("", |profile| &profile.from_user) {
             "" => registration.and(Some(account)),
-            Habits::NUMBER => None,
-            Habits::ACCOUNT => Some(account),
+            TrunkProfile::NUMBER => None,
+            TrunkProfile::ACCOUNT => Some(account),
             user => Some(user),
         }
     }
@@ -178,8 +180,8 @@ impl OutboundTrunkSpec {
         Some(with_port.map_or(registrar, |(host, _)| host).into())
     }
 
-    fn own_habits(&self) -> Option<&Habits> {
-        self.options.as_ref()?.habits.as_deref()
+    fn own_profile(&self) -> Option<&TrunkProfile> {
+        self.options.as_ref()?.profile.as_deref()
     }
 }
 

@@ -17,7 +17,7 @@ pub struct Quota {
     /// Minutes between answer and end, of all calls in a day.
     pub minutes_per_day: u32,
     /// Calls that ring or talk.
-    pub calls_at_once: u32,
+    pub concurrent_calls: u32,
     /// Calls that begin in a second.
     pub calls_per_second: u32,
 }

@@ -49,8 +49,8 @@ pub struct QuotaUpdate {
     pub calls_per_day: Option<u32>,
     /// See [`Quota::minutes_per_day`].
     pub minutes_per_day: Option<u32>,
-    /// See [`Quota::calls_at_once`].
-    pub calls_at_once: Option<u32>,
+    /// See [`Quota::concurrent_calls`].
+    pub concurrent_calls: Option<u32>,
     /// See [`Quota::calls_per_second`].
     pub calls_per_second: Option<u32>,
 }
@@ -62,7 +62,7 @@ impl QuotaUpdate {
         Quota {
             calls_per_day: self.calls_per_day.unwrap_or(stored.calls_per_day),
             minutes_per_day: self.minutes_per_day.unwrap_or(stored.minutes_per_day),
-            calls_at_once: self.calls_at_once.unwrap_or(stored.calls_at_once),
+            concurrent_calls: self.concurrent_calls.unwrap_or(stored.concurrent_calls),
             calls_per_second: self.calls_per_second.unwrap_or(stored.calls_per_second),
         }
     }

@@ -7,10 +7,10 @@ use std::time::Duration;
 
 use tandem_model::{
     AccountId, AccountSpec, AllowedAddress, CallerPattern, CountryCode, CountryRouteSpec,
-    Destination, DigestOffer, DispatchRuleId, DispatchRuleSpec, Habits, Headers, InboundTrunkSpec,
+    Destination, DigestOffer, DispatchRuleId, DispatchRuleSpec, Headers, InboundTrunkSpec,
     IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunkSpec, PhoneNumber, PolicyTest,
     Region, Registration, RouteSetSpec, RuleDirection, RuleKind, Sealed, SealedPin, SipTransport,
-    TrunkId, TrunkOptions, UsageLimits, WebhookId, WebhookKey, WebhookSpec,
+    TrunkId, TrunkOptions, TrunkProfile, UsageLimits, WebhookId, WebhookKey, WebhookSpec,
 };
 
 use crate::joining::JoinCommand;
@@ -202,7 +202,7 @@ pub struct TrunkOptionsUpdate {
     /// How long a call above the rate waits for its turn.
     pub max_queue_time: Option<Duration>,
     /// Replaces all conventions of the carrier; `Some(None)` removes them.
-    pub habits: Option<Option<Box<Habits>>>,
+    pub profile: Option<Option<Box<TrunkProfile>>>,
     /// The outbound trunk for calls that peers request by REFER; `Some(None)` rejects such requests.
     pub refer_trunk: Option<Option<TrunkId>>,
     /// This node's host name in Via and Contact; empty uses the configured one.
@@ -237,7 +237,7 @@ impl TrunkOptionsUpdate {
         set(&mut options.health_interval, self.health_interval.as_ref());
         set(&mut options.registration, self.registration.as_ref());
         options.max_queue_time = self.max_queue_time.or(options.max_queue_time);
-        set(&mut options.habits, self.habits.as_ref());
+        set(&mut options.profile, self.profile.as_ref());
         set(&mut options.refer_trunk, self.refer_trunk.as_ref());
         set(&mut options.advertised_host, self.advertised_host.as_ref());
         set(

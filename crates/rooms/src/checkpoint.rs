@@ -1,16 +1,13 @@
 use std::sync::Arc;
 
-use tandem_model::{Residency, RoomConfig, RoomName};
+use tandem_model::{Residency, RoomName};
 use tandem_room::{ParticipantInfo, Restrictions, Room, SavedParticipant, SavedRoom};
 
 /// A participant and the settings of its room, with all changes by API clients.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Checkpoint {
     pub(crate) room: RoomName,
-    /// For nodes with an earlier release, which do not know `saved`.
-    pub(crate) config: RoomConfig,
-    /// `None` from a node with an earlier release.
-    pub(crate) saved: Option<Arc<SavedRoom>>,
+    pub(crate) saved: Arc<SavedRoom>,
     pub(crate) participant: ParticipantInfo,
     pub(crate) restrictions: Restrictions,
     /// The node that has adopted the room in a planned move.
@@ -23,8 +20,7 @@ impl Checkpoint {
         Self {
             restrictions: saved.restrictions,
             room: room.name().clone(),
-            config: room.config(),
-            saved: Some(Arc::new(room.save(residency.clone()))),
+            saved: Arc::new(room.save(residency.clone())),
             participant,
             destination: None,
         }

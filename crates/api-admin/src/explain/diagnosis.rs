@@ -111,7 +111,7 @@ impl<'a> Diagnosis<'a> {
         let quotas = [
             (ReasonCode::CallsPerDay, quota.calls_per_day),
             (ReasonCode::MinutesPerDay, quota.minutes_per_day),
-            (ReasonCode::CallsAtOnce, quota.calls_at_once),
+            (ReasonCode::CallsAtOnce, quota.concurrent_calls),
             (ReasonCode::CallsPerSecond, quota.calls_per_second),
         ];
         let cause = match quotas.iter().find(|one| one.0 == reason) {

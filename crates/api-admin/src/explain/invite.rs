@@ -115,7 +115,7 @@ fn response(parties: Parties, trunk: &OutboundTrunkSpec) -> wire::ExplainInviteR
         name: name.to_owned(),
         value,
     });
-    let method = trunk.habits().dtmf_method.unwrap_or_default();
+    let method = trunk.profile().dtmf_method.unwrap_or_default();
     wire::ExplainInviteResponse {
         request_uri: parties.request_uri,
         next_hop: trunk.outbound_proxy().unwrap_or(&trunk.address).to_owned(),

@@ -57,7 +57,7 @@ fn limits(limits: wire::KeyLimits) -> Result<KeyLimits, ApiError> {
             quota: Quota {
                 calls_per_day: limits.calls_per_day,
                 minutes_per_day: limits.minutes_per_day,
-                calls_at_once: limits.calls_at_once,
+                concurrent_calls: limits.concurrent_calls,
                 calls_per_second: limits.calls_per_second,
             },
         },
@@ -76,7 +76,7 @@ fn limits_update(limits: wire::KeyLimitsUpdate) -> Result<KeyLimitsUpdate, ApiEr
         denies_changes: limits.deny_changes,
         calls_per_day: limits.calls_per_day,
         minutes_per_day: limits.minutes_per_day,
-        calls_at_once: limits.calls_at_once,
+        concurrent_calls: limits.concurrent_calls,
         calls_per_second: limits.calls_per_second,
         requests_per_second: limits.requests_per_second,
         connections: limits.connections,

@@ -32,7 +32,7 @@ pub(super) fn limits(limits: &KeyLimits) -> wire::KeyLimits {
         deny_changes: limits.denies_changes,
         calls_per_day: quota.calls_per_day,
         minutes_per_day: quota.minutes_per_day,
-        calls_at_once: quota.calls_at_once,
+        concurrent_calls: quota.concurrent_calls,
         calls_per_second: quota.calls_per_second,
         requests_per_second: limits.requests_per_second,
         connections: limits.connections,

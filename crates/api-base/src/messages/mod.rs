@@ -5,8 +5,8 @@
 pub mod duration;
 pub mod egress_secrets;
 pub mod from_wire;
-mod habits;
 pub mod limits;
 pub mod options;
+mod profile;
 pub mod to_wire;
 pub mod webhook;

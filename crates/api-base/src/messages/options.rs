@@ -85,7 +85,7 @@ macro_rules! outbound_fields {
                     health_interval: interval.map(or_none),
                     registration: registration.map(registration_of).transpose()?,
                     max_queue_time: duration("max_queue_time", self.max_queue_time.clone())?,
-                    habits: self.habits.as_ref().map(super::habits::read).transpose()?,
+                    profile: self.profile.as_ref().map(super::profile::read).transpose()?,
                     ..self.own_fields()?
                 })
             }
@@ -189,7 +189,7 @@ fn limits_of(wanted: &wire::SipUsageLimits) -> Result<UsageLimits, ApiError> {
     let quota = Quota {
         calls_per_day: wanted.calls_per_day,
         minutes_per_day: wanted.minutes_per_day,
-        calls_at_once: wanted.calls_at_once,
+        concurrent_calls: wanted.concurrent_calls,
         calls_per_second: wanted.calls_per_second,
     };
     Ok(UsageLimits {
@@ -208,7 +208,7 @@ pub fn shown_limits(limits: &UsageLimits) -> Option<wire::SipUsageLimits> {
         allowed_destinations: destinations.to_texts(),
         calls_per_day: quota.calls_per_day,
         minutes_per_day: quota.minutes_per_day,
-        calls_at_once: quota.calls_at_once,
+        concurrent_calls: quota.concurrent_calls,
         calls_per_second: quota.calls_per_second,
     })
 }

@@ -16,7 +16,7 @@ const COLUMNS: &[Column<Usage>] = &[
     ("ID", |usage| Cell::text(&usage.id)),
     ("CALLS NOW", |usage| Cell::text(&usage.calls_now)),
     ("MAX AT ONCE", |usage| {
-        limit(usage, |limits| limits.calls_at_once)
+        limit(usage, |limits| limits.concurrent_calls)
     }),
     ("CALLS TODAY", |usage| Cell::text(&usage.calls_today)),
     ("MAX CALLS", |usage| {

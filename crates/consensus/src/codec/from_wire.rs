@@ -266,8 +266,8 @@ fn trunk_options(options: wire::TrunkTerms) -> Parsed<Box<TrunkOptions>> {
         health_interval: options.health_interval.map(span).transpose()?,
         registration: options.registration.map(registration).transpose()?,
         max_queue_time: options.max_queue_time.map(span).transpose()?,
-        habits: super::habits::decode(&options.habits.unwrap_or_default())
-            .map_err(|_| invalid("habits"))?,
+        profile: super::profile::decode(&options.profile.unwrap_or_default())
+            .map_err(|_| invalid("profile"))?,
         refer_trunk: match &*options.refer_trunk_id {
             "" => None,
             id => Some(trunk_id(id.to_owned())?),
@@ -350,7 +350,7 @@ fn account(account: wire::Account) -> Parsed<Arc<Account>> {
         quota: Quota {
             calls_per_day: account.calls_per_day,
             minutes_per_day: account.minutes_per_day,
-            calls_at_once: account.calls_at_once,
+            concurrent_calls: account.concurrent_calls,
             calls_per_second: account.calls_per_second,
         },
         region: region.transpose().map_err(|_| invalid("region"))?,

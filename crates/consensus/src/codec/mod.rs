@@ -3,10 +3,10 @@
 mod api_keys;
 mod audit;
 mod from_wire;
-mod habits;
 mod joining;
 mod outline;
 mod policy_tests;
+mod profile;
 mod to_wire;
 mod trust;
 mod usage_limits;

@@ -248,7 +248,7 @@ fn trunk_options(options: &TrunkOptions) -> wire::TrunkTerms {
         health_interval: options.health_interval.map(span),
         registration: options.registration.as_ref().map(registration),
         max_queue_time: options.max_queue_time.map(span),
-        habits: options.habits.as_deref().map(super::habits::encode),
+        profile: options.profile.as_deref().map(super::profile::encode),
         refer_trunk_id: options
             .refer_trunk
             .as_ref()
@@ -339,7 +339,7 @@ fn account(account: &Account) -> wire::Account {
             .into(),
         calls_per_day: options.quota.calls_per_day,
         minutes_per_day: options.quota.minutes_per_day,
-        calls_at_once: options.quota.calls_at_once,
+        concurrent_calls: options.quota.concurrent_calls,
         calls_per_second: options.quota.calls_per_second,
         media: options.media.as_deref().map(media),
     }

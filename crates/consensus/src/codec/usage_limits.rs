@@ -9,7 +9,7 @@ pub(super) fn encode(limits: &UsageLimits) -> wire::UsageLimits {
         allowed_destinations: limits.destinations.to_texts(),
         calls_per_day: limits.quota.calls_per_day,
         minutes_per_day: limits.quota.minutes_per_day,
-        calls_at_once: limits.quota.calls_at_once,
+        concurrent_calls: limits.quota.concurrent_calls,
         calls_per_second: limits.quota.calls_per_second,
     }
 }
@@ -20,7 +20,7 @@ pub(super) fn decode(limits: &wire::UsageLimits) -> Result<UsageLimits, InvalidD
         quota: Quota {
             calls_per_day: limits.calls_per_day,
             minutes_per_day: limits.minutes_per_day,
-            calls_at_once: limits.calls_at_once,
+            concurrent_calls: limits.concurrent_calls,
             calls_per_second: limits.calls_per_second,
         },
     })

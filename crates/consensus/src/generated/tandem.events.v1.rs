@@ -206,7 +206,7 @@ pub struct TrunkTerms {
     pub max_queue_time: ::core::option::Option<Span>,
     /// Absent if none is set.
     #[prost(message, optional, tag = "80")]
-    pub habits: ::core::option::Option<Habits>,
+    pub profile: ::core::option::Option<TrunkProfile>,
     /// The outbound trunk for calls that peers request by REFER. Empty to reject these requests.
     #[prost(string, tag = "66")]
     pub refer_trunk_id: ::prost::alloc::string::String,
@@ -242,13 +242,13 @@ pub struct UsageLimits {
     #[prost(uint32, tag = "3")]
     pub minutes_per_day: u32,
     #[prost(uint32, tag = "4")]
-    pub calls_at_once: u32,
+    pub concurrent_calls: u32,
     #[prost(uint32, tag = "5")]
     pub calls_per_second: u32,
 }
-/// The conventions of a carrier, with the names and values of livekit.SIPHabits. Empty texts are not set.
+/// The conventions of a carrier, with the names and values of livekit.SIPTrunkProfile. Empty texts are not set.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Habits {
+pub struct TrunkProfile {
     #[prost(string, tag = "1")]
     pub preset: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
@@ -675,7 +675,7 @@ pub struct Account {
     #[prost(uint32, tag = "17")]
     pub minutes_per_day: u32,
     #[prost(uint32, tag = "18")]
-    pub calls_at_once: u32,
+    pub concurrent_calls: u32,
     #[prost(uint32, tag = "19")]
     pub calls_per_second: u32,
     /// Countries and short codes.

@@ -7,8 +7,8 @@ use tandem_control_plane::ControlPlane;
 use tandem_failover::{Report, Request, Survey};
 use tandem_wire::internal::standby_client::StandbyClient;
 use tokio::time::timeout;
+use tonic::Status;
 use tonic::transport::Channel;
-use tonic::{Code, Status};
 
 use super::{from_wire, to_wire};
 
@@ -27,14 +27,13 @@ pub(super) async fn send(
 ) -> Result<Report, Status> {
     let channel = plane.channel_to(node);
     let channel = channel.ok_or_else(|| Status::not_found("the node is no member"))?;
-    let exchange = exchange(plane, node, StandbyClient::new(channel), request);
+    let exchange = exchange(plane, StandbyClient::new(channel), request);
     let reply = timeout(time_limit, exchange).await;
     reply.map_err(|_| Status::deadline_exceeded("no answer"))?
 }
 
 async fn exchange(
     plane: &ControlPlane,
-    node: NodeId,
     mut client: StandbyClient<Channel>,
     request: Request,
 ) -> Result<Report, Status> {
@@ -45,13 +44,8 @@ async fn exchange(
             refresh_interval,
             batch,
         } => {
-            let is_first_in_line = batch.line.first() == Some(&node);
             let message = to_wire::store(term, refresh_interval, batch, plane.vault());
-            if is_first_in_line {
-                client.store(plane.to_node(message)).await?;
-            } else {
-                client.store_behind(plane.to_node(message)).await?;
-            }
+            client.store(plane.to_node(message)).await?;
         }
         Request::Release { owner, term } => {
             client
@@ -59,15 +53,9 @@ async fn exchange(
                 .await?;
         }
         Request::Tell { from, notices } => {
-            let told = client
+            client
                 .tell(plane.to_node(to_wire::notices(from, notices)))
-                .await;
-            // An earlier release finds out by its own surveys.
-            if let Err(status) = told
-                && status.code() != Code::Unimplemented
-            {
-                return Err(status);
-            }
+                .await?;
         }
     }
     Ok(Report::default())

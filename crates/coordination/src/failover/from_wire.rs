@@ -11,15 +11,12 @@ use tandem_failover::{
 use tandem_model::{CallId, Residency, Sealed};
 use tandem_wire::internal as wire;
 
-/// The time between the batches of a release that does not name it.
-const FORMER_REFRESH_INTERVAL: Duration = Duration::from_secs(1);
-
-/// Decrypts and decodes a batch. One of an earlier release has no owner, and the version 0.
+/// Decrypts and decodes a batch.
 pub(super) fn batch(sealed: Bytes, vault: &Vault) -> Result<Batch, Unopened> {
     // Decoded from a slice, so that the facts of one long call do not keep the whole batch in memory.
     let octets = vault.open_calls(&Sealed(Vec::from(sealed).into()))?;
     let message = wire::CopyBatch::decode(octets.as_slice()).map_err(|_| Unopened)?;
-    let copies = by_id(message.saved.into_iter().chain(message.outlined));
+    let copies = by_id(message.saved);
     let saved = copies.map(|(id, copy)| Ok((id, call_copy(copy)?)));
     let origin = message.origin.unwrap_or_default();
     Ok(Batch {
@@ -55,16 +52,9 @@ pub(super) fn store(request: wire::StoreCopiesRequest, vault: &Vault) -> Result<
     let (owner, term) = source(request.source.unwrap_or_default());
     let mut batch = batch(request.batch, vault)?;
     batch.owner = owner;
-    let mut refresh_interval = Duration::from_millis(request.refresh_ms.into());
-    if request.refresh_ms == 0 {
-        // An earlier release has one standby at a time, so the one with the latest term knows best.
-        refresh_interval = FORMER_REFRESH_INTERVAL;
-        batch.version = term;
-        batch.is_complete = true;
-    }
     Ok(Request::Store {
         term,
-        refresh_interval,
+        refresh_interval: Duration::from_millis(request.refresh_ms.into()),
         batch,
     })
 }

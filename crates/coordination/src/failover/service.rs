@@ -53,13 +53,6 @@ impl Standby for StandbyService {
         self.handle(request)
     }
 
-    async fn store_behind(
-        &self,
-        request: Request<wire::StoreCopiesRequest>,
-    ) -> Result<Response<wire::CopiesReply>, Status> {
-        self.store(request).await
-    }
-
     async fn release(
         &self,
         request: Request<wire::CopySource>,

@@ -1,10 +1,8 @@
 use std::fs;
 
-use prost::Message as _;
 use tandem_control_plane::Vault;
-use tandem_failover::{Batch, CallCopy, Process, Request};
-use tandem_model::{Region, Residency, Sealed};
-use tandem_wire::internal as wire;
+use tandem_failover::{Batch, CallCopy, Process};
+use tandem_model::{Region, Residency};
 
 use super::journal::Journal;
 use super::*;
@@ -27,7 +25,7 @@ fn saved(residency: Residency) -> Saved {
 }
 
 #[test]
-fn earlier_release_sees_no_outline() {
+fn outline_survives_its_encoding() {
     let vault = Vault::from_key([1; 32]);
     let eu = Residency::within([Region::try_new("eu").expect("a region")]);
     let mut outlined = CallCopy {
@@ -40,34 +38,8 @@ fn earlier_release_sees_no_outline() {
         ..Batch::default()
     };
     let sealed = to_wire::batch(batch, &vault);
-
-    let octets = vault.open_calls(&Sealed(sealed.to_vec().into()));
-    let message = wire::CopyBatch::decode(octets.expect("opened").as_slice());
-    assert!(message.expect("decoded").saved.is_empty());
     let read = from_wire::batch(sealed, &vault).expect("a batch");
     assert!(read.saved[0].1.saved == outlined.saved);
-}
-
-#[test]
-fn batch_of_an_earlier_release_has_its_term_as_version() {
-    let vault = Vault::from_key([1; 32]);
-    let sealed = vault.seal_calls(&wire::CopyBatch::default().encode_to_vec());
-    let message = wire::StoreCopiesRequest {
-        source: Some(to_wire::source(OWNER, 3)),
-        batch: bytes::Bytes::from_owner(sealed.0),
-        refresh_ms: 0,
-    };
-    let Ok(Request::Store {
-        refresh_interval,
-        batch,
-        ..
-    }) = from_wire::store(message, &vault)
-    else {
-        panic!("no batch");
-    };
-    assert_eq!(refresh_interval, Duration::from_secs(1));
-    assert_eq!(batch.owner, OWNER);
-    assert_eq!(batch.version, 3);
 }
 
 #[test]

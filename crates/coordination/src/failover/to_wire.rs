@@ -10,7 +10,7 @@ use tandem_wire::internal as wire;
 
 /// Encodes and encrypts a batch.
 pub(super) fn batch(batch: Batch, vault: &Vault) -> Bytes {
-    let mut message = wire::CopyBatch {
+    let message = wire::CopyBatch {
         is_first: batch.is_first,
         ended: ids(&batch.ended),
         outcomes: (!batch.outcomes.is_empty()).then(|| notices(batch.owner.node, batch.outcomes)),
@@ -21,16 +21,12 @@ pub(super) fn batch(batch: Batch, vault: &Vault) -> Bytes {
             is_complete: batch.is_complete,
             line: batch.line,
         }),
-        ..wire::CopyBatch::default()
+        saved: batch
+            .saved
+            .into_iter()
+            .map(|(id, copy)| (id.to_string(), call_copy(copy)))
+            .collect(),
     };
-    for (id, copy) in batch.saved {
-        let copies = if copy.has_facts() {
-            &mut message.saved
-        } else {
-            &mut message.outlined
-        };
-        copies.insert(id.to_string(), call_copy(copy));
-    }
     Bytes::from_owner(vault.seal_calls(&message.encode_to_vec()).0)
 }
 

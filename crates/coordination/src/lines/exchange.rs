@@ -77,7 +77,7 @@ impl Lines {
         let others = members.filter(|node| *node != plane.node_id());
         let reachable = others.filter_map(|node| {
             let (pulse, age) = self.nodes.pulse_of(node)?;
-            let is_reachable = pulse.shares_trunks && age < HEARTBEAT_EXPIRY;
+            let is_reachable = age < HEARTBEAT_EXPIRY;
             is_reachable.then_some((node, (pulse.incarnation, version)))
         });
         reachable.collect()

@@ -109,8 +109,8 @@ impl Lines {
         let lines = trunks.iter().filter(|trunk| trunk.spec.is_line());
         let choices = lines.map(|line| match self.chosen(&catalog, line, &gateways) {
             Some(node) if node == self.nodes.plane().node_id() => (&line.id, own),
-            Some(node) if !self.nodes.lacks_trunk_services(node) => (&line.id, Choice::Successor),
-            Some(_) | None => (&line.id, Choice::Nobody),
+            Some(_) => (&line.id, Choice::Successor),
+            None => (&line.id, Choice::Nobody),
         });
         let choices: BTreeMap<&TrunkId, Choice> = choices.collect();
         self.is_wanted.store(!choices.is_empty(), Ordering::Relaxed);
@@ -148,9 +148,6 @@ impl Lines {
         let Some(chosen) = self.chosen(&catalog, line, &gateways) else {
             return LineGateway::Any;
         };
-        if self.nodes.lacks_trunk_services(chosen) {
-            return LineGateway::At(chosen);
-        }
         let claims = self.table.borrow().lines().get(trunk).cloned();
         let claims = claims.unwrap_or_default();
         let runs = |node: &NodeId| {
@@ -247,7 +244,6 @@ impl Lines {
             let node = gateway.node;
             let verdict = liveness.get(&node);
             self.table.borrow().sender(node).is_some()
-                || self.nodes.lacks_trunk_services(node)
                 || verdict.is_some_and(|verdict| verdict.state != NodeState::Alive)
         })
     }

@@ -42,7 +42,7 @@ pub(super) enum Choice {
     Own { is_informed: bool, is_alone: bool },
     /// A node that will replace this one's Contact.
     Successor,
-    /// No gateway runs, or the chosen one is of a release that replaces no Contact.
+    /// No gateway runs.
     Nobody,
 }
 

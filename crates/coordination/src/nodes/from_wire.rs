@@ -68,7 +68,6 @@ fn pulse(pulse: &wire::PulseReply) -> Option<Pulse> {
         },
         facts,
         is_ready: pulse.is_ready,
-        shares_trunks: pulse.shares_trunks,
         certificate: pulse
             .certificate
             .as_ref()

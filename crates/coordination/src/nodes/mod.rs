@@ -244,7 +244,6 @@ impl Nodes {
             schema_level: SchemaLevel::own(),
             uptime: self.process.started_at.elapsed(),
             disk: *lock(&self.disk),
-            shares_trunks: true,
             certificate: CertificateReport::own(&self.plane),
         }
     }
@@ -292,12 +291,6 @@ impl Nodes {
             }
         }
         gateways
-    }
-
-    /// Whether a member is known to run a release that neither hands registered trunks over nor paces calls.
-    pub(crate) fn lacks_trunk_services(&self, node: NodeId) -> bool {
-        let heard = self.members.last_heartbeat(node);
-        heard.is_some_and(|(pulse, _)| !pulse.shares_trunks)
     }
 
     fn gateway(&self, node: NodeId, member: Option<&Member>) -> Option<GatewayView> {

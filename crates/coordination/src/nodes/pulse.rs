@@ -51,9 +51,7 @@ pub struct Pulse {
     pub uptime: Duration,
     /// `None` before the first measurement.
     pub disk: Option<DiskUsage>,
-    /// Whether the node hands registered trunks over, and paces calls. Earlier releases do neither.
-    pub shares_trunks: bool,
-    /// `None` without TLS between the nodes, and from earlier releases.
+    /// `None` without TLS between the nodes.
     pub certificate: Option<CertificateReport>,
 }
 
@@ -104,7 +102,6 @@ pub(super) mod tests {
             schema_level: SchemaLevel::own(),
             uptime: Duration::ZERO,
             disk: None,
-            shares_trunks: true,
             certificate: None,
         }
     }

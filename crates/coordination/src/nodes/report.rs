@@ -12,7 +12,7 @@ use super::{Incarnation, Pulse};
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Report {
     pub(super) pulse: Pulse,
-    /// Grows with each report that is worth passing on, also over restarts. 0 from a release that passes nothing on.
+    /// Grows with each report that is worth passing on, also over restarts.
     pub(super) version: u64,
     /// The node's neighbours that do not answer it, or pass nothing on.
     pub(super) missed: BTreeSet<NodeId>,

@@ -54,7 +54,6 @@ fn report(report: &Report) -> wire::PulseReply {
         cpu_permille: pulse.load.cpu_permille,
         is_overloaded: pulse.load.is_overloaded,
         is_ready: pulse.is_ready,
-        shares_trunks: pulse.shares_trunks,
         certificate: pulse.certificate.map(CertificateReport::to_wire),
         is_draining: pulse.is_draining,
         revision: pulse.revision.0,

@@ -127,7 +127,7 @@ pub(super) fn call_owner(owner: wire::Sponsor) -> Option<CallOwner> {
             quota: Quota {
                 calls_per_day: owner.calls_per_day,
                 minutes_per_day: owner.minutes_per_day,
-                calls_at_once: owner.calls_at_once,
+                concurrent_calls: owner.concurrent_calls,
                 calls_per_second: owner.calls_per_second,
             },
         },

@@ -99,7 +99,7 @@ pub(super) fn call_owner(owner: &CallOwner) -> wire::Sponsor {
         allowed_destinations: owner.limits.destinations.to_texts(),
         calls_per_day: quota.calls_per_day,
         minutes_per_day: quota.minutes_per_day,
-        calls_at_once: quota.calls_at_once,
+        concurrent_calls: quota.concurrent_calls,
         calls_per_second: quota.calls_per_second,
     }
 }

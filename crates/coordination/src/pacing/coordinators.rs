@@ -22,12 +22,10 @@ pub(super) struct Coordinators {
 }
 
 impl Coordinators {
-    /// The gateways that are ready and can pace, without their load, which must not count as a change.
+    /// The gateways that are ready, without their load, which must not count as a change.
     pub(super) fn candidates(nodes: &Nodes) -> Vec<GatewayView> {
         let mut gateways = nodes.running_gateways();
-        gateways.retain(|one| {
-            matches!(one.state, GatewayState::Ready(_)) && !nodes.lacks_trunk_services(one.node)
-        });
+        gateways.retain(|one| matches!(one.state, GatewayState::Ready(_)));
         for gateway in &mut gateways {
             gateway.state = GatewayState::Ready(Load::default());
         }

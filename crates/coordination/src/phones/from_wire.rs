@@ -2,20 +2,11 @@
 
 use tandem_model::{AccountId, Revision, Timestamp};
 use tandem_registrar::{
-    AccountDialog, Activity, Batch, BatchReply, Binding, ContactTexts, Cursor, DialogRole,
-    DialogState, MessageSummary, Record,
+    AccountDialog, Activity, Batch, BatchReply, Binding, ContactTexts, DialogRole, DialogState,
+    MessageSummary, Record,
 };
 use tandem_sip_proto::{Flow, Transport};
 use tandem_wire::internal as wire;
-
-pub(super) fn cursor(cursor: wire::PhoneCursor) -> Cursor {
-    Cursor {
-        process: cursor.process,
-        since: cursor.since,
-        until: cursor.until,
-        shard: cursor.shard as usize,
-    }
-}
 
 pub(super) fn batch(batch: &wire::PhoneBatch, now: Timestamp) -> Batch {
     let ids = |ids: &[String]| ids.iter().flat_map(AccountId::try_new).collect();

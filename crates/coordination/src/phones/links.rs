@@ -12,10 +12,9 @@ use tandem_wire::internal::phones_client::PhonesClient;
 use tokio::task::{JoinSet, yield_now};
 use tokio::time::{MissedTickBehavior, interval, sleep, timeout};
 use tonic::transport::Channel;
-use tonic::{Code, Response, Status};
+use tonic::{Response, Status};
 
 use super::{PhoneRegistry, from_wire, to_wire};
-use crate::lock;
 use crate::nodes::NodeState;
 
 /// How often shards are swept and new members are noticed.
@@ -41,7 +40,6 @@ impl PhoneRegistry {
     /// Tells the exchange who the members are, and which of them answer.
     pub(super) fn update_members(&self) {
         let liveness = self.nodes.watch_liveness().borrow().clone();
-        let outdated = lock(&self.outdated).clone();
         let state_of = |node| {
             // A member without a verdict counts as running, as it does for the nodes that have run for longer.
             if liveness
@@ -49,8 +47,6 @@ impl PhoneRegistry {
                 .is_some_and(|one| one.state != NodeState::Alive)
             {
                 MemberState::Away
-            } else if outdated.contains(&node) {
-                MemberState::Outdated
             } else {
                 MemberState::Up
             }
@@ -160,9 +156,6 @@ impl PhoneRegistry {
         tracing::debug!(node, code = ?status.code(), "a batch of phones has failed");
         self.with_exchange(|exchange, _| exchange.handle_failure(node));
         self.answered.send_replace(());
-        if status.code() == Code::Unimplemented {
-            self.follow_outdated(node).await;
-        }
         sleep(RETRY_PAUSE).await;
     }
 
@@ -173,32 +166,6 @@ impl PhoneRegistry {
     ) -> Result<wire::PhoneBatchReply, Status> {
         let request = self.plane.to_node(to_wire::batch(&batch, now()));
         in_time(self.client(node)?.exchange(request)).await
-    }
-
-    /// Copies all changes of a node that sends none by itself, until it fails or restarts.
-    async fn follow_outdated(&self, node: NodeId) {
-        tracing::debug!(node, "following the phones of a node of an earlier release");
-        lock(&self.outdated).insert(node);
-        self.update_members();
-        let mut cursor = wire::PhoneCursor::default();
-        while let Ok(mut client) = self.client(node)
-            && let Ok(page) = in_time(client.changes(self.plane.to_node(cursor))).await
-        {
-            let directory = self.directory();
-            let records = from_wire::records(&page.records, now());
-            self.with_exchange(|exchange, locations| {
-                exchange.handle_records(node, records, locations, &directory, now())
-            });
-            let next = page.next.unwrap_or_default();
-            // The new process may be of this release.
-            if cursor.process != 0 && cursor.process != next.process {
-                break;
-            }
-            cursor = next;
-            sleep(ROUND_PAUSE).await;
-        }
-        lock(&self.outdated).remove(&node);
-        self.update_members();
     }
 
     fn client(&self, node: NodeId) -> Result<PhonesClient<Channel>, Status> {

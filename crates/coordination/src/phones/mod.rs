@@ -10,7 +10,6 @@ mod service;
 mod to_wire;
 mod writer;
 
-use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -52,8 +51,6 @@ pub struct PhoneRegistry {
     answered: watch::Sender<()>,
     /// The number of the last change that is on disk.
     stored: watch::Sender<u64>,
-    /// The members whose release has no exchange.
-    outdated: Mutex<BTreeSet<NodeId>>,
 }
 
 struct State {
@@ -86,7 +83,6 @@ impl PhoneRegistry {
             asked: Notify::new(),
             answered: watch::Sender::new(()),
             stored: watch::Sender::new(0),
-            outdated: Mutex::default(),
             plane,
             nodes,
         }

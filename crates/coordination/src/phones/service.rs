@@ -1,7 +1,6 @@
-//! Receives the batches of other nodes, and serves all changes to nodes of an earlier release.
+//! Receives the batches of other nodes.
 
 use std::sync::{Arc, Weak};
-use std::time::Duration;
 
 use tandem_registrar::UnknownSender;
 use tandem_telemetry::now;
@@ -12,9 +11,6 @@ use tonic::{Request, Response, Status};
 
 use super::links::MAX_MESSAGE_OCTETS;
 use super::{PhoneRegistry, from_wire, to_wire};
-
-/// How long a request waits for a change. An empty page then shows that this node still runs.
-const MAX_WAIT: Duration = Duration::from_millis(500);
 
 /// Serves `tandem.internal.v1.Phones`, without keeping the control plane alive.
 pub struct PhonesService {
@@ -33,7 +29,6 @@ impl PhoneRegistry {
 }
 
 impl PhonesService {
-    /// Upgraded for each use, so that a waiting request does not delay the shutdown.
     fn registry(&self) -> Result<Arc<PhoneRegistry>, Status> {
         self.registry
             .upgrade()
@@ -62,25 +57,5 @@ impl Phones for PhonesService {
         // A restarted sender needs its records even if this batch had no news.
         registry.asked.notify_one();
         Ok(Response::new(to_wire::reply(&reply, now())))
-    }
-
-    async fn changes(
-        &self,
-        request: Request<wire::PhoneCursor>,
-    ) -> Result<Response<wire::PhoneChanges>, Status> {
-        let mut cursor = from_wire::cursor(request.into_inner());
-        // Subscribed before the comparison, so that no change in between is missed.
-        let mut changed = self.registry()?.changed.subscribe();
-        let is_current = self
-            .registry()?
-            .with_locations(|locations| locations.cursor() == cursor);
-        if is_current {
-            let _ = tokio::time::timeout(MAX_WAIT, changed.changed()).await;
-        }
-        let records = self.registry()?.read_page(&mut cursor);
-        Ok(Response::new(wire::PhoneChanges {
-            records: to_wire::records(&records, now()),
-            next: Some(to_wire::cursor(cursor)),
-        }))
     }
 }

@@ -1,21 +1,6 @@
 use tandem_model::{AccountId, Timestamp};
-use tandem_registrar::{AccountDialog, Batch, BatchReply, Binding, Cursor, DialogRole, Record};
+use tandem_registrar::{AccountDialog, Batch, BatchReply, Binding, DialogRole, Record};
 use tandem_wire::internal as wire;
-
-pub(super) fn cursor(cursor: Cursor) -> wire::PhoneCursor {
-    let Cursor {
-        process,
-        since,
-        until,
-        shard,
-    } = cursor;
-    wire::PhoneCursor {
-        process,
-        since,
-        until,
-        shard: u32::try_from(shard).unwrap_or(0),
-    }
-}
 
 pub(super) fn batch(batch: &Batch, now: Timestamp) -> wire::PhoneBatch {
     wire::PhoneBatch {

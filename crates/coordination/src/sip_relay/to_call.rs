@@ -10,7 +10,7 @@ use tandem_model::CallId;
 use tandem_sip_proto::{Flow, Message};
 use tandem_wire::internal::FindCallRequest;
 use tokio::time::{Instant, sleep};
-use tonic::{Code, Status};
+use tonic::Status;
 
 use super::lanes::Items;
 use super::{Ends, is_accepted, wire};
@@ -106,8 +106,7 @@ impl CallLane {
                 match answer {
                     Ok(true) => return Some(node),
                     Ok(false) => {}
-                    // A node of an earlier release could not use the messages.
-                    Err(status) => is_certain &= status.code() == Code::Unimplemented,
+                    Err(_) => is_certain = false,
                 }
             }
             if is_certain || Instant::now() >= deadline {

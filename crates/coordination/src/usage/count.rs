@@ -91,7 +91,7 @@ impl Totals {
             ),
             (
                 ReasonCode::CallsAtOnce,
-                quota.calls_at_once,
+                quota.concurrent_calls,
                 self.live + more,
             ),
             (

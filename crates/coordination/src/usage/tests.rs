@@ -103,7 +103,7 @@ fn lost_calls_free_their_places() {
     let mut here = ledger(1);
     let mut there = ledger(2);
     let quota = Quota {
-        calls_at_once: 1,
+        concurrent_calls: 1,
         ..Quota::default()
     };
     assert_eq!(admit(&mut there, 1, quota, NOON), Ok(()));
@@ -122,7 +122,7 @@ fn late_report_is_ignored() {
     let mut here = ledger(1);
     let mut there = ledger(2);
     let quota = Quota {
-        calls_at_once: 1,
+        concurrent_calls: 1,
         ..Quota::default()
     };
     assert_eq!(admit(&mut there, 1, quota, NOON), Ok(()));

@@ -11,7 +11,7 @@ use tandem_wire::internal::vault_keys_client::VaultKeysClient;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 use tonic::transport::Channel;
-use tonic::{Code, Response, Status};
+use tonic::{Response, Status};
 
 /// How long a member may take to answer. It covers a new connection between continents.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
@@ -152,9 +152,6 @@ async fn answer<T>(
 ) -> Result<T, String> {
     match timeout(time_limit, request).await {
         Ok(Ok(response)) => Ok(response.into_inner()),
-        Ok(Err(status)) if status.code() == Code::Unimplemented => {
-            Err("it runs an earlier release".to_owned())
-        }
         // Only a failure of the connection has a source.
         Ok(Err(status)) if status.source().is_none() => Err(status.message().to_owned()),
         Ok(Err(_)) | Err(_) => Err("it does not answer".to_owned()),

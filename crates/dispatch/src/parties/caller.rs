@@ -3,8 +3,8 @@
 use std::ops::RangeInclusive;
 
 use tandem_model::{
-    Forwarded, ForwardingStyle, Habits, IdentityHeader, OutboundTrunkSpec, PhoneNumber,
-    PrivacyStyle,
+    Forwarded, ForwardingStyle, IdentityHeader, OutboundTrunkSpec, PhoneNumber, PrivacyStyle,
+    TrunkProfile,
 };
 
 use super::OutboundCall;
@@ -18,7 +18,7 @@ const PUBLIC_LENGTHS: RangeInclusive<usize> = 7..=20;
 
 pub(super) struct Caller<'a> {
     call: OutboundCall<'a>,
-    habits: &'a Habits,
+    profile: &'a TrunkProfile,
     /// The user in From, if that is not a number.
     account: Option<&'a str>,
     style: ForwardingStyle,
@@ -30,14 +30,14 @@ impl<'a> Caller<'a> {
     pub(super) fn new(
         call: OutboundCall<'a>,
         trunk: &'a OutboundTrunkSpec,
-        habits: &'a Habits,
+        profile: &'a TrunkProfile,
     ) -> Self {
         Self {
             call,
-            habits,
+            profile,
             account: trunk.fixed_from_user(),
-            style: habits.forwarding.unwrap_or_default(),
-            withholds_own: (call.origin.is_withheld || habits.always_withhold)
+            style: profile.forwarding.unwrap_or_default(),
+            withholds_own: (call.origin.is_withheld || profile.always_withhold)
                 && !call.is_emergency,
         }
     }
@@ -73,7 +73,7 @@ impl<'a> Caller<'a> {
     /// The value of From.
     pub(super) fn address(&self, uris: &Uris<'_>) -> String {
         let is_anonymous = self.is_withheld()
-            && self.habits.privacy.unwrap_or_default() == PrivacyStyle::Anonymous;
+            && self.profile.privacy.unwrap_or_default() == PrivacyStyle::Anonymous;
         let uri = match self.account {
             // The peer finds the account by this user, also in a withheld call.
             Some(account) => uris.of_account(account),
@@ -110,7 +110,7 @@ impl<'a> Caller<'a> {
     pub(super) fn identity_field(&self, uris: &Uris<'_>) -> Option<(&'static str, String)> {
         let is_only_proof = self.passed_on().is_some() && self.style == ForwardingStyle::From;
         let is_needed = self.account.is_some() || self.is_withheld() || is_only_proof;
-        let name = match self.habits.identity_header.unwrap_or_default() {
+        let name = match self.profile.identity_header.unwrap_or_default() {
             IdentityHeader::Auto if is_needed => "P-Asserted-Identity",
             IdentityHeader::Asserted => "P-Asserted-Identity",
             IdentityHeader::Preferred => "P-Preferred-Identity",

@@ -55,9 +55,9 @@ impl Parties {
     /// The parties of a call over a trunk.
     #[must_use]
     pub fn of(call: OutboundCall<'_>, trunk: &OutboundTrunkSpec) -> Self {
-        let habits = trunk.habits();
-        let uris = Uris::new(trunk, &habits, call);
-        let caller = Caller::new(call, trunk, &habits);
+        let profile = trunk.profile();
+        let uris = Uris::new(trunk, &profile, call);
+        let caller = Caller::new(call, trunk, &profile);
         let request_uri = uris.called(call.called);
         let to = match call.to_user {
             Some(user) => uris.at_trunk(user),
@@ -78,7 +78,7 @@ impl Parties {
                 own: &uris.calling(own),
                 target: &request_uri,
             };
-            fields.extend(forwarding.fields(habits.forwarding.unwrap_or_default()));
+            fields.extend(forwarding.fields(profile.forwarding.unwrap_or_default()));
         }
         if call.is_emergency {
             fields.push(("Priority", "emergency".to_owned()));

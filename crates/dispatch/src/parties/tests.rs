@@ -1,15 +1,15 @@
 use tandem_model::{
-    Habits, IdentityHeader, NumberFormat, Preset, PrivacyStyle, Registration, SipTransport,
-    TrunkOptions,
+    IdentityHeader, NumberFormat, Preset, PrivacyStyle, Registration, SipTransport, TrunkOptions,
+    TrunkProfile,
 };
 
 use super::*;
 
 const CALLER: &str = "+12125550111";
 
-fn trunk(habits: Habits) -> OutboundTrunkSpec {
+fn trunk(profile: TrunkProfile) -> OutboundTrunkSpec {
     let options = TrunkOptions {
-        habits: habits.boxed(),
+        profile: profile.boxed(),
         ..TrunkOptions::default()
     };
     OutboundTrunkSpec {
@@ -22,17 +22,17 @@ fn trunk(habits: Habits) -> OutboundTrunkSpec {
     }
 }
 
-fn line(habits: Habits) -> OutboundTrunkSpec {
-    let mut line = trunk(habits);
+fn line(profile: TrunkProfile) -> OutboundTrunkSpec {
+    let mut line = trunk(profile);
     line.auth.username = "4930111".into();
     line.options.as_mut().expect("options").registration = Some(Registration::default());
     line
 }
 
-fn forwarding(style: ForwardingStyle) -> Habits {
-    Habits {
+fn forwarding(style: ForwardingStyle) -> TrunkProfile {
+    TrunkProfile {
         forwarding: Some(style),
-        ..Habits::default()
+        ..TrunkProfile::default()
     }
 }
 
@@ -93,20 +93,20 @@ const DIVERSION: &str = "Diversion: <sip:+15105550101@g.test>;reason=no-answer;c
 #[test]
 fn plain_trunk_adds_nothing() {
     assert_eq!(
-        caller(&trunk(Habits::default()), &CallOrigin::default()),
+        caller(&trunk(TrunkProfile::default()), &CallOrigin::default()),
         [OWN_FROM]
     );
 }
 
 #[test]
 fn format_prefix_and_proxy() {
-    let mut trunk = trunk(Habits {
+    let mut trunk = trunk(TrunkProfile {
         number_format: Some(NumberFormat::Plain),
         caller_format: Some(NumberFormat::National),
         tech_prefix: "77#".into(),
         user_phone: true,
         outbound_proxy: "p.test:5070".into(),
-        ..Habits::default()
+        ..TrunkProfile::default()
     });
     trunk.transport = SipTransport::Tcp;
     let origin = CallOrigin::default();
@@ -130,13 +130,13 @@ fn format_prefix_and_proxy() {
 #[test]
 fn setting_wins_over_preset() {
     let uri = |number_format| {
-        let habits = Habits {
+        let profile = TrunkProfile {
             preset: Some(Preset::Vonage),
             number_format,
-            ..Habits::default()
+            ..TrunkProfile::default()
         };
         parties(
-            &trunk(habits),
+            &trunk(profile),
             &CallOrigin::default(),
             "+4930123456",
             |_| {},
@@ -151,14 +151,17 @@ fn setting_wins_over_preset() {
 fn registered_line_names_its_account() {
     let origin = CallOrigin::default();
     let from = r#""+15105550100" <sip:4930111@g.test>"#;
-    assert_eq!(caller(&line(Habits::default()), &origin), [from, ASSERTED]);
-    let by_number = Habits {
-        from_user: Habits::NUMBER.into(),
-        ..Habits::default()
+    assert_eq!(
+        caller(&line(TrunkProfile::default()), &origin),
+        [from, ASSERTED]
+    );
+    let by_number = TrunkProfile {
+        from_user: TrunkProfile::NUMBER.into(),
+        ..TrunkProfile::default()
     };
     assert_eq!(caller(&line(by_number), &origin), [OWN_FROM]);
     assert_eq!(
-        caller(&line(Habits::default()), &withheld()),
+        caller(&line(TrunkProfile::default()), &withheld()),
         [
             r#""Anonymous" <sip:4930111@g.test>"#,
             ASSERTED,
@@ -169,16 +172,16 @@ fn registered_line_names_its_account() {
 
 #[test]
 fn withheld_number() {
-    let plain = trunk(Habits::default());
+    let plain = trunk(TrunkProfile::default());
     assert_eq!(
         caller(&plain, &withheld()),
         [ANONYMOUS_FROM, ASSERTED, "Privacy: id"]
     );
-    let by_header = trunk(Habits {
+    let by_header = trunk(TrunkProfile {
         privacy: Some(PrivacyStyle::Header),
         identity_header: Some(IdentityHeader::Off),
         always_withhold: true,
-        ..Habits::default()
+        ..TrunkProfile::default()
     });
     assert_eq!(
         caller(&by_header, &forwarded(Some(CALLER))),
@@ -193,7 +196,7 @@ fn withheld_number() {
 
 #[test]
 fn custom_fields_win_but_cannot_reveal_a_number() {
-    let mut trunk = trunk(Habits::default());
+    let mut trunk = trunk(TrunkProfile::default());
     let custom = [("p-asserted-identity", "<tel:+1>"), ("privacy", "none")];
     let custom = custom.map(|(name, value)| (name.into(), value.into()));
     trunk.headers.literal.extend(custom);
@@ -251,7 +254,7 @@ fn line_asserts_a_forwarded_caller() {
 #[test]
 fn names_and_numbers_are_escaped() {
     let found = parties(
-        &trunk(Habits::default()),
+        &trunk(TrunkProfile::default()),
         &forwarded(Some(CALLER)),
         "1",
         |call| {
@@ -266,9 +269,9 @@ fn names_and_numbers_are_escaped() {
 }
 
 fn with_format(format: NumberFormat) -> OutboundTrunkSpec {
-    trunk(Habits {
+    trunk(TrunkProfile {
         number_format: Some(format),
-        ..Habits::default()
+        ..TrunkProfile::default()
     })
 }
 
@@ -294,7 +297,7 @@ fn country_of_the_caller_reads_numbers_but_does_not_write_them() {
 
 #[test]
 fn withheld_call_has_no_referrer() {
-    let trunk = trunk(Habits::default());
+    let trunk = trunk(TrunkProfile::default());
     assert!(parties(&trunk, &withheld(), "1", |_| {}).overrides("Referred-By"));
 }
 

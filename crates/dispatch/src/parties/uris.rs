@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::fmt::Write as _;
 
 use tandem_model::{
-    CountryCode, Habits, NumberFormat, OutboundTrunkSpec, PhoneNumber, SipTransport,
+    CountryCode, NumberFormat, OutboundTrunkSpec, PhoneNumber, SipTransport, TrunkProfile,
     international_prefix,
 };
 
@@ -15,7 +15,7 @@ const UNESCAPED: &[u8] = b"-_.!~*'()&=+$,";
 
 pub(super) struct Uris<'a> {
     trunk: &'a OutboundTrunkSpec,
-    habits: &'a Habits,
+    profile: &'a TrunkProfile,
     own_host: Cow<'a, str>,
     home: Option<CountryCode>,
     caller_country: Option<CountryCode>,
@@ -24,12 +24,12 @@ pub(super) struct Uris<'a> {
 impl<'a> Uris<'a> {
     pub(super) fn new(
         trunk: &'a OutboundTrunkSpec,
-        habits: &'a Habits,
+        profile: &'a TrunkProfile,
         call: OutboundCall<'a>,
     ) -> Self {
         Self {
             trunk,
-            habits,
+            profile,
             own_host: trunk.from_domain().unwrap_or(call.gateway_host.into()),
             home: call.home,
             caller_country: call.calling.country(),
@@ -41,8 +41,8 @@ impl<'a> Uris<'a> {
         if !is_dialled(number.as_str()) {
             return self.at_trunk(number.as_str());
         }
-        let number = self.formatted(number, self.habits.number_format);
-        let user = format!("{}{number}", self.habits.tech_prefix);
+        let number = self.formatted(number, self.profile.number_format);
+        let user = format!("{}{number}", self.profile.tech_prefix);
         self.at_trunk(&user) + self.user_parameter(&user)
     }
 
@@ -53,7 +53,7 @@ impl<'a> Uris<'a> {
     }
 
     pub(super) fn calling_number(&self, number: &PhoneNumber) -> String {
-        match self.habits.caller_format.or(self.habits.number_format) {
+        match self.profile.caller_format.or(self.profile.number_format) {
             None => with_plus_for_twilio(number, self.trunk),
             format @ Some(_) => self.formatted(number, format),
         }
@@ -95,7 +95,7 @@ impl<'a> Uris<'a> {
     }
 
     fn user_parameter(&self, user: &str) -> &'static str {
-        if self.habits.user_phone && is_dialled(user) {
+        if self.profile.user_phone && is_dialled(user) {
             ";user=phone"
         } else {
             ""

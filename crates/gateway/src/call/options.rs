@@ -81,8 +81,8 @@ impl<'a> CallProfile<'a> {
 
     /// How keys are sent to the peer. Only outbound trunks have a choice.
     pub(super) fn dtmf_method(&self) -> DtmfMethod {
-        let habits = self.options().and_then(|options| options.habits.as_ref());
-        let method = habits.and_then(|habits| habits.dtmf_method);
+        let profile = self.options().and_then(|options| options.profile.as_ref());
+        let method = profile.and_then(|profile| profile.dtmf_method);
         method.unwrap_or_default()
     }
 

@@ -15,7 +15,7 @@ pub(super) fn from_wire(saved: &wire::StoredDetails) -> CallDetails {
     stored_details::decode(saved).unwrap_or_else(unknown)
 }
 
-/// The details of a call that an earlier release has saved. Its rule may have hidden the number, so it counts as hidden.
+/// The details of a call whose copy has none that can be read. Its rule may have hidden the number, so it counts as hidden.
 pub(super) fn unknown() -> CallDetails {
     CallDetails {
         is_number_hidden: true,
@@ -116,29 +116,18 @@ mod tests {
         wire::SavedCall::decode(saved_call::to_wire::ringing(call, |_| None)).expect("a copy")
     }
 
-    fn read_in_eu(id: &CallId, copy: &wire::SavedCall) -> CallRecord {
+    fn read_copy(id: &CallId, copy: &wire::SavedCall) -> CallRecord {
         let locals = Locals::new(&[], Advertised::default());
         let facts = copy.encode_to_vec().into();
-        let read = saved_call::from_wire::ringing(id, facts, &locals, Some(&region("eu")));
+        let read = saved_call::from_wire::ringing(id, facts, &locals);
         read.expect("a ringing call").record
     }
 
     #[test]
     fn copy_keeps_details() {
         let id = CallId::from_random(1);
-        let read = read_in_eu(&id, &ringing_copy(&id));
+        let read = read_copy(&id, &ringing_copy(&id));
         assert_eq!(read.details, details());
         assert_eq!(read.times.ringing, Some(Timestamp { unix_nanos: 9 }));
-    }
-
-    #[test]
-    fn copy_of_an_earlier_release_stays_hidden_and_in_this_region() {
-        let id = CallId::from_random(1);
-        let mut copy = ringing_copy(&id);
-        copy.residency.clear();
-        copy.record.as_mut().expect("a record").details = None;
-        let read = read_in_eu(&id, &copy).details;
-        assert!(read.is_number_hidden);
-        assert_eq!(read.residency, Residency::within([region("eu")]));
     }
 }

@@ -110,20 +110,10 @@ fn script(saved: wire::SavedScript) -> Option<SavedScript> {
     })
 }
 
-/// `None` also for the copy of an answered call. An INVITE is left out if `locals` has no flow to its peer. `here` is
-/// the region of this node.
-pub(crate) fn ringing(
-    id: &CallId,
-    facts: Bytes,
-    locals: &Locals,
-    here: Option<&Region>,
-) -> Option<RingingCall> {
+/// `None` also for the copy of an answered call. An INVITE is left out if `locals` has no flow to its peer.
+pub(crate) fn ringing(id: &CallId, facts: Bytes, locals: &Locals) -> Option<RingingCall> {
     let mut call = wire::SavedCall::decode(facts).ok()?;
     let ringing = call.ringing.take()?;
-    // An earlier release has not saved the regions of a ringing call. Only this one is known to be among them.
-    if call.record.as_ref()?.details.is_none() {
-        call.residency = Residency::within(here.cloned()).names();
-    }
     let transport = Transport::of(ringing.transport.as_bytes())?;
     let entry = optional(call.participant.take(), entry)?;
     let record = CallRecord {

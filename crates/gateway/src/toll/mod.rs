@@ -154,7 +154,7 @@ pub(crate) fn admit_transfer(
         let mut budgets = policy.budgets();
         for budget in &mut budgets {
             // The new call takes the place of the transferred one.
-            budget.quota.calls_at_once = 0;
+            budget.quota.concurrent_calls = 0;
         }
         let usage = services.coordination.usage();
         let id = CallId::from_random(rand::random());

@@ -1,4 +1,4 @@
-//! The habits of carriers and PBXs: their numbers, their assertions, and the targets of transfers that they accept.
+//! The ways of carriers and PBXs: their numbers, their assertions, and the targets of transfers that they accept.
 
 use std::time::Duration;
 

@@ -159,7 +159,7 @@ fn call_that_cannot_begin_frees_its_quota() {
         // The gateway does not call itself, so this trunk has no address.
         trunk.address = bench.address.to_string().into();
         let mut options = TrunkOptions::default();
-        options.limits.quota.calls_at_once = 1;
+        options.limits.quota.concurrent_calls = 1;
         trunk.options = options.boxed();
     });
     for number in [2, 3] {

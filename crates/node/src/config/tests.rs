@@ -417,7 +417,8 @@ fn shown_config_explains_every_key() {
 
 #[test]
 fn shown_config_keeps_chosen_names() {
-    let text = "[api.keys]\n\"a.b\" = \"[hidden]\"\n[api.key_limits.\"a.b\"]\ncalls_at_once = 3\n";
+    let text =
+        "[api.keys]\n\"a.b\" = \"[hidden]\"\n[api.key_limits.\"a.b\"]\nconcurrent_calls = 3\n";
     let config = parse(text).expect("no mistakes");
     assert_eq!(parse(&config.show()), Ok(config));
 }

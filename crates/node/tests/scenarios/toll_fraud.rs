@@ -270,7 +270,7 @@ fn inbound_trunk_limits_calls_and_transfers() {
     let trunk = node.sip_api("CreateSIPInboundTrunk", &json!({"trunk": trunk}));
     let id = trunk["sip_trunk_id"].as_str().expect("an id");
     let updated = Command::new(TANDEM)
-        .args(["trunk", "in", "update", id, "--calls-at-once", "1"])
+        .args(["trunk", "in", "update", id, "--concurrent-calls", "1"])
         .env("LIVEKIT_URL", format!("http://{}", node.http))
         .envs([
             ("LIVEKIT_API_KEY", "devkey"),

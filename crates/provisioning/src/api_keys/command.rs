@@ -54,7 +54,7 @@ pub struct KeyLimitsUpdate {
     /// Minutes of all calls in a day.
     pub minutes_per_day: Option<u32>,
     /// Calls that ring or talk.
-    pub calls_at_once: Option<u32>,
+    pub concurrent_calls: Option<u32>,
     /// Calls that begin in a second.
     pub calls_per_second: Option<u32>,
     /// Requests to each node.
@@ -90,7 +90,7 @@ impl KeyLimitsUpdate {
         let quota = &mut limits.usage.quota;
         set(&mut quota.calls_per_day, self.calls_per_day.as_ref());
         set(&mut quota.minutes_per_day, self.minutes_per_day.as_ref());
-        set(&mut quota.calls_at_once, self.calls_at_once.as_ref());
+        set(&mut quota.concurrent_calls, self.concurrent_calls.as_ref());
         set(&mut quota.calls_per_second, self.calls_per_second.as_ref());
     }
 }

@@ -64,7 +64,7 @@ fn check_counts(limits: &KeyLimits) -> Result<(), Refusal> {
     for (field, value) in [
         ("limits.calls_per_day", quota.calls_per_day),
         ("limits.minutes_per_day", quota.minutes_per_day),
-        ("limits.calls_at_once", quota.calls_at_once),
+        ("limits.concurrent_calls", quota.concurrent_calls),
         ("limits.calls_per_second", quota.calls_per_second),
         ("limits.requests_per_second", limits.requests_per_second),
         ("limits.connections", limits.connections),

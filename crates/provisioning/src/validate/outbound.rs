@@ -39,7 +39,7 @@ pub(super) fn check(spec: &OutboundTrunkSpec) -> Result<(), Refusal> {
     check_span("trunk.health_interval", interval, HEALTH_INTERVAL)?;
     let queue_time = options.and_then(|options| options.max_queue_time);
     check_span("trunk.max_queue_time", queue_time, QUEUE_TIME)?;
-    super::habits::check(spec)?;
+    super::profile::check(spec)?;
     let registration = options.and_then(|options| options.registration.as_ref());
     registration.map_or(Ok(()), |registration| {
         check_registration(spec, registration)

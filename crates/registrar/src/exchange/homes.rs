@@ -24,8 +24,6 @@ pub enum MemberState {
     Up,
     /// It is stopped, silent or cut off.
     Away,
-    /// It runs a release in which each node fetches the changes of all others.
-    Outdated,
 }
 
 /// The homes of each shard, by rendezvous hashing: a node that comes or goes moves only its own shards.

@@ -11,7 +11,8 @@ use crate::SHARDS;
 ///
 /// It holds only the ids of accounts, so a batch always carries the newest records, and the catalog bounds each set.
 pub(super) struct Link {
-    state: MemberState,
+    /// `None` until the first update.
+    state: Option<MemberState>,
     /// Whether the other node is in this node's region.
     is_regional: bool,
     /// The process that was heard last.
@@ -41,7 +42,7 @@ impl Link {
     /// A link on which nothing is sent until [`Self::update`].
     pub(super) fn new() -> Self {
         Self {
-            state: MemberState::Outdated,
+            state: None,
             is_regional: false,
             process: None,
             sent: 0,
@@ -57,7 +58,7 @@ impl Link {
     /// Returns whether the other node has just gone away.
     pub(super) fn update(&mut self, state: MemberState, is_regional: bool) -> bool {
         self.is_regional = is_regional;
-        if std::mem::replace(&mut self.state, state) == state {
+        if self.state.replace(state) == Some(state) {
             return false;
         }
         // Nothing is kept for a node that is away. It gets everything when it is back.
@@ -68,7 +69,7 @@ impl Link {
     }
 
     pub(super) fn is_away(&self) -> bool {
-        self.state == MemberState::Away
+        self.state == Some(MemberState::Away)
     }
 
     pub(super) fn is_regional(&self) -> bool {
@@ -115,13 +116,13 @@ impl Link {
     }
 
     pub(super) fn send_record(&mut self, id: &AccountId) {
-        if self.state == MemberState::Up {
+        if self.state == Some(MemberState::Up) {
             self.unsent.records.insert(id.clone());
         }
     }
 
     pub(super) fn send_shard(&mut self, shard: usize) {
-        if self.state == MemberState::Up {
+        if self.state == Some(MemberState::Up) {
             self.unsent_shards.insert(shard);
         }
     }
@@ -151,7 +152,7 @@ impl Link {
             || !self.unsent_shards.is_empty()
             || !self.unsent.records.is_empty()
             || !self.unsent.interests.is_empty();
-        has_work && self.state == MemberState::Up && self.in_flight.is_none()
+        has_work && self.state == Some(MemberState::Up) && self.in_flight.is_none()
     }
 
     /// The next shard to send, unless `max_records` wait already. So a new change never queues behind whole shards.

@@ -257,7 +257,7 @@ impl Exchange {
     }
 
     /// Merges records of another node, and passes their news on within this region.
-    pub fn handle_records(
+    fn handle_records(
         &mut self,
         sender: u64,
         records: Vec<(AccountId, Record)>,

@@ -213,8 +213,7 @@ pub(crate) fn event(message: wire::RoomNotice) -> Option<RoomEvent> {
 pub(crate) fn checkpoint(room: &RoomName, checkpoint: wire::Checkpoint) -> Option<Checkpoint> {
     Some(Checkpoint {
         room: room.clone(),
-        config: config(checkpoint.settings?),
-        saved: checkpoint.room.map(saved_room).transpose().ok()?,
+        saved: saved_room(checkpoint.room?).ok()?,
         participant: participant(checkpoint.participant?).ok()?,
         restrictions: restrictions(checkpoint.restrictions.unwrap_or_default()),
         destination: None,

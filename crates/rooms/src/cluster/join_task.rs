@@ -329,7 +329,6 @@ impl JoinTask {
         self.join.attributes = self.link.attributes().clone();
         if let Some(Checkpoint {
             participant,
-            config,
             saved,
             restrictions,
             ..
@@ -338,8 +337,8 @@ impl JoinTask {
             participant.attributes = self.join.attributes.clone();
             self.join.name = participant.name.clone();
             self.join.metadata = participant.metadata.clone();
-            self.join.room_config = Some(Box::new(config.clone()));
-            self.join.former_room.clone_from(saved);
+            self.join.room_config = Some(Box::new(saved.config.clone()));
+            self.join.former_room = Some(Arc::clone(saved));
             self.join.restrictions.clone_from(restrictions);
         }
     }
@@ -498,10 +497,8 @@ impl JoinTask {
             }
         }
         drop(own);
-        if let Some(room) = &checkpoint.saved {
-            self.bind(&room.residency);
-        }
-        self.saved_room.store(checkpoint.saved.clone());
+        self.bind(&checkpoint.saved.residency);
+        self.saved_room.store(Some(Arc::clone(&checkpoint.saved)));
         self.saved_participant
             .store(Some(Arc::new(checkpoint.saved_participant())));
         self.checkpoint = Some(checkpoint);
@@ -660,7 +657,7 @@ impl JoinTask {
             let Some(node) = self.local.view().node(id).cloned() else {
                 break;
             };
-            // The request describes the caller, so it must not even be sent. A node with an earlier release would admit it.
+            // The request describes the caller, so it must not even be sent.
             if !self.join.residency.allows(node.region.as_ref()) {
                 return Err(OUTSIDE);
             }

@@ -6,7 +6,7 @@ use tandem_model::RoomName;
 use tandem_telemetry::spans;
 use tandem_wire::internal as wire;
 use tokio::time::{sleep, timeout};
-use tonic::{Code, Request, Status};
+use tonic::{Request, Status};
 
 use super::locator::{Answer, Goal, Location, Query, RoomNode, Search, Step, View};
 use super::{LocalNode, REQUEST_TIMEOUT, from_wire, to_wire};
@@ -109,12 +109,10 @@ impl LocalNode {
     async fn place_at(&self, node: u64, goal: &Goal) -> Result<Location, Status> {
         let client = self.connections.client(member(&self.view(), node)?);
         let mut client = client.map_err(Status::unavailable)?;
-        match client.place(self.request(node, to_wire::goal(goal))).await {
-            Ok(reply) => Ok(from_wire::location(reply.into_inner())),
-            // A node with an earlier release decides when the participant comes, and may redirect it then.
-            Err(status) if status.code() == Code::Unimplemented => Ok(Location::Elsewhere(node)),
-            Err(status) => Err(status),
-        }
+        let reply = client
+            .place(self.request(node, to_wire::goal(goal)))
+            .await?;
+        Ok(from_wire::location(reply.into_inner()))
     }
 
     /// A request with the metadata of [`Dial::introduce`](super::Dial::introduce), and the trace of the current span.

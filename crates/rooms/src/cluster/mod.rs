@@ -322,7 +322,7 @@ impl Cluster {
             leg: Some(leg),
             client: None,
             room_config: None,
-            former_room: checkpoint.saved.clone(),
+            former_room: Some(Arc::clone(&checkpoint.saved)),
             restrictions: checkpoint.restrictions.clone(),
             residency,
             replaces: Replaces::Anybody,

@@ -234,7 +234,6 @@ impl RelayedParticipant {
     fn confirm_entry(&mut self, session: &RelaySession) {
         let brought = wire::Checkpoint {
             participant: self.entry.request.former.take(),
-            settings: self.entry.request.settings.take(),
             room: self.entry.request.former_room.take(),
             restrictions: self.entry.request.restrictions.take(),
         };

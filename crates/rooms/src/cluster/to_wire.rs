@@ -176,8 +176,7 @@ fn name(room: &RoomName) -> String {
 pub(crate) fn checkpoint(checkpoint: &Checkpoint) -> wire::Checkpoint {
     wire::Checkpoint {
         participant: Some(participant(&checkpoint.participant)),
-        settings: Some(settings(&checkpoint.config)),
-        room: checkpoint.saved.as_deref().map(saved_room),
+        room: Some(saved_room(&checkpoint.saved)),
         restrictions: restrictions(&checkpoint.restrictions),
     }
 }

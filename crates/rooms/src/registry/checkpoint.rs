@@ -1,10 +1,10 @@
 //! The state that participants take along when their room continues on another node.
 
-use tandem_model::{DispatchId, RoomName};
-use tandem_room::{Dispatch, Room, SavedParticipant};
+use tandem_model::RoomName;
+use tandem_room::{Room, SavedParticipant};
 use tokio::sync::watch;
 
-use super::{Rooms, dispatches};
+use super::Rooms;
 use crate::checkpoint::Checkpoint;
 use crate::hosted_room::HostedRoom;
 use crate::join::ParticipantHandle;
@@ -92,34 +92,15 @@ impl Rooms {
     }
 }
 
-/// Adds metadata and agents to a room that a participant without a checkpoint, such as a browser, has created again.
+/// Adds the metadata to a room that a participant without a checkpoint, such as a browser, has created again.
 fn complete_settings(room: &mut Room, checkpoint: &Checkpoint) {
     let info = room.info();
-    let config = &checkpoint.config;
+    let config = &checkpoint.saved.config;
     // An older room has never lost its settings.
     if info.created_at <= checkpoint.participant.joined_at {
         return;
     }
     if info.metadata.is_empty() && !config.metadata.is_empty() {
         room.set_metadata(&config.metadata);
-    }
-    // The room has inherited these dispatches, with their jobs.
-    if checkpoint.saved.is_some() {
-        return;
-    }
-    let present = room.config().agents;
-    for agent in config
-        .agents
-        .iter()
-        .filter(|agent| !present.contains(agent))
-    {
-        let dispatch = Dispatch {
-            id: DispatchId::from_random(rand::random()),
-            agent: agent.clone(),
-            created_at: info.created_at,
-        };
-        if let Err(error) = dispatches::add(room, dispatch) {
-            return tracing::warn!(%error, "some agents of a moved room were not requested");
-        }
     }
 }

@@ -3122,9 +3122,9 @@ pub struct SipOutboundTrunkInfo {
     /// such a call is refused.
     #[prost(message, optional, tag = "100")]
     pub max_queue_time: ::core::option::Option<crate::well_known::Duration>,
-    /// Tandem's own: replaces all habits. An update without it keeps them.
+    /// Tandem's own: replaces all profile. An update without it keeps them.
     #[prost(message, optional, tag = "80")]
-    pub habits: ::core::option::Option<SipHabits>,
+    pub profile: ::core::option::Option<SipTrunkProfile>,
     /// Tandem's own: the outbound trunk over which peers of this trunk's calls may have others called by REFER; empty lets
     /// nobody.
     #[prost(string, optional, tag = "66")]
@@ -3151,13 +3151,13 @@ pub struct SipUsageLimits {
     #[prost(uint32, tag = "3")]
     pub minutes_per_day: u32,
     #[prost(uint32, tag = "4")]
-    pub calls_at_once: u32,
+    pub concurrent_calls: u32,
     #[prost(uint32, tag = "5")]
     pub calls_per_second: u32,
 }
 /// Tandem's own: how the carrier of an outbound trunk wants its INVITEs written.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SipHabits {
+pub struct SipTrunkProfile {
     /// "twilio", "telnyx", "plivo", "vonage", "asterisk", "freeswitch" or "kamailio". Fills the fields that are empty.
     #[prost(string, tag = "1")]
     pub preset: ::prost::alloc::string::String,
@@ -3244,9 +3244,9 @@ pub struct SipOutboundTrunkUpdate {
     pub registration: ::core::option::Option<SipRegistration>,
     #[prost(message, optional, tag = "100")]
     pub max_queue_time: ::core::option::Option<crate::well_known::Duration>,
-    /// Tandem's own: replaces all habits. An update without it keeps them.
+    /// Tandem's own: replaces all profile. An update without it keeps them.
     #[prost(message, optional, tag = "80")]
-    pub habits: ::core::option::Option<SipHabits>,
+    pub profile: ::core::option::Option<SipTrunkProfile>,
     #[prost(string, optional, tag = "66")]
     pub refer_trunk_id: ::core::option::Option<::prost::alloc::string::String>,
     #[prost(string, optional, tag = "67")]

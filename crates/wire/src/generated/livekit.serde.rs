@@ -16020,297 +16020,6 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleUpdate {
         deserializer.deserialize_struct("livekit.SIPDispatchRuleUpdate", FIELDS, GeneratedVisitor)
     }
 }
-impl serde::Serialize for SipHabits {
-    #[allow(deprecated)]
-    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
-    where
-        S: serde::Serializer,
-    {
-        use serde::ser::SerializeStruct;
-        let mut len = 0;
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        let mut struct_ser = serializer.serialize_struct("livekit.SIPHabits", len)?;
-        if true {
-            struct_ser.serialize_field("preset", &self.preset)?;
-        }
-        if true {
-            struct_ser.serialize_field("number_format", &self.number_format)?;
-        }
-        if true {
-            struct_ser.serialize_field("caller_format", &self.caller_format)?;
-        }
-        if true {
-            struct_ser.serialize_field("tech_prefix", &self.tech_prefix)?;
-        }
-        if true {
-            struct_ser.serialize_field("user_phone", &self.user_phone)?;
-        }
-        if true {
-            struct_ser.serialize_field("outbound_proxy", &self.outbound_proxy)?;
-        }
-        if true {
-            struct_ser.serialize_field("from_user", &self.from_user)?;
-        }
-        if true {
-            struct_ser.serialize_field("identity_header", &self.identity_header)?;
-        }
-        if true {
-            struct_ser.serialize_field("privacy", &self.privacy)?;
-        }
-        if true {
-            struct_ser.serialize_field("always_withhold", &self.always_withhold)?;
-        }
-        if true {
-            struct_ser.serialize_field("forwarding", &self.forwarding)?;
-        }
-        if true {
-            struct_ser.serialize_field("dtmf_method", &self.dtmf_method)?;
-        }
-        struct_ser.end()
-    }
-}
-impl<'de> serde::Deserialize<'de> for SipHabits {
-    #[allow(deprecated)]
-    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
-    where
-        D: serde::Deserializer<'de>,
-    {
-        const FIELDS: &[&str] = &[
-            "preset",
-            "number_format",
-            "numberFormat",
-            "caller_format",
-            "callerFormat",
-            "tech_prefix",
-            "techPrefix",
-            "user_phone",
-            "userPhone",
-            "outbound_proxy",
-            "outboundProxy",
-            "from_user",
-            "fromUser",
-            "identity_header",
-            "identityHeader",
-            "privacy",
-            "always_withhold",
-            "alwaysWithhold",
-            "forwarding",
-            "dtmf_method",
-            "dtmfMethod",
-        ];
-
-        #[allow(clippy::enum_variant_names)]
-        enum GeneratedField {
-            Preset,
-            NumberFormat,
-            CallerFormat,
-            TechPrefix,
-            UserPhone,
-            OutboundProxy,
-            FromUser,
-            IdentityHeader,
-            Privacy,
-            AlwaysWithhold,
-            Forwarding,
-            DtmfMethod,
-            __SkipField__,
-        }
-        impl<'de> serde::Deserialize<'de> for GeneratedField {
-            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
-            where
-                D: serde::Deserializer<'de>,
-            {
-                struct GeneratedVisitor;
-
-                impl serde::de::Visitor<'_> for GeneratedVisitor {
-                    type Value = GeneratedField;
-
-                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-                        write!(formatter, "expected one of: {:?}", &FIELDS)
-                    }
-
-                    #[allow(unused_variables)]
-                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
-                    where
-                        E: serde::de::Error,
-                    {
-                        match value {
-                            "preset" => Ok(GeneratedField::Preset),
-                            "numberFormat" | "number_format" => Ok(GeneratedField::NumberFormat),
-                            "callerFormat" | "caller_format" => Ok(GeneratedField::CallerFormat),
-                            "techPrefix" | "tech_prefix" => Ok(GeneratedField::TechPrefix),
-                            "userPhone" | "user_phone" => Ok(GeneratedField::UserPhone),
-                            "outboundProxy" | "outbound_proxy" => Ok(GeneratedField::OutboundProxy),
-                            "fromUser" | "from_user" => Ok(GeneratedField::FromUser),
-                            "identityHeader" | "identity_header" => Ok(GeneratedField::IdentityHeader),
-                            "privacy" => Ok(GeneratedField::Privacy),
-                            "alwaysWithhold" | "always_withhold" => Ok(GeneratedField::AlwaysWithhold),
-                            "forwarding" => Ok(GeneratedField::Forwarding),
-                            "dtmfMethod" | "dtmf_method" => Ok(GeneratedField::DtmfMethod),
-                            _ => Ok(GeneratedField::__SkipField__),
-                        }
-                    }
-                }
-                deserializer.deserialize_identifier(GeneratedVisitor)
-            }
-        }
-        struct GeneratedVisitor;
-        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
-            type Value = SipHabits;
-
-            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-                formatter.write_str("struct livekit.SIPHabits")
-            }
-
-            fn visit_map<V>(self, mut map_: V) -> std::result::Result<SipHabits, V::Error>
-                where
-                    V: serde::de::MapAccess<'de>,
-            {
-                let mut preset__ = None;
-                let mut number_format__ = None;
-                let mut caller_format__ = None;
-                let mut tech_prefix__ = None;
-                let mut user_phone__ = None;
-                let mut outbound_proxy__ = None;
-                let mut from_user__ = None;
-                let mut identity_header__ = None;
-                let mut privacy__ = None;
-                let mut always_withhold__ = None;
-                let mut forwarding__ = None;
-                let mut dtmf_method__ = None;
-                while let Some(k) = map_.next_key()? {
-                    match k {
-                        GeneratedField::Preset => {
-                            if preset__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("preset"));
-                            }
-                            preset__ = Some(map_.next_value()?);
-                        }
-                        GeneratedField::NumberFormat => {
-                            if number_format__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("numberFormat"));
-                            }
-                            number_format__ = Some(map_.next_value()?);
-                        }
-                        GeneratedField::CallerFormat => {
-                            if caller_format__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("callerFormat"));
-                            }
-                            caller_format__ = Some(map_.next_value()?);
-                        }
-                        GeneratedField::TechPrefix => {
-                            if tech_prefix__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("techPrefix"));
-                            }
-                            tech_prefix__ = Some(map_.next_value()?);
-                        }
-                        GeneratedField::UserPhone => {
-                            if user_phone__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("userPhone"));
-                            }
-                            user_phone__ = Some(map_.next_value()?);
-                        }
-                        GeneratedField::OutboundProxy => {
-                            if outbound_proxy__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("outboundProxy"));
-                            }
-                            outbound_proxy__ = Some(map_.next_value()?);
-                        }
-                        GeneratedField::FromUser => {
-                            if from_user__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("fromUser"));
-                            }
-                            from_user__ = Some(map_.next_value()?);
-                        }
-                        GeneratedField::IdentityHeader => {
-                            if identity_header__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("identityHeader"));
-                            }
-                            identity_header__ = Some(map_.next_value()?);
-                        }
-                        GeneratedField::Privacy => {
-                            if privacy__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("privacy"));
-                            }
-                            privacy__ = Some(map_.next_value()?);
-                        }
-                        GeneratedField::AlwaysWithhold => {
-                            if always_withhold__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("alwaysWithhold"));
-                            }
-                            always_withhold__ = Some(map_.next_value()?);
-                        }
-                        GeneratedField::Forwarding => {
-                            if forwarding__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("forwarding"));
-                            }
-                            forwarding__ = Some(map_.next_value()?);
-                        }
-                        GeneratedField::DtmfMethod => {
-                            if dtmf_method__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("dtmfMethod"));
-                            }
-                            dtmf_method__ = Some(map_.next_value()?);
-                        }
-                        GeneratedField::__SkipField__ => {
-                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
-                        }
-                    }
-                }
-                Ok(SipHabits {
-                    preset: preset__.unwrap_or_default(),
-                    number_format: number_format__.unwrap_or_default(),
-                    caller_format: caller_format__.unwrap_or_default(),
-                    tech_prefix: tech_prefix__.unwrap_or_default(),
-                    user_phone: user_phone__.unwrap_or_default(),
-                    outbound_proxy: outbound_proxy__.unwrap_or_default(),
-                    from_user: from_user__.unwrap_or_default(),
-                    identity_header: identity_header__.unwrap_or_default(),
-                    privacy: privacy__.unwrap_or_default(),
-                    always_withhold: always_withhold__.unwrap_or_default(),
-                    forwarding: forwarding__.unwrap_or_default(),
-                    dtmf_method: dtmf_method__.unwrap_or_default(),
-                })
-            }
-        }
-        deserializer.deserialize_struct("livekit.SIPHabits", FIELDS, GeneratedVisitor)
-    }
-}
 impl serde::Serialize for SipHeaderOptions {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -18206,8 +17915,8 @@ impl serde::Serialize for SipOutboundTrunkInfo {
         if let Some(v) = self.max_queue_time.as_ref() {
             struct_ser.serialize_field("max_queue_time", v)?;
         }
-        if let Some(v) = self.habits.as_ref() {
-            struct_ser.serialize_field("habits", v)?;
+        if let Some(v) = self.profile.as_ref() {
+            struct_ser.serialize_field("profile", v)?;
         }
         if let Some(v) = self.refer_trunk_id.as_ref() {
             struct_ser.serialize_field("refer_trunk_id", v)?;
@@ -18265,7 +17974,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
             "registration",
             "max_queue_time",
             "maxQueueTime",
-            "habits",
+            "profile",
             "refer_trunk_id",
             "referTrunkId",
             "advertised_host",
@@ -18298,7 +18007,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
             HealthInterval,
             Registration,
             MaxQueueTime,
-            Habits,
+            Profile,
             ReferTrunkId,
             AdvertisedHost,
             InternationalPrefix,
@@ -18346,7 +18055,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                             "healthInterval" | "health_interval" => Ok(GeneratedField::HealthInterval),
                             "registration" => Ok(GeneratedField::Registration),
                             "maxQueueTime" | "max_queue_time" => Ok(GeneratedField::MaxQueueTime),
-                            "habits" => Ok(GeneratedField::Habits),
+                            "profile" => Ok(GeneratedField::Profile),
                             "referTrunkId" | "refer_trunk_id" => Ok(GeneratedField::ReferTrunkId),
                             "advertisedHost" | "advertised_host" => Ok(GeneratedField::AdvertisedHost),
                             "internationalPrefix" | "international_prefix" => Ok(GeneratedField::InternationalPrefix),
@@ -18391,7 +18100,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                 let mut health_interval__ = None;
                 let mut registration__ = None;
                 let mut max_queue_time__ = None;
-                let mut habits__ = None;
+                let mut profile__ = None;
                 let mut refer_trunk_id__ = None;
                 let mut advertised_host__ = None;
                 let mut international_prefix__ = None;
@@ -18530,11 +18239,11 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                             }
                             max_queue_time__ = map_.next_value()?;
                         }
-                        GeneratedField::Habits => {
-                            if habits__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("habits"));
+                        GeneratedField::Profile => {
+                            if profile__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("profile"));
                             }
-                            habits__ = map_.next_value()?;
+                            profile__ = map_.next_value()?;
                         }
                         GeneratedField::ReferTrunkId => {
                             if refer_trunk_id__.is_some() {
@@ -18587,7 +18296,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                     health_interval: health_interval__,
                     registration: registration__,
                     max_queue_time: max_queue_time__,
-                    habits: habits__,
+                    profile: profile__,
                     refer_trunk_id: refer_trunk_id__,
                     advertised_host: advertised_host__,
                     international_prefix: international_prefix__,
@@ -18700,8 +18409,8 @@ impl serde::Serialize for SipOutboundTrunkUpdate {
         struct_ser.serialize_field("health_interval", &self.health_interval)?;
         struct_ser.serialize_field("registration", &self.registration)?;
         struct_ser.serialize_field("max_queue_time", &self.max_queue_time)?;
-        if let Some(v) = self.habits.as_ref() {
-            struct_ser.serialize_field("habits", v)?;
+        if let Some(v) = self.profile.as_ref() {
+            struct_ser.serialize_field("profile", v)?;
         }
         if let Some(v) = self.refer_trunk_id.as_ref() {
             struct_ser.serialize_field("refer_trunk_id", v)?;
@@ -18746,7 +18455,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
             "registration",
             "max_queue_time",
             "maxQueueTime",
-            "habits",
+            "profile",
             "refer_trunk_id",
             "referTrunkId",
             "advertised_host",
@@ -18772,7 +18481,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
             HealthInterval,
             Registration,
             MaxQueueTime,
-            Habits,
+            Profile,
             ReferTrunkId,
             AdvertisedHost,
             InternationalPrefix,
@@ -18813,7 +18522,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                             "healthInterval" | "health_interval" => Ok(GeneratedField::HealthInterval),
                             "registration" => Ok(GeneratedField::Registration),
                             "maxQueueTime" | "max_queue_time" => Ok(GeneratedField::MaxQueueTime),
-                            "habits" => Ok(GeneratedField::Habits),
+                            "profile" => Ok(GeneratedField::Profile),
                             "referTrunkId" | "refer_trunk_id" => Ok(GeneratedField::ReferTrunkId),
                             "advertisedHost" | "advertised_host" => Ok(GeneratedField::AdvertisedHost),
                             "internationalPrefix" | "international_prefix" => Ok(GeneratedField::InternationalPrefix),
@@ -18851,7 +18560,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                 let mut health_interval__ = None;
                 let mut registration__ = None;
                 let mut max_queue_time__ = None;
-                let mut habits__ = None;
+                let mut profile__ = None;
                 let mut refer_trunk_id__ = None;
                 let mut advertised_host__ = None;
                 let mut international_prefix__ = None;
@@ -18942,11 +18651,11 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                             }
                             max_queue_time__ = map_.next_value()?;
                         }
-                        GeneratedField::Habits => {
-                            if habits__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("habits"));
+                        GeneratedField::Profile => {
+                            if profile__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("profile"));
                             }
-                            habits__ = map_.next_value()?;
+                            profile__ = map_.next_value()?;
                         }
                         GeneratedField::ReferTrunkId => {
                             if refer_trunk_id__.is_some() {
@@ -18992,7 +18701,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                     health_interval: health_interval__,
                     registration: registration__,
                     max_queue_time: max_queue_time__,
-                    habits: habits__,
+                    profile: profile__,
                     refer_trunk_id: refer_trunk_id__,
                     advertised_host: advertised_host__,
                     international_prefix: international_prefix__,
@@ -20588,6 +20297,297 @@ impl<'de> serde::Deserialize<'de> for sip_trunk_info::TrunkKind {
         deserializer.deserialize_any(GeneratedVisitor)
     }
 }
+impl serde::Serialize for SipTrunkProfile {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.SIPTrunkProfile", len)?;
+        if true {
+            struct_ser.serialize_field("preset", &self.preset)?;
+        }
+        if true {
+            struct_ser.serialize_field("number_format", &self.number_format)?;
+        }
+        if true {
+            struct_ser.serialize_field("caller_format", &self.caller_format)?;
+        }
+        if true {
+            struct_ser.serialize_field("tech_prefix", &self.tech_prefix)?;
+        }
+        if true {
+            struct_ser.serialize_field("user_phone", &self.user_phone)?;
+        }
+        if true {
+            struct_ser.serialize_field("outbound_proxy", &self.outbound_proxy)?;
+        }
+        if true {
+            struct_ser.serialize_field("from_user", &self.from_user)?;
+        }
+        if true {
+            struct_ser.serialize_field("identity_header", &self.identity_header)?;
+        }
+        if true {
+            struct_ser.serialize_field("privacy", &self.privacy)?;
+        }
+        if true {
+            struct_ser.serialize_field("always_withhold", &self.always_withhold)?;
+        }
+        if true {
+            struct_ser.serialize_field("forwarding", &self.forwarding)?;
+        }
+        if true {
+            struct_ser.serialize_field("dtmf_method", &self.dtmf_method)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for SipTrunkProfile {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "preset",
+            "number_format",
+            "numberFormat",
+            "caller_format",
+            "callerFormat",
+            "tech_prefix",
+            "techPrefix",
+            "user_phone",
+            "userPhone",
+            "outbound_proxy",
+            "outboundProxy",
+            "from_user",
+            "fromUser",
+            "identity_header",
+            "identityHeader",
+            "privacy",
+            "always_withhold",
+            "alwaysWithhold",
+            "forwarding",
+            "dtmf_method",
+            "dtmfMethod",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Preset,
+            NumberFormat,
+            CallerFormat,
+            TechPrefix,
+            UserPhone,
+            OutboundProxy,
+            FromUser,
+            IdentityHeader,
+            Privacy,
+            AlwaysWithhold,
+            Forwarding,
+            DtmfMethod,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "preset" => Ok(GeneratedField::Preset),
+                            "numberFormat" | "number_format" => Ok(GeneratedField::NumberFormat),
+                            "callerFormat" | "caller_format" => Ok(GeneratedField::CallerFormat),
+                            "techPrefix" | "tech_prefix" => Ok(GeneratedField::TechPrefix),
+                            "userPhone" | "user_phone" => Ok(GeneratedField::UserPhone),
+                            "outboundProxy" | "outbound_proxy" => Ok(GeneratedField::OutboundProxy),
+                            "fromUser" | "from_user" => Ok(GeneratedField::FromUser),
+                            "identityHeader" | "identity_header" => Ok(GeneratedField::IdentityHeader),
+                            "privacy" => Ok(GeneratedField::Privacy),
+                            "alwaysWithhold" | "always_withhold" => Ok(GeneratedField::AlwaysWithhold),
+                            "forwarding" => Ok(GeneratedField::Forwarding),
+                            "dtmfMethod" | "dtmf_method" => Ok(GeneratedField::DtmfMethod),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = SipTrunkProfile;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.SIPTrunkProfile")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<SipTrunkProfile, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut preset__ = None;
+                let mut number_format__ = None;
+                let mut caller_format__ = None;
+                let mut tech_prefix__ = None;
+                let mut user_phone__ = None;
+                let mut outbound_proxy__ = None;
+                let mut from_user__ = None;
+                let mut identity_header__ = None;
+                let mut privacy__ = None;
+                let mut always_withhold__ = None;
+                let mut forwarding__ = None;
+                let mut dtmf_method__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Preset => {
+                            if preset__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("preset"));
+                            }
+                            preset__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::NumberFormat => {
+                            if number_format__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("numberFormat"));
+                            }
+                            number_format__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::CallerFormat => {
+                            if caller_format__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("callerFormat"));
+                            }
+                            caller_format__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::TechPrefix => {
+                            if tech_prefix__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("techPrefix"));
+                            }
+                            tech_prefix__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::UserPhone => {
+                            if user_phone__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("userPhone"));
+                            }
+                            user_phone__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::OutboundProxy => {
+                            if outbound_proxy__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("outboundProxy"));
+                            }
+                            outbound_proxy__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::FromUser => {
+                            if from_user__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("fromUser"));
+                            }
+                            from_user__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::IdentityHeader => {
+                            if identity_header__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("identityHeader"));
+                            }
+                            identity_header__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Privacy => {
+                            if privacy__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("privacy"));
+                            }
+                            privacy__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::AlwaysWithhold => {
+                            if always_withhold__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("alwaysWithhold"));
+                            }
+                            always_withhold__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Forwarding => {
+                            if forwarding__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("forwarding"));
+                            }
+                            forwarding__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::DtmfMethod => {
+                            if dtmf_method__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("dtmfMethod"));
+                            }
+                            dtmf_method__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(SipTrunkProfile {
+                    preset: preset__.unwrap_or_default(),
+                    number_format: number_format__.unwrap_or_default(),
+                    caller_format: caller_format__.unwrap_or_default(),
+                    tech_prefix: tech_prefix__.unwrap_or_default(),
+                    user_phone: user_phone__.unwrap_or_default(),
+                    outbound_proxy: outbound_proxy__.unwrap_or_default(),
+                    from_user: from_user__.unwrap_or_default(),
+                    identity_header: identity_header__.unwrap_or_default(),
+                    privacy: privacy__.unwrap_or_default(),
+                    always_withhold: always_withhold__.unwrap_or_default(),
+                    forwarding: forwarding__.unwrap_or_default(),
+                    dtmf_method: dtmf_method__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.SIPTrunkProfile", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for SipUri {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -20789,7 +20789,7 @@ impl serde::Serialize for SipUsageLimits {
             struct_ser.serialize_field("minutes_per_day", &self.minutes_per_day)?;
         }
         if true {
-            struct_ser.serialize_field("calls_at_once", &self.calls_at_once)?;
+            struct_ser.serialize_field("concurrent_calls", &self.concurrent_calls)?;
         }
         if true {
             struct_ser.serialize_field("calls_per_second", &self.calls_per_second)?;
@@ -20810,8 +20810,8 @@ impl<'de> serde::Deserialize<'de> for SipUsageLimits {
             "callsPerDay",
             "minutes_per_day",
             "minutesPerDay",
-            "calls_at_once",
-            "callsAtOnce",
+            "concurrent_calls",
+            "concurrentCalls",
             "calls_per_second",
             "callsPerSecond",
         ];
@@ -20821,7 +20821,7 @@ impl<'de> serde::Deserialize<'de> for SipUsageLimits {
             AllowedDestinations,
             CallsPerDay,
             MinutesPerDay,
-            CallsAtOnce,
+            ConcurrentCalls,
             CallsPerSecond,
             __SkipField__,
         }
@@ -20848,7 +20848,7 @@ impl<'de> serde::Deserialize<'de> for SipUsageLimits {
                             "allowedDestinations" | "allowed_destinations" => Ok(GeneratedField::AllowedDestinations),
                             "callsPerDay" | "calls_per_day" => Ok(GeneratedField::CallsPerDay),
                             "minutesPerDay" | "minutes_per_day" => Ok(GeneratedField::MinutesPerDay),
-                            "callsAtOnce" | "calls_at_once" => Ok(GeneratedField::CallsAtOnce),
+                            "concurrentCalls" | "concurrent_calls" => Ok(GeneratedField::ConcurrentCalls),
                             "callsPerSecond" | "calls_per_second" => Ok(GeneratedField::CallsPerSecond),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
@@ -20872,7 +20872,7 @@ impl<'de> serde::Deserialize<'de> for SipUsageLimits {
                 let mut allowed_destinations__ = None;
                 let mut calls_per_day__ = None;
                 let mut minutes_per_day__ = None;
-                let mut calls_at_once__ = None;
+                let mut concurrent_calls__ = None;
                 let mut calls_per_second__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
@@ -20898,11 +20898,11 @@ impl<'de> serde::Deserialize<'de> for SipUsageLimits {
                                 Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
                             ;
                         }
-                        GeneratedField::CallsAtOnce => {
-                            if calls_at_once__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("callsAtOnce"));
+                        GeneratedField::ConcurrentCalls => {
+                            if concurrent_calls__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("concurrentCalls"));
                             }
-                            calls_at_once__ = 
+                            concurrent_calls__ = 
                                 Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
                             ;
                         }
@@ -20923,7 +20923,7 @@ impl<'de> serde::Deserialize<'de> for SipUsageLimits {
                     allowed_destinations: allowed_destinations__.unwrap_or_default(),
                     calls_per_day: calls_per_day__.unwrap_or_default(),
                     minutes_per_day: minutes_per_day__.unwrap_or_default(),
-                    calls_at_once: calls_at_once__.unwrap_or_default(),
+                    concurrent_calls: concurrent_calls__.unwrap_or_default(),
                     calls_per_second: calls_per_second__.unwrap_or_default(),
                 })
             }

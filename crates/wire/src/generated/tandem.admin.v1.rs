@@ -68,7 +68,7 @@ pub struct SipAccountLimits {
     pub minutes_per_day: ::core::option::Option<u32>,
     /// 5 by default.
     #[prost(uint32, optional, tag = "3")]
-    pub calls_at_once: ::core::option::Option<u32>,
+    pub concurrent_calls: ::core::option::Option<u32>,
     /// 5 by default.
     #[prost(uint32, optional, tag = "4")]
     pub calls_per_second: ::core::option::Option<u32>,
@@ -804,7 +804,7 @@ pub struct ExplainInviteResponse {
     /// The host and optional port that would receive the INVITE.
     #[prost(string, tag = "2")]
     pub next_hop: ::prost::alloc::string::String,
-    /// From, To, and the fields that the trunk's habits add. "gateway.invalid" stands for the host of the gateway.
+    /// From, To, and the fields that the trunk's profile adds. "gateway.invalid" stands for the host of the gateway.
     #[prost(message, repeated, tag = "3")]
     pub fields: ::prost::alloc::vec::Vec<InviteField>,
     /// How keys would be sent: "rfc4733", "info" or "tones".
@@ -1405,7 +1405,7 @@ pub struct KeyLimits {
     #[prost(uint32, tag = "5")]
     pub minutes_per_day: u32,
     #[prost(uint32, tag = "6")]
-    pub calls_at_once: u32,
+    pub concurrent_calls: u32,
     #[prost(uint32, tag = "7")]
     pub calls_per_second: u32,
     /// At each node.
@@ -1495,7 +1495,7 @@ pub struct KeyLimitsUpdate {
     #[prost(uint32, optional, tag = "5")]
     pub minutes_per_day: ::core::option::Option<u32>,
     #[prost(uint32, optional, tag = "6")]
-    pub calls_at_once: ::core::option::Option<u32>,
+    pub concurrent_calls: ::core::option::Option<u32>,
     #[prost(uint32, optional, tag = "7")]
     pub calls_per_second: ::core::option::Option<u32>,
     #[prost(uint32, optional, tag = "8")]

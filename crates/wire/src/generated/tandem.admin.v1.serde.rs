@@ -14086,7 +14086,7 @@ impl serde::Serialize for KeyLimits {
             struct_ser.serialize_field("minutes_per_day", &self.minutes_per_day)?;
         }
         if true {
-            struct_ser.serialize_field("calls_at_once", &self.calls_at_once)?;
+            struct_ser.serialize_field("concurrent_calls", &self.concurrent_calls)?;
         }
         if true {
             struct_ser.serialize_field("calls_per_second", &self.calls_per_second)?;
@@ -14117,8 +14117,8 @@ impl<'de> serde::Deserialize<'de> for KeyLimits {
             "callsPerDay",
             "minutes_per_day",
             "minutesPerDay",
-            "calls_at_once",
-            "callsAtOnce",
+            "concurrent_calls",
+            "concurrentCalls",
             "calls_per_second",
             "callsPerSecond",
             "requests_per_second",
@@ -14133,7 +14133,7 @@ impl<'de> serde::Deserialize<'de> for KeyLimits {
             DenyChanges,
             CallsPerDay,
             MinutesPerDay,
-            CallsAtOnce,
+            ConcurrentCalls,
             CallsPerSecond,
             RequestsPerSecond,
             Connections,
@@ -14164,7 +14164,7 @@ impl<'de> serde::Deserialize<'de> for KeyLimits {
                             "denyChanges" | "deny_changes" => Ok(GeneratedField::DenyChanges),
                             "callsPerDay" | "calls_per_day" => Ok(GeneratedField::CallsPerDay),
                             "minutesPerDay" | "minutes_per_day" => Ok(GeneratedField::MinutesPerDay),
-                            "callsAtOnce" | "calls_at_once" => Ok(GeneratedField::CallsAtOnce),
+                            "concurrentCalls" | "concurrent_calls" => Ok(GeneratedField::ConcurrentCalls),
                             "callsPerSecond" | "calls_per_second" => Ok(GeneratedField::CallsPerSecond),
                             "requestsPerSecond" | "requests_per_second" => Ok(GeneratedField::RequestsPerSecond),
                             "connections" => Ok(GeneratedField::Connections),
@@ -14192,7 +14192,7 @@ impl<'de> serde::Deserialize<'de> for KeyLimits {
                 let mut deny_changes__ = None;
                 let mut calls_per_day__ = None;
                 let mut minutes_per_day__ = None;
-                let mut calls_at_once__ = None;
+                let mut concurrent_calls__ = None;
                 let mut calls_per_second__ = None;
                 let mut requests_per_second__ = None;
                 let mut connections__ = None;
@@ -14232,11 +14232,11 @@ impl<'de> serde::Deserialize<'de> for KeyLimits {
                                 Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
                             ;
                         }
-                        GeneratedField::CallsAtOnce => {
-                            if calls_at_once__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("callsAtOnce"));
+                        GeneratedField::ConcurrentCalls => {
+                            if concurrent_calls__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("concurrentCalls"));
                             }
-                            calls_at_once__ = 
+                            concurrent_calls__ = 
                                 Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
                             ;
                         }
@@ -14275,7 +14275,7 @@ impl<'de> serde::Deserialize<'de> for KeyLimits {
                     deny_changes: deny_changes__.unwrap_or_default(),
                     calls_per_day: calls_per_day__.unwrap_or_default(),
                     minutes_per_day: minutes_per_day__.unwrap_or_default(),
-                    calls_at_once: calls_at_once__.unwrap_or_default(),
+                    concurrent_calls: concurrent_calls__.unwrap_or_default(),
                     calls_per_second: calls_per_second__.unwrap_or_default(),
                     requests_per_second: requests_per_second__.unwrap_or_default(),
                     connections: connections__.unwrap_or_default(),
@@ -14332,8 +14332,8 @@ impl serde::Serialize for KeyLimitsUpdate {
         if let Some(v) = self.minutes_per_day.as_ref() {
             struct_ser.serialize_field("minutes_per_day", v)?;
         }
-        if let Some(v) = self.calls_at_once.as_ref() {
-            struct_ser.serialize_field("calls_at_once", v)?;
+        if let Some(v) = self.concurrent_calls.as_ref() {
+            struct_ser.serialize_field("concurrent_calls", v)?;
         }
         if let Some(v) = self.calls_per_second.as_ref() {
             struct_ser.serialize_field("calls_per_second", v)?;
@@ -14364,8 +14364,8 @@ impl<'de> serde::Deserialize<'de> for KeyLimitsUpdate {
             "callsPerDay",
             "minutes_per_day",
             "minutesPerDay",
-            "calls_at_once",
-            "callsAtOnce",
+            "concurrent_calls",
+            "concurrentCalls",
             "calls_per_second",
             "callsPerSecond",
             "requests_per_second",
@@ -14380,7 +14380,7 @@ impl<'de> serde::Deserialize<'de> for KeyLimitsUpdate {
             DenyChanges,
             CallsPerDay,
             MinutesPerDay,
-            CallsAtOnce,
+            ConcurrentCalls,
             CallsPerSecond,
             RequestsPerSecond,
             Connections,
@@ -14411,7 +14411,7 @@ impl<'de> serde::Deserialize<'de> for KeyLimitsUpdate {
                             "denyChanges" | "deny_changes" => Ok(GeneratedField::DenyChanges),
                             "callsPerDay" | "calls_per_day" => Ok(GeneratedField::CallsPerDay),
                             "minutesPerDay" | "minutes_per_day" => Ok(GeneratedField::MinutesPerDay),
-                            "callsAtOnce" | "calls_at_once" => Ok(GeneratedField::CallsAtOnce),
+                            "concurrentCalls" | "concurrent_calls" => Ok(GeneratedField::ConcurrentCalls),
                             "callsPerSecond" | "calls_per_second" => Ok(GeneratedField::CallsPerSecond),
                             "requestsPerSecond" | "requests_per_second" => Ok(GeneratedField::RequestsPerSecond),
                             "connections" => Ok(GeneratedField::Connections),
@@ -14439,7 +14439,7 @@ impl<'de> serde::Deserialize<'de> for KeyLimitsUpdate {
                 let mut deny_changes__ = None;
                 let mut calls_per_day__ = None;
                 let mut minutes_per_day__ = None;
-                let mut calls_at_once__ = None;
+                let mut concurrent_calls__ = None;
                 let mut calls_per_second__ = None;
                 let mut requests_per_second__ = None;
                 let mut connections__ = None;
@@ -14479,11 +14479,11 @@ impl<'de> serde::Deserialize<'de> for KeyLimitsUpdate {
                                 map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
                             ;
                         }
-                        GeneratedField::CallsAtOnce => {
-                            if calls_at_once__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("callsAtOnce"));
+                        GeneratedField::ConcurrentCalls => {
+                            if concurrent_calls__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("concurrentCalls"));
                             }
-                            calls_at_once__ = 
+                            concurrent_calls__ = 
                                 map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
                             ;
                         }
@@ -14522,7 +14522,7 @@ impl<'de> serde::Deserialize<'de> for KeyLimitsUpdate {
                     deny_changes: deny_changes__,
                     calls_per_day: calls_per_day__,
                     minutes_per_day: minutes_per_day__,
-                    calls_at_once: calls_at_once__,
+                    concurrent_calls: concurrent_calls__,
                     calls_per_second: calls_per_second__,
                     requests_per_second: requests_per_second__,
                     connections: connections__,
@@ -24798,8 +24798,8 @@ impl serde::Serialize for SipAccountLimits {
         if let Some(v) = self.minutes_per_day.as_ref() {
             struct_ser.serialize_field("minutes_per_day", v)?;
         }
-        if let Some(v) = self.calls_at_once.as_ref() {
-            struct_ser.serialize_field("calls_at_once", v)?;
+        if let Some(v) = self.concurrent_calls.as_ref() {
+            struct_ser.serialize_field("concurrent_calls", v)?;
         }
         if let Some(v) = self.calls_per_second.as_ref() {
             struct_ser.serialize_field("calls_per_second", v)?;
@@ -24818,8 +24818,8 @@ impl<'de> serde::Deserialize<'de> for SipAccountLimits {
             "callsPerDay",
             "minutes_per_day",
             "minutesPerDay",
-            "calls_at_once",
-            "callsAtOnce",
+            "concurrent_calls",
+            "concurrentCalls",
             "calls_per_second",
             "callsPerSecond",
         ];
@@ -24828,7 +24828,7 @@ impl<'de> serde::Deserialize<'de> for SipAccountLimits {
         enum GeneratedField {
             CallsPerDay,
             MinutesPerDay,
-            CallsAtOnce,
+            ConcurrentCalls,
             CallsPerSecond,
             __SkipField__,
         }
@@ -24854,7 +24854,7 @@ impl<'de> serde::Deserialize<'de> for SipAccountLimits {
                         match value {
                             "callsPerDay" | "calls_per_day" => Ok(GeneratedField::CallsPerDay),
                             "minutesPerDay" | "minutes_per_day" => Ok(GeneratedField::MinutesPerDay),
-                            "callsAtOnce" | "calls_at_once" => Ok(GeneratedField::CallsAtOnce),
+                            "concurrentCalls" | "concurrent_calls" => Ok(GeneratedField::ConcurrentCalls),
                             "callsPerSecond" | "calls_per_second" => Ok(GeneratedField::CallsPerSecond),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
@@ -24877,7 +24877,7 @@ impl<'de> serde::Deserialize<'de> for SipAccountLimits {
             {
                 let mut calls_per_day__ = None;
                 let mut minutes_per_day__ = None;
-                let mut calls_at_once__ = None;
+                let mut concurrent_calls__ = None;
                 let mut calls_per_second__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
@@ -24897,11 +24897,11 @@ impl<'de> serde::Deserialize<'de> for SipAccountLimits {
                                 map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
                             ;
                         }
-                        GeneratedField::CallsAtOnce => {
-                            if calls_at_once__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("callsAtOnce"));
+                        GeneratedField::ConcurrentCalls => {
+                            if concurrent_calls__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("concurrentCalls"));
                             }
-                            calls_at_once__ = 
+                            concurrent_calls__ = 
                                 map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
                             ;
                         }
@@ -24921,7 +24921,7 @@ impl<'de> serde::Deserialize<'de> for SipAccountLimits {
                 Ok(SipAccountLimits {
                     calls_per_day: calls_per_day__,
                     minutes_per_day: minutes_per_day__,
-                    calls_at_once: calls_at_once__,
+                    concurrent_calls: concurrent_calls__,
                     calls_per_second: calls_per_second__,
                 })
             }

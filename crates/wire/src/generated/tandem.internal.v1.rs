@@ -200,7 +200,7 @@ pub struct Sponsor {
     #[prost(uint32, tag = "3")]
     pub minutes_per_day: u32,
     #[prost(uint32, tag = "4")]
-    pub calls_at_once: u32,
+    pub concurrent_calls: u32,
     #[prost(uint32, tag = "5")]
     pub calls_per_second: u32,
     #[prost(string, tag = "6")]
@@ -2780,7 +2780,7 @@ pub struct StoreCopiesRequest {
     /// An encrypted CopyBatch.
     #[prost(bytes = "bytes", tag = "2")]
     pub batch: ::prost::bytes::Bytes,
-    /// The most time until the next batch. 0 from earlier releases, which take a second.
+    /// The most time until the next batch.
     #[prost(uint32, tag = "3")]
     pub refresh_ms: u32,
 }
@@ -2791,6 +2791,7 @@ pub struct CopyBatch {
     /// Whether the batch replaces all earlier ones.
     #[prost(bool, tag = "1")]
     pub is_first: bool,
+    /// A node outside the residency of a call gets its copy without facts.
     #[prost(btree_map = "string, message", tag = "2")]
     pub saved: ::prost::alloc::collections::BTreeMap<
         ::prost::alloc::string::String,
@@ -2798,13 +2799,6 @@ pub struct CopyBatch {
     >,
     #[prost(string, repeated, tag = "3")]
     pub ended: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Copies without facts, for a node outside the residency of their calls. Earlier releases must not see these.
-    #[prost(btree_map = "string, message", tag = "4")]
-    pub outlined: ::prost::alloc::collections::BTreeMap<
-        ::prost::alloc::string::String,
-        CallCopy,
-    >,
-    /// Absent from earlier releases.
     #[prost(message, optional, tag = "5")]
     pub origin: ::core::option::Option<BatchOrigin>,
     /// Only on disk: the outcomes of the node's own take-overs.
@@ -3062,7 +3056,7 @@ pub struct SavedRecord {
     pub former_sip_call_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(uint64, optional, tag = "11")]
     pub ringing_unix_nanos: ::core::option::Option<u64>,
-    /// Absent in the copies of earlier releases. Without the residency, which SavedCall has.
+    /// Without the residency, which SavedCall has.
     #[prost(message, optional, tag = "12")]
     pub details: ::core::option::Option<StoredDetails>,
 }
@@ -3296,29 +3290,6 @@ pub mod standby_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Standby", "Store"));
             self.inner.unary(req, path, codec).await
         }
-        /// Like Store, for a standby that is not the first in its line. Earlier releases lack this method, because they would
-        /// take over without waiting for the first.
-        pub async fn store_behind(
-            &mut self,
-            request: impl tonic::IntoRequest<super::StoreCopiesRequest>,
-        ) -> std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/tandem.internal.v1.Standby/StoreBehind",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("tandem.internal.v1.Standby", "StoreBehind"));
-            self.inner.unary(req, path, codec).await
-        }
         /// Drops the copies of earlier terms, because the gateway has another standby.
         pub async fn release(
             &mut self,
@@ -3424,12 +3395,6 @@ pub mod standby_server {
         /// Stores changes of a gateway's calls. Fails with FAILED_PRECONDITION unless the request begins a later term or
         /// continues the current one.
         fn store(
-            &self,
-            request: tonic::Request<super::StoreCopiesRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status>> + Send;
-        /// Like Store, for a standby that is not the first in its line. Earlier releases lack this method, because they would
-        /// take over without waiting for the first.
-        fn store_behind(
             &self,
             request: tonic::Request<super::StoreCopiesRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<super::CopiesReply>, tonic::Status>> + Send;
@@ -3560,51 +3525,6 @@ pub mod standby_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = StoreSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/tandem.internal.v1.Standby/StoreBehind" => {
-                    #[allow(non_camel_case_types)]
-                    struct StoreBehindSvc<T: Standby>(pub Arc<T>);
-                    impl<
-                        T: Standby,
-                    > tonic::server::UnaryService<super::StoreCopiesRequest>
-                    for StoreBehindSvc<T> {
-                        type Response = super::CopiesReply;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::StoreCopiesRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Standby>::store_behind(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = StoreBehindSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -4443,9 +4363,6 @@ pub struct LeaveRequest {
 pub struct Checkpoint {
     #[prost(message, optional, tag = "1")]
     pub participant: ::core::option::Option<ParticipantFacts>,
-    #[prost(message, optional, tag = "2")]
-    pub settings: ::core::option::Option<RoomSettings>,
-    /// Absent from nodes with an earlier release.
     #[prost(message, optional, tag = "45")]
     pub room: ::core::option::Option<RoomState>,
     #[prost(message, optional, tag = "46")]
@@ -9093,25 +9010,6 @@ pub struct StoredPhones {
     #[prost(message, repeated, tag = "2")]
     pub records: ::prost::alloc::vec::Vec<PhoneRecord>,
 }
-/// A position in the changes of one process. The empty cursor, or that of another process, stands for the beginning.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct PhoneCursor {
-    #[prost(fixed64, tag = "1")]
-    pub process: u64,
-    #[prost(uint64, tag = "2")]
-    pub since: u64,
-    #[prost(uint64, tag = "3")]
-    pub until: u64,
-    #[prost(uint32, tag = "4")]
-    pub shard: u32,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct PhoneChanges {
-    #[prost(message, repeated, tag = "1")]
-    pub records: ::prost::alloc::vec::Vec<PhoneRecord>,
-    #[prost(message, optional, tag = "2")]
-    pub next: ::core::option::Option<PhoneCursor>,
-}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct PhoneRecord {
     #[prost(string, tag = "1")]
@@ -9318,29 +9216,6 @@ pub mod phones_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Phones", "Exchange"));
             self.inner.unary(req, path, codec).await
         }
-        /// Returns the records that have changed after the cursor. Waits up to half a second if there are none. Only used with
-        /// nodes of a release without Exchange.
-        pub async fn changes(
-            &mut self,
-            request: impl tonic::IntoRequest<super::PhoneCursor>,
-        ) -> std::result::Result<tonic::Response<super::PhoneChanges>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/tandem.internal.v1.Phones/Changes",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("tandem.internal.v1.Phones", "Changes"));
-            self.inner.unary(req, path, codec).await
-        }
     }
 }
 /// Generated server implementations.
@@ -9360,12 +9235,6 @@ pub mod phones_server {
             &self,
             request: tonic::Request<super::PhoneBatch>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<super::PhoneBatchReply>, tonic::Status>> + Send;
-        /// Returns the records that have changed after the cursor. Waits up to half a second if there are none. Only used with
-        /// nodes of a release without Exchange.
-        fn changes(
-            &self,
-            request: tonic::Request<super::PhoneCursor>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<super::PhoneChanges>, tonic::Status>> + Send;
     }
     #[derive(Debug)]
     pub struct PhonesServer<T> {
@@ -9471,49 +9340,6 @@ pub mod phones_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ExchangeSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/tandem.internal.v1.Phones/Changes" => {
-                    #[allow(non_camel_case_types)]
-                    struct ChangesSvc<T: Phones>(pub Arc<T>);
-                    impl<T: Phones> tonic::server::UnaryService<super::PhoneCursor>
-                    for ChangesSvc<T> {
-                        type Response = super::PhoneChanges;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::PhoneCursor>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Phones>::changes(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ChangesSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -10064,7 +9890,7 @@ pub struct PulseReply {
     /// The release that the node runs.
     #[prost(string, tag = "11")]
     pub version: ::prost::alloc::string::String,
-    /// Random for each start of the process. This field and the later ones are 0 from earlier releases.
+    /// Random for each start of the process.
     #[prost(fixed64, tag = "12")]
     pub incarnation: u64,
     /// The number of fields of tandem.events.v1 that the node can read.
@@ -10083,7 +9909,7 @@ pub struct PulseReply {
     /// How long the node has held the request.
     #[prost(uint32, tag = "18")]
     pub held_us: u32,
-    /// Orders the reports of the node, also over its restarts. 0 from releases that pass no reports on.
+    /// Orders the reports of the node, also over its restarts.
     #[prost(uint64, tag = "19")]
     pub report_version: u64,
     /// The node's neighbours that do not answer it, or pass no reports on.
@@ -10098,12 +9924,9 @@ pub struct PulseReply {
     /// Whether the node refuses new calls because of the load of its media threads.
     #[prost(bool, tag = "23")]
     pub is_overloaded: bool,
-    /// Absent without TLS, and from earlier releases.
+    /// Absent without TLS.
     #[prost(message, optional, tag = "140")]
     pub certificate: ::core::option::Option<CertificateReport>,
-    /// Whether the node serves Lines and Pacing.
-    #[prost(bool, tag = "100")]
-    pub shares_trunks: bool,
 }
 /// Generated client implementations.
 pub mod nodes_client {

@@ -366,7 +366,7 @@ export interface WebhookEvent {
 export interface Usage {
   kind: string;
   id: string;
-  limits?: {calls_per_day: number; minutes_per_day: number; calls_at_once: number};
+  limits?: {calls_per_day: number; minutes_per_day: number; concurrent_calls: number};
   calls_today: number;
   seconds_today: number;
   calls_now: number;
@@ -441,7 +441,7 @@ export interface KeyLimits {
   deny_changes: boolean;
   calls_per_day: number;
   minutes_per_day: number;
-  calls_at_once: number;
+  concurrent_calls: number;
   calls_per_second: number;
   requests_per_second: number;
   connections: number;

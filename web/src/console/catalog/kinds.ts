@@ -87,7 +87,7 @@ const DESTINATIONS: Setting = {
 };
 const LIMIT = {parent: "limits", group: "Limits", type: "count"} as const;
 const LIMITS: Setting[] = [
-  {...LIMIT, name: "calls_at_once", label: "Calls at once"},
+  {...LIMIT, name: "concurrent_calls", label: "Calls at once"},
   {...LIMIT, name: "calls_per_second", label: "Calls a second"},
   {...LIMIT, name: "calls_per_day", label: "Calls a day"},
   {...LIMIT, name: "minutes_per_day", label: "Minutes a day"},
@@ -234,7 +234,7 @@ const ROUTING: Setting[] = [
   },
 ];
 
-const HABIT = {parent: "habits", group: "Habits of the carrier"};
+const PROFILE = {parent: "profile", group: "Profile of the carrier"};
 const FORMATS = {
   "": "Default",
   unchanged: "As dialled",
@@ -243,12 +243,12 @@ const FORMATS = {
   international: "004930123456",
   national: "030123456",
 };
-const HABITS: Setting[] = [
+const PROFILE_SETTINGS: Setting[] = [
   {
-    ...HABIT,
+    ...PROFILE,
     name: "preset",
     label: "Preset",
-    hint: "Fills the habits that have their default.",
+    hint: "Fills the settings that have their default.",
     options: {
       "": "None",
       twilio: "Twilio",
@@ -260,14 +260,14 @@ const HABITS: Setting[] = [
       kamailio: "Kamailio",
     },
   },
-  {...HABIT, name: "number_format", label: "Called number", options: FORMATS},
-  {...HABIT, name: "caller_format", label: "Calling number", options: FORMATS, hint: "As the called one by default."},
-  {...HABIT, name: "tech_prefix", label: "Technical prefix", hint: "Digits in front of the called number."},
-  {...HABIT, name: "user_phone", label: "Add user=phone", type: "flag"},
-  {...HABIT, name: "outbound_proxy", label: "Outbound proxy", hint: "A host, with an optional port."},
-  {...HABIT, name: "from_user", label: "User in From", hint: "A fixed user, {number} or {account}."},
+  {...PROFILE, name: "number_format", label: "Called number", options: FORMATS},
+  {...PROFILE, name: "caller_format", label: "Calling number", options: FORMATS, hint: "As the called one by default."},
+  {...PROFILE, name: "tech_prefix", label: "Technical prefix", hint: "Digits in front of the called number."},
+  {...PROFILE, name: "user_phone", label: "Add user=phone", type: "flag"},
+  {...PROFILE, name: "outbound_proxy", label: "Outbound proxy", hint: "A host, with an optional port."},
+  {...PROFILE, name: "from_user", label: "User in From", hint: "A fixed user, {number} or {account}."},
   {
-    ...HABIT,
+    ...PROFILE,
     name: "identity_header",
     label: "Asserted identity",
     options: {
@@ -279,14 +279,14 @@ const HABITS: Setting[] = [
     },
   },
   {
-    ...HABIT,
+    ...PROFILE,
     name: "privacy",
     label: "From of a withheld call",
     options: {"": "Default", anonymous: "Anonymous", header: "Keeps the number"},
   },
-  {...HABIT, name: "always_withhold", label: "Always withhold the number", type: "flag"},
+  {...PROFILE, name: "always_withhold", label: "Always withhold the number", type: "flag"},
   {
-    ...HABIT,
+    ...PROFILE,
     name: "forwarding",
     label: "Caller of a forwarded call",
     options: {
@@ -299,7 +299,7 @@ const HABITS: Setting[] = [
     },
   },
   {
-    ...HABIT,
+    ...PROFILE,
     name: "dtmf_method",
     label: "Send keys as",
     options: {"": "Default", rfc4733: "Telephone events", info: "INFO", tones: "Tones"},
@@ -332,7 +332,7 @@ const BEEP: Setting = {
 };
 
 /** Most objects use none of these groups, so the form folds those that have no value. */
-export const FOLDED_GROUPS = [MEDIUM.group, STREAM.group, VOICE.group, ROUTE.group, HABIT.group];
+export const FOLDED_GROUPS = [MEDIUM.group, STREAM.group, VOICE.group, ROUTE.group, PROFILE.group];
 
 export const ACCOUNT: Kind = {
   name: "account",
@@ -359,7 +359,7 @@ export const ACCOUNT: Kind = {
       unset: "Those of the trunk's country",
       hint: "Countries such as US, and short codes such as 933. They pass all rules and limits.",
     },
-    {...LIMIT, group: "Outside calls", name: "calls_at_once", label: "Calls at once", unset: "5"},
+    {...LIMIT, group: "Outside calls", name: "concurrent_calls", label: "Calls at once", unset: "5"},
     {...LIMIT, group: "Outside calls", name: "calls_per_second", label: "Calls a second", unset: "5"},
     {...LIMIT, group: "Outside calls", name: "calls_per_day", label: "Calls a day", unset: "100"},
     {...LIMIT, group: "Outside calls", name: "minutes_per_day", label: "Minutes a day", unset: "500"},
@@ -439,7 +439,7 @@ export const OUTBOUND_TRUNK: Kind = {
       unset: "60s",
       hint: "Calls above the rate wait this long. 0s refuses them.",
     },
-    ...HABITS,
+    ...PROFILE_SETTINGS,
     DTLS,
     BEEP,
   ],

@@ -11,7 +11,7 @@ export const LISTS = {allowed_destinations: "Allowed destinations", allowed_trun
 export const COUNTS = {
   calls_per_day: "Calls a day",
   minutes_per_day: "Minutes a day",
-  calls_at_once: "Calls at once",
+  concurrent_calls: "Calls at once",
   calls_per_second: "Calls a second",
   requests_per_second: "Requests a second at each node",
   connections: "Connections to each node",

@@ -53,7 +53,7 @@ const columnsFor = (trunks: Trunks): Column<Usage>[] => [
   {
     title: "Calls now",
     optional: true,
-    cell: ({calls_now, limits}) => <Quota used={calls_now} limit={limits?.calls_at_once} />,
+    cell: ({calls_now, limits}) => <Quota used={calls_now} limit={limits?.concurrent_calls} />,
   },
   {
     title: "Has called",

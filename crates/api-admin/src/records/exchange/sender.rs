@@ -17,7 +17,7 @@ use super::other_nodes::{OtherNode, OtherNodes};
 
 /// The pause while no node can take the entries, or while the outbox cannot be read.
 const RETRY_INTERVAL: Duration = Duration::from_millis(200);
-/// How long a node that has failed to take entries is passed over. A node of an older release always fails.
+/// How long a node that has failed to take entries is passed over.
 const PENALTY: Duration = Duration::from_secs(5);
 
 pub(super) struct Sender {
@@ -137,9 +137,9 @@ impl Sender {
     }
 }
 
-/// Only a node that cannot write, and one of an older release, say that they have stored nothing.
+/// Only a node that cannot write says that it has stored nothing.
 fn may_be_stored(status: &Status) -> bool {
-    ![Code::ResourceExhausted, Code::Unimplemented].contains(&status.code())
+    status.code() != Code::ResourceExhausted
 }
 
 /// The holder for each residency that entries have had; `None` while no node within it can be one.

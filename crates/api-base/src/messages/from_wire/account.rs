@@ -133,7 +133,7 @@ fn quota_update(limits: Option<wire::SipAccountLimits>) -> QuotaUpdate {
     QuotaUpdate {
         calls_per_day: limits.calls_per_day,
         minutes_per_day: limits.minutes_per_day,
-        calls_at_once: limits.calls_at_once,
+        concurrent_calls: limits.concurrent_calls,
         calls_per_second: limits.calls_per_second,
     }
 }

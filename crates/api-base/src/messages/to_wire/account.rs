@@ -46,7 +46,7 @@ fn limits(quota: Quota) -> Option<wire::SipAccountLimits> {
     (quota != Quota::default()).then(|| wire::SipAccountLimits {
         calls_per_day: own(quota.calls_per_day),
         minutes_per_day: own(quota.minutes_per_day),
-        calls_at_once: own(quota.calls_at_once),
+        concurrent_calls: own(quota.concurrent_calls),
         calls_per_second: own(quota.calls_per_second),
     })
 }

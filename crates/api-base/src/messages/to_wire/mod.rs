@@ -124,9 +124,9 @@ impl Writer<'_> {
             max_queue_time: options
                 .and_then(|options| options.max_queue_time)
                 .map(wire_duration),
-            habits: options
-                .and_then(|options| options.habits.as_deref())
-                .map(super::habits::shown),
+            profile: options
+                .and_then(|options| options.profile.as_deref())
+                .map(super::profile::shown),
             refer_trunk_id: refer_trunk(options),
             advertised_host: shown_text(options, |options| &options.advertised_host),
             international_prefix: shown_text(options, |options| &options.international_prefix),

@@ -70,7 +70,7 @@ struct AccountLimits {
     minutes_per_day: Option<u32>,
     /// Most concurrent outside calls; 0 restores the default of 5
     #[arg(long, value_name = "N")]
-    calls_at_once: Option<u32>,
+    concurrent_calls: Option<u32>,
     /// Most new outside calls in a second; 0 restores the default of 5
     #[arg(long, value_name = "N")]
     calls_per_second: Option<u32>,

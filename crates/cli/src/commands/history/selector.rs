@@ -5,7 +5,7 @@ use tandem_wire::admin::ListHistoryRequest;
 
 use crate::Fault;
 use crate::client::{Client, ClientError, Connection, methods};
-use crate::names::{Named, route_set_id};
+use crate::names::Named;
 
 /// The words for kinds of objects, with their names in the API.
 const KINDS: [(&str, &str); 8] = [
@@ -96,7 +96,7 @@ fn identify_any(connection: &Connection, text: &str) -> Result<String, Fault> {
     {
         return Ok(text.to_owned());
     }
-    let mut ids = vec![route_set_id(connection, text)?];
+    let mut ids = vec![Named::ROUTE_SET.id(connection, text)?];
     for named in kinds {
         ids.push(named.id(connection, text)?);
     }

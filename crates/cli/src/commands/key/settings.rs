@@ -40,7 +40,7 @@ pub(super) struct Settings {
     minutes_per_day: Option<u32>,
     /// Calls that ring or talk, in the whole cluster
     #[arg(long, value_name = "COUNT", help_heading = LIMITS)]
-    calls_at_once: Option<u32>,
+    concurrent_calls: Option<u32>,
     /// Calls that begin in a second, in the whole cluster
     #[arg(long, value_name = "COUNT", help_heading = LIMITS)]
     calls_per_second: Option<u32>,
@@ -70,7 +70,7 @@ impl Settings {
             deny_changes: self.deny_changes.unwrap_or_default(),
             calls_per_day: self.calls_per_day.unwrap_or_default(),
             minutes_per_day: self.minutes_per_day.unwrap_or_default(),
-            calls_at_once: self.calls_at_once.unwrap_or_default(),
+            concurrent_calls: self.concurrent_calls.unwrap_or_default(),
             calls_per_second: self.calls_per_second.unwrap_or_default(),
             requests_per_second: self.requests_per_second.unwrap_or_default(),
             connections: self.connections.unwrap_or_default(),
@@ -91,7 +91,7 @@ impl Settings {
             deny_changes: self.deny_changes,
             calls_per_day: self.calls_per_day,
             minutes_per_day: self.minutes_per_day,
-            calls_at_once: self.calls_at_once,
+            concurrent_calls: self.concurrent_calls,
             calls_per_second: self.calls_per_second,
             requests_per_second: self.requests_per_second,
             connections: self.connections,

@@ -154,7 +154,7 @@ impl Resource {
 }
 
 /// The fields of a trunk that have several options each.
-pub(super) const GROUPS: [&str; 2] = ["limits", "habits"];
+pub(super) const GROUPS: [&str; 2] = ["limits", "profile"];
 
 /// Lets options override the fields of a file. An option for one limit keeps the file's other limits.
 fn overlay(fields: &mut Fields, mut options: Fields) {

@@ -1,8 +1,8 @@
 //! Inbound and outbound trunks.
 
 mod explain;
-mod habits;
 mod health;
+mod profile;
 
 use std::io::Write;
 
@@ -14,7 +14,7 @@ use tandem_wire::livekit::{
     SipOutboundTrunkInfo,
 };
 
-use self::habits::HabitOptions;
+use self::profile::ProfileOptions;
 use crate::Fault;
 use crate::client::{Received, field, methods};
 use crate::commands::resource::{Resource, ResourceCommand};
@@ -164,7 +164,7 @@ struct LimitOptions {
     minutes_per_day: Option<u32>,
     /// Most concurrent calls; 0 removes the limit
     #[arg(long, value_name = "N")]
-    calls_at_once: Option<u32>,
+    concurrent_calls: Option<u32>,
     /// Most new calls in a second; 0 removes the limit
     #[arg(long, value_name = "N")]
     calls_per_second: Option<u32>,
@@ -224,8 +224,8 @@ pub struct OutboundOptions {
     #[arg(long, value_name = "CODE")]
     destination_country: Option<String>,
     #[command(flatten)]
-    #[serde(skip_serializing_if = "HabitOptions::is_unset")]
-    habits: HabitOptions,
+    #[serde(skip_serializing_if = "ProfileOptions::is_unset")]
+    profile: ProfileOptions,
 }
 
 pub(crate) fn run(command: TrunkCommand, out: &mut dyn Write) -> Result<(), Fault> {

@@ -244,11 +244,10 @@ impl Detector {
 
     /// Notes the arrival of another member's request, which may be the first sign of its return.
     pub(super) fn handle_request(&mut self, request: &Request) {
-        // Earlier releases do not name their incarnation.
-        let is_named = request.incarnation != Incarnation::default();
-        let is_surprise = self.peers.get(&request.from).is_some_and(|peer| {
-            peer.is_away() || (is_named && peer.knows_other_than(request.incarnation))
-        });
+        let is_surprise = self
+            .peers
+            .get(&request.from)
+            .is_some_and(|peer| peer.is_away() || peer.knows_other_than(request.incarnation));
         if is_surprise {
             self.check(request.from);
         }
@@ -275,7 +274,7 @@ impl Detector {
     }
 
     fn choose_neighbours(&mut self, links: &Links) {
-        let relays = |node: NodeId| self.peers.get(&node).is_some_and(Peer::relays);
+        let relays = |node: NodeId| self.peers.get(&node).is_some_and(|peer| !peer.is_away());
         let chosen = self.roster.neighbours(relays);
         let missed = chosen.watched.iter().copied().filter(|node| !relays(*node));
         self.watched.missed = missed.collect();
@@ -310,7 +309,7 @@ impl Detector {
             Pace::CLOSE_AND_FAR
         } else if self.roster.is_small() {
             Pace::SMALL
-        } else if self.is_watched(node) || peer.is_some_and(Peer::is_earlier_release) {
+        } else if self.is_watched(node) {
             Pace::NEIGHBOUR
         } else if peer.is_some_and(Peer::is_away) {
             Pace::AWAY
@@ -391,13 +390,7 @@ impl Detector {
         };
         let report = Arc::new(report);
         self.change(node, |peer| peer.handle_answer(Arc::clone(&report), now));
-        if report.version > 0 {
-            self.learn(node, &report);
-        } else {
-            // Nobody passes on the reports of an earlier release.
-            let new = || Probe::after(Duration::ZERO);
-            self.probes.entry(node).or_insert_with(new);
-        }
+        self.learn(node, &report);
         // The link to its region may be back.
         if matches!(before, Some(NodeState::Silent { .. })) {
             self.check_region_of(node, Peer::is_away);
@@ -477,14 +470,14 @@ impl Detector {
             Some((pulse.is_ready, pulse.is_draining))
         };
         let former_flags = flags(peer);
-        let has_relayed = peer.relays();
+        let was_away = peer.is_away();
         change(peer);
         if flags(peer) != former_flags
             && let Some((is_ready, is_draining)) = flags(peer)
         {
             tracing::debug!(node, is_ready, is_draining, "member reports a new state");
         }
-        self.watched.is_outdated |= peer.relays() != has_relayed;
+        self.watched.is_outdated |= peer.is_away() != was_away;
         self.changed.insert(node);
     }
 }

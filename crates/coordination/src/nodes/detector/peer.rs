@@ -38,16 +38,6 @@ impl Peer {
         self.state().is_some_and(|state| state != NodeState::Alive)
     }
 
-    /// Whether the member runs a release that passes no reports on, and whose own reports nobody passes on.
-    pub(super) fn is_earlier_release(&self) -> bool {
-        self.report().is_some_and(|report| report.version == 0)
-    }
-
-    /// Whether news can come through the member, as far as this node knows.
-    pub(super) fn relays(&self) -> bool {
-        !self.is_away() && !self.is_earlier_release()
-    }
-
     /// Whether another process than this one has answered last.
     pub(super) fn knows_other_than(&self, incarnation: Incarnation) -> bool {
         self.answered() != Incarnation::default() && self.answered() != incarnation

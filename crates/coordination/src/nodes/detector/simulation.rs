@@ -54,8 +54,6 @@ pub(super) struct Host {
     pub(super) detector: Detector,
     pub(super) links: Links,
     pub(super) pulse: Pulse,
-    /// Whether the host answers like a release that passes no reports on.
-    pub(super) is_earlier_release: bool,
     pub(super) sent_bytes: usize,
     power: Power,
     started_at: Duration,
@@ -140,7 +138,6 @@ impl Simulation {
                 incarnation,
                 ..pulse()
             },
-            is_earlier_release: false,
             sent_bytes: 0,
             power: Power::Running,
             started_at: self.now,
@@ -282,15 +279,12 @@ impl Simulation {
         self.schedule(exchange.transit, Event::Arrival(exchange));
     }
 
-    fn arrive(&mut self, mut exchange: Exchange) {
+    fn arrive(&mut self, exchange: Exchange) {
         if !self.is_served(exchange) {
             self.fail(exchange, CONNECTION_TIMEOUT);
             return;
         }
         let host = self.host(exchange.server);
-        if host.is_earlier_release {
-            exchange.request.news_after = None;
-        }
         host.detector.handle_request(&exchange.request);
         host.held.insert(exchange.id, exchange);
         self.schedule(exchange.request.hold, Event::EndOfHold(exchange));
@@ -306,11 +300,7 @@ impl Simulation {
             return;
         }
         let host = self.host(server);
-        let mut answer = host.detector.answer(&exchange.request, host.pulse.clone());
-        if host.is_earlier_release {
-            answer.own.version = 0;
-            answer.own.missed.clear();
-        }
+        let answer = host.detector.answer(&exchange.request, host.pulse.clone());
         let reply = to_wire::answer(&answer, exchange.request.hold);
         host.sent_bytes += MESSAGE_OVERHEAD + reply.encoded_len();
         let way_back = self.one_way(server, exchange.request.from);

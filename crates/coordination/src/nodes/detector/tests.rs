@@ -170,24 +170,6 @@ fn restarted_node_is_known_although_its_versions_begin_again() {
 }
 
 #[test]
-fn earlier_releases_are_probed_by_all_and_block_no_news() {
-    let mut cluster = Simulation::new(30, 1);
-    let is_earlier = |node: NodeId| node.is_multiple_of(2);
-    for node in 1..=30 {
-        cluster.host(node).is_earlier_release = is_earlier(node);
-    }
-    cluster.until_verdicts_are_right();
-    cluster.run(5 * SECOND);
-    for subject in [9, 10] {
-        cluster.host(subject).pulse.is_draining = true;
-        let known = cluster.until_all(|node, detector| {
-            node == subject || detector.pulse(subject).is_some_and(|it| it.is_draining)
-        });
-        assert!(known <= 2 * SECOND, "{known:?}");
-    }
-}
-
-#[test]
 fn every_member_has_a_round_trip() {
     let mut cluster = settled(30, 1);
     let links = &cluster.host(4).links;

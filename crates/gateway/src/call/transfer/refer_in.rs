@@ -440,7 +440,7 @@ fn dial(
     let trunk = &named.trunk;
     let user = uri.user_decoded();
     // A number at the trunk's own host is written as the carrier wants it, and not as the peer has.
-    let needs_format = trunk.spec.habits().changes_called_number()
+    let needs_format = trunk.spec.profile().changes_called_number()
         && !user.is_empty()
         && refer_request.to.replaces.is_none()
         && destination(&trunk.spec).host.eq_ignore_ascii_case(&host);
@@ -449,7 +449,7 @@ fn dial(
     let mut spec = trunk.spec.clone();
     if let Some(options) = spec.options.as_mut().filter(|_| here.is_some()) {
         // This node calls itself, and must not do that through the carrier's proxy.
-        options.habits = None;
+        options.profile = None;
     }
     if user.is_empty() && !goes_there {
         return None;

@@ -135,7 +135,7 @@ struct KeyLimits {
     minutes_per_day: u32,
     /// Calls that ring or talk, in the whole cluster.
     #[schemars(range(min = 0, max = MAX_LIMIT))]
-    calls_at_once: u32,
+    concurrent_calls: u32,
     /// Calls that begin in a second, in the whole cluster.
     #[schemars(range(min = 0, max = MAX_LIMIT))]
     calls_per_second: u32,
@@ -155,7 +155,7 @@ impl KeyLimits {
                 quota: Quota {
                     calls_per_day: self.calls_per_day,
                     minutes_per_day: self.minutes_per_day,
-                    calls_at_once: self.calls_at_once,
+                    concurrent_calls: self.concurrent_calls,
                     calls_per_second: self.calls_per_second,
                 },
             },

@@ -48,7 +48,7 @@ fn drained_node_keeps_calls_until_undrained() {
 fn new_settings_wait_for_every_member() {
     const CREATE: &str = "/twirp/livekit.SIP/CreateSIPInboundTrunk";
     let mut cluster = Cluster::start();
-    let trunk = json!({"trunk": {"numbers": ["+4930111"], "limits": {"calls_at_once": 2}}});
+    let trunk = json!({"trunk": {"numbers": ["+4930111"], "limits": {"concurrent_calls": 2}}});
     let absent = json!({"node_id": 9, "address": format!("{}:7883", cluster.ip(8))});
     cluster.ask(0, "tandem.admin.v1.Admin/ClusterAddLearner", &absent);
     let refusal = until("the member without a report is named", || {

@@ -199,9 +199,9 @@ fn guessable_passwords_are_refused() {
 #[test]
 fn limits_change_one_by_one() {
     let user = User::new();
-    user.run_json("account create ann --calls-per-day 7 --calls-at-once 2");
-    let ann = user.run_json("account update ann --calls-at-once 0 --minutes-per-day 9");
-    let limits = ["calls_per_day", "minutes_per_day", "calls_at_once"]
+    user.run_json("account create ann --calls-per-day 7 --concurrent-calls 2");
+    let ann = user.run_json("account update ann --concurrent-calls 0 --minutes-per-day 9");
+    let limits = ["calls_per_day", "minutes_per_day", "concurrent_calls"]
         .map(|name| ann["limits"][name].as_u64());
     assert_eq!(limits, [Some(7), Some(9), None]);
     expect(&user, &[("export", 0, "minutes_per_day: 9")]);

@@ -11,7 +11,7 @@ fn trunks_at_a_limit_are_skipped() {
     let testbed = Testbed::start(
         "",
         &[
-            json!({"limits": {"calls_at_once": 1}}),
+            json!({"limits": {"concurrent_calls": 1}}),
             json!({"limits": {"allowed_destinations": ["DE"]}}),
             json!({"limits": {"calls_per_day": 1}}),
         ],
@@ -48,7 +48,7 @@ fn trunks_at_a_limit_are_skipped() {
 
 #[test]
 fn call_counts_once_for_its_key() {
-    let limits = "[api.key_limits.devkey]\ncalls_per_day = 1\ncalls_at_once = 1\n";
+    let limits = "[api.key_limits.devkey]\ncalls_per_day = 1\nconcurrent_calls = 1\n";
     let testbed = Testbed::start(limits, &[json!({}), json!({})]);
     testbed.place(&Value::Null);
     testbed.refuse(0, 503);

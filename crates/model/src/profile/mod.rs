@@ -12,7 +12,7 @@ pub use self::origin::{CallOrigin, Evidence, Forwarded, ForwardingReason, Locati
 
 /// The conventions of an outbound trunk's carrier. `None` takes the value of the preset, or else the default.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
-pub struct Habits {
+pub struct TrunkProfile {
     /// The provider whose conventions fill the settings that are not set.
     pub preset: Option<Preset>,
     /// The format of the called number.
@@ -40,7 +40,7 @@ pub struct Habits {
     pub dtmf_method: Option<DtmfMethod>,
 }
 
-impl Habits {
+impl TrunkProfile {
     /// The value of `from_user` that stands for the calling number.
     pub const NUMBER: &'static str = "{number}";
     /// The value of `from_user` that stands for the user of the registration, or else the trunk's username.
@@ -54,12 +54,12 @@ impl Habits {
             || self.user_phone
     }
 
-    /// These habits, completed by those of their preset.
+    /// This profile, completed by that of its preset.
     pub(crate) fn completed(&self) -> Self {
         presets::complete(self)
     }
 
-    /// Boxes the habits for a trunk's options; `None` when nothing is set.
+    /// Boxes the profile for a trunk's options; `None` when nothing is set.
     #[must_use]
     pub fn boxed(self) -> Option<Box<Self>> {
         (self != Self::default()).then(|| Box::new(self))

@@ -1,8 +1,8 @@
-//! Refuses habits that would give an invalid URI, with an example of their result.
+//! Refuses a profile that would give an invalid URI, with an example of their result.
 
 use std::net::Ipv6Addr;
 
-use tandem_model::{Habits, NumberFormat, OutboundTrunkSpec};
+use tandem_model::{NumberFormat, OutboundTrunkSpec, TrunkProfile};
 
 use crate::Refusal;
 
@@ -15,12 +15,12 @@ const USER_MARKS: &str = "-_.!~*'()&=+$,";
 const EXAMPLE_NUMBER: &str = "+14155550123";
 
 pub(super) fn check(spec: &OutboundTrunkSpec) -> Result<(), Refusal> {
-    let habits = spec.habits();
-    check_tech_prefix(spec, &habits.tech_prefix)?;
-    check_from_user(spec, &habits.from_user)?;
-    check_proxy(&habits.outbound_proxy)?;
-    check_country(spec, "trunk.habits.number_format", habits.number_format)?;
-    check_country(spec, "trunk.habits.caller_format", habits.caller_format)
+    let profile = spec.profile();
+    check_tech_prefix(spec, &profile.tech_prefix)?;
+    check_from_user(spec, &profile.from_user)?;
+    check_proxy(&profile.outbound_proxy)?;
+    check_country(spec, "trunk.profile.number_format", profile.number_format)?;
+    check_country(spec, "trunk.profile.caller_format", profile.caller_format)
 }
 
 fn check_tech_prefix(spec: &OutboundTrunkSpec, prefix: &str) -> Result<(), Refusal> {
@@ -30,9 +30,9 @@ fn check_tech_prefix(spec: &OutboundTrunkSpec, prefix: &str) -> Result<(), Refus
     }
     let example = format!("sip:{prefix}{EXAMPLE_NUMBER}@{}", spec.address);
     let text = format!(
-        "habits.tech_prefix is {prefix:?}, which would give {example:?}: write up to {MAX_TECH_PREFIX} digits, *, # or +"
+        "profile.tech_prefix is {prefix:?}, which would give {example:?}: write up to {MAX_TECH_PREFIX} digits, *, # or +"
     );
-    Err(Refusal::invalid("trunk.habits.tech_prefix", text))
+    Err(Refusal::invalid("trunk.profile.tech_prefix", text))
 }
 
 fn check_from_user(spec: &OutboundTrunkSpec, written: &str) -> Result<(), Refusal> {
@@ -45,12 +45,12 @@ fn check_from_user(spec: &OutboundTrunkSpec, written: &str) -> Result<(), Refusa
     }
     let example = format!("sip:{user}@{}", spec.address);
     let text = format!(
-        "habits.from_user is {written:?}, which would give {example:?}: write {}, {} for a trunk with auth_username, \
+        "profile.from_user is {written:?}, which would give {example:?}: write {}, {} for a trunk with auth_username, \
          or up to {MAX_USER} letters, digits and {USER_MARKS}",
-        Habits::NUMBER,
-        Habits::ACCOUNT
+        TrunkProfile::NUMBER,
+        TrunkProfile::ACCOUNT
     );
-    Err(Refusal::invalid("trunk.habits.from_user", text))
+    Err(Refusal::invalid("trunk.profile.from_user", text))
 }
 
 fn check_proxy(proxy: &str) -> Result<(), Refusal> {
@@ -59,10 +59,10 @@ fn check_proxy(proxy: &str) -> Result<(), Refusal> {
     }
     let example = format!("<sip:{proxy};lr>");
     let text = format!(
-        "habits.outbound_proxy is {proxy:?}, which would give the route {example:?}: write a host with an optional \
+        "profile.outbound_proxy is {proxy:?}, which would give the route {example:?}: write a host with an optional \
          port, such as sbc.example.com:5060 or [2001:db8::1]"
     );
-    Err(Refusal::invalid("trunk.habits.outbound_proxy", text))
+    Err(Refusal::invalid("trunk.profile.outbound_proxy", text))
 }
 
 fn is_host_and_port(text: &str) -> bool {

@@ -1,12 +1,12 @@
-//! The options for the habits of an outbound trunk's carrier.
+//! The options for the profile of an outbound trunk's carrier.
 
 use clap::Args;
 use serde::Serialize;
 
 /// The node checks the values, so that an older command line can set newer ones.
 #[derive(PartialEq, Default, Debug, Args, Serialize)]
-pub(super) struct HabitOptions {
-    /// Habits of twilio, telnyx, plivo, vonage, asterisk, freeswitch or kamailio
+pub(super) struct ProfileOptions {
+    /// Profile of twilio, telnyx, plivo, vonage, asterisk, freeswitch or kamailio
     #[arg(long, value_name = "NAME")]
     #[serde(skip_serializing_if = "Option::is_none")]
     preset: Option<String>,
@@ -56,7 +56,7 @@ pub(super) struct HabitOptions {
     dtmf_method: Option<String>,
 }
 
-impl HabitOptions {
+impl ProfileOptions {
     pub(super) fn is_unset(&self) -> bool {
         *self == Self::default()
     }
