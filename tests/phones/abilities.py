@@ -177,7 +177,7 @@ def register(bench):
 
 def call_with_password(bench):
     """The phone calls a trunk that has a password, and the default settings otherwise."""
-    phone = bench.registered_phone()
+    phone = bench.phone() if bench.kind.has_one_realm else bench.registered_phone()
     number = bench.number(auth_username=phone.number, auth_password=phones.PASSWORD)
     phone.command("call", bench.node.uri(number, phone.transport))
     until("the trunk admits the call", lambda: any(

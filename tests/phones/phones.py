@@ -50,6 +50,8 @@ class Phone:
     lacks = frozenset()
     # Whether the program is only checked with a registrar.
     needs_account = False
+    # Whether the program binds its password to the first realm that asks for it.
+    has_one_realm = False
 
     def __init__(self, folder, port, hertz, host="127.0.0.1", transport="udp", sends_info=False, registrar=None):
         """The phone occupies `PORTS` ports from `port` on. `sends_info` sends digits by INFO instead of RTP. With the
@@ -202,6 +204,7 @@ class JainSip(Phone):
 
 
 class Linphone(Phone):
+    has_one_realm = True
     commands = {"call": "call {}", "digits": "{}", "info-digits": "{}", "hold": "pause", "resume": "resume", "transfer": "transfer {}",
                 "hangup": "terminate"}
     events = {"ready": r"linphonec> record", "established": r"Call \d+ with .* connected", "ended": r"Call \d+ with .* (?:ended|error)()",
@@ -218,14 +221,13 @@ class Linphone(Phone):
         # Only codecs of 8,000 Hz stay enabled: a growing recording has the rate of the codec, but no header with it.
         codecs = "".join(f"[audio_codec_{index}]\nmime={name}\nrate={rate}\nchannels={channels}\nenabled=0\n"
                          for index, (name, rate, channels) in enumerate([("opus", 48000, 2), ("speex", 16000, 1)]))
-        account = (f"[auth_info_0]\nusername={self.number}\npasswd={PASSWORD}\n"
-                   f"[proxy_0]\nreg_proxy=<sip:{self.registrar};transport={self.transport}>\n"
+        account = (f"[proxy_0]\nreg_proxy=<sip:{self.registrar};transport={self.transport}>\n"
                    f"reg_identity=sip:{self.number}@{self.bracketed_host}\nreg_sendregister=1\n") if self.registrar else ""
         (self.folder / "linphonerc").write_text(
             f"[sip]\nsip_port={-1 if is_tcp else self.port}\nsip_tcp_port={self.port if is_tcp else -1}\nsip_tls_port=-1\n"
             f"use_ipv6={int(':' in self.host)}\nipv6_migration_done=1\ncontact=sip:{self.number}@{self.bracketed_host}\n"
             f"default_proxy=0\nregister_only_when_network_is_up=0\nuse_info={int(self.sends_info)}\nuse_rfc2833={int(not self.sends_info)}\n"
-            f"[rtp]\naudio_rtp_port={self.rtp_port}\n{codecs}{account}", encoding="utf-8")
+            f"[rtp]\naudio_rtp_port={self.rtp_port}\n{codecs}[auth_info_0]\nusername={self.number}\npasswd={PASSWORD}\n{account}", encoding="utf-8")
         return ["linphonec", "-a", "-c", "linphonerc"]
 
     def expect(self, event, seconds=TIMEOUT_SECONDS):
@@ -281,6 +283,8 @@ class Baresip(Phone):
 
 
 class PyVoip(Phone):
+    # It responds to 401 only, and a trunk challenges with 407.
+    lacks = frozenset(["password"])
     needs_account = True
 
     @classmethod

@@ -427,7 +427,7 @@ def test_optional_srtp_is_offered_in_three_forms():
     server, trunk = provider(media_encryption="SIP_MEDIA_ENCRYPT_ALLOW")
     ann, bob = registered(account()), registered(account(media={"encryption": "SIP_MEDIA_ENCRYPT_ALLOW"}))
     for callee, place in (server, lambda: dial(trunk)), (bob, lambda: ann.call(bob.number)):
-        place()
+        call = place()
         for expected in (False, True), (True, True):
             invite = next_invite(callee)
             assert form(invite) == expected, invite.body
@@ -435,6 +435,8 @@ def test_optional_srtp_is_offered_in_three_forms():
         answered = callee.rings().answer()
         assert form(answered.invite) == (False, False)
         answered.gets("ACK")
+        if callee is bob:
+            call.ends_with(200)
         answered.hang_up()
         assert "encryption-declined" in str(record_of(answered.invite)["notices"])
 
@@ -460,7 +462,7 @@ def test_called_number_in_a_header():
         call = carrier.dialog_to("line", "<sip:desk@example.test@pbx.example.test>").send("INVITE", {"X-Dialled": value})
         bob.rings().answer(486)
         call.ends_with(486)
-    assert carrier.dialog_to("line").send("INVITE", {"P-Called-Party-ID": f"<tel:{number}>"}).final().status in (401, 404)
+    assert carrier.dialog_to("line").send("INVITE", {"P-Called-Party-ID": f"<tel:{number}>"}).final().status in (401, 403, 404)
     assert carrier.dialog_to("line").send("OPTIONS").final()["Contact"].startswith("<sip:")
 
 
@@ -566,6 +568,8 @@ def test_phone_that_knows_of_its_failed_transfer_is_not_called_back():
     ann, bob = phones(2)
     call, referrer = connect(ann, bob)
     assert referrer.refer(account().user).transfer_status() == 480
+    # An earlier BYE would count as the phone's own.
+    time.sleep(1)
     referrer.hang_up()
     call.gets("BYE")
 
@@ -620,8 +624,11 @@ def test_attended_transfer():
     assert held.refer(cat.user, replaces=consultation).transfer_status() == 200
     held.gets("BYE")
     consultation.gets("BYE")
-    call.hang_up()
+    target.refer(bob.user)
+    back = bob.rings().answer()
     target.gets("BYE")
+    call.hang_up()
+    back.gets("BYE")
 
 
 def test_no_transfer_into_the_same_room():
@@ -944,11 +951,11 @@ def test_emergency_call_tries_the_next_trunk_with_its_number():
 def test_emergency_call_keeps_its_service_and_location():
     server, trunk = provider()
     ann = account(outbound_trunk_id=trunk)
-    document = "<presence><civicAddress>Berlin</civicAddress></presence>"
+    document = f"<presence>{'<civicAddress>Berlin</civicAddress>' * 10}</presence>"
     ann.sdp = (f"--b\r\nContent-Type: application/sdp\r\n\r\n{ann.sdp}\r\n"
                f"--b\r\nContent-Type: application/pidf+xml\r\nContent-ID: <here@phone>\r\n\r\n{document}\r\n--b--\r\n")
     # Without a refusal, the first INVITE stands for one whose fragments were dropped.
-    for refusal in 415, 400, None:
+    for refusal in 415, 503, None:
         call = ann.dialog_to("sos")
         call.uri, call.remote = "urn:service:sos.fire", "<urn:service:sos.fire>"
         call.authorized("INVITE", {"Geolocation": "<cid:here@phone>", "Content-Type": "multipart/mixed;boundary=b"}, PASSWORD)

@@ -10,8 +10,6 @@ pub struct Referral {
     reported: u16,
     /// The NOTIFY with the final status has no response yet.
     awaits_last: bool,
-    /// The NOTIFYs without a response.
-    unanswered: u16,
 }
 
 /// An action for the gateway.
@@ -36,7 +34,6 @@ impl Referral {
             notifies,
             reported: 0,
             awaits_last: false,
-            unanswered: 0,
         }
     }
 
@@ -44,12 +41,6 @@ impl Referral {
     #[must_use]
     pub fn is_over(&self) -> bool {
         self.reported >= 200
-    }
-
-    /// Whether the peer may not know the last status yet.
-    #[must_use]
-    pub fn has_unanswered_notify(&self) -> bool {
-        self.unanswered > 0
     }
 
     /// Handles a response status of the requested call. Only a status above the last one is reported, and none after
@@ -63,7 +54,6 @@ impl Referral {
         match (self.notifies, self.has_succeeded()) {
             (true, _) => {
                 self.awaits_last = is_last;
-                self.unanswered += 1;
                 Some(ReferralStep::Notify { status, is_last })
             }
             (false, true) => Some(ReferralStep::Release),
@@ -77,7 +67,6 @@ impl Referral {
             // The peer has ended the subscription.
             self.notifies = false;
         }
-        self.unanswered = self.unanswered.saturating_sub(1);
         let was_last = std::mem::take(&mut self.awaits_last);
         (was_last && self.has_succeeded()).then_some(ReferralStep::Release)
     }

@@ -22,6 +22,7 @@ use crate::call::ringing::{Ringing, revocation};
 use crate::call::room::events;
 use crate::call::script;
 use crate::call::table::CallTable;
+use crate::call::transfer::pending::{self, PendingTransfers};
 use crate::call::transfer::{refer_in, replaces};
 use crate::call::wait::fallback_call;
 use crate::call::wait::fallback_call::FallbackCalls;
@@ -65,6 +66,7 @@ pub struct Gateway {
     failover: Failover,
     fallback_calls: FallbackCalls,
     ringing: Ringing,
+    transfers: PendingTransfers,
     revocations: Revocations,
     siprec: RecordingSessions,
 }
@@ -124,6 +126,7 @@ impl Gateway {
                 failover: Failover::default(),
                 fallback_calls: FallbackCalls::default(),
                 ringing: Ringing::default(),
+                transfers: PendingTransfers::default(),
                 revocations: Revocations::new(Instant::now()),
                 siprec: RecordingSessions::new(Arc::clone(&config), services.clone(), sender),
             }
@@ -151,6 +154,7 @@ impl Gateway {
             failover: &mut self.failover,
             fallback_calls: &mut self.fallback_calls,
             ringing: &mut self.ringing,
+            transfers: &mut self.transfers,
             revocations: &mut self.revocations,
             siprec: &mut self.siprec,
         }
@@ -480,6 +484,9 @@ impl TransactionUser for Gateway {
                 script::handle_event(call, *event, cx)
             }),
             GatewayCommand::Ring(command) => ringing::handle_command(*command, cx),
+            GatewayCommand::ReferFinished(slot, outcome) => {
+                pending::finish(Slot::of(slot), outcome, cx);
+            }
             GatewayCommand::Move(order) => route::move_order(*order, cx),
             GatewayCommand::ChangeScript(order) => route::script_order(*order, cx),
             GatewayCommand::Transfer(order) => route::transfer_order(*order, cx),

@@ -156,3 +156,19 @@ impl RouteSetSpec {
         targets.map(|target| &target.id)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn failover_statuses() {
+        let policy = FailoverPolicy::try_new(&["404", "5XX"], false).expect("valid");
+        assert_eq!(policy.to_texts(), ["404", "5xx"]);
+        let counted = [403, 404, 500, 599, 600].map(|status| policy.counts(status));
+        assert_eq!(counted, [false, true, true, true, false]);
+        for wrong in ["", "200", "3xx", "700", "40x", "655xx"] {
+            assert!(FailoverPolicy::try_new(&[wrong], false).is_err(), "{wrong}");
+        }
+    }
+}

@@ -182,9 +182,13 @@ impl Participant {
         self.attribute(OUTLASTS_BRIDGE_ATTRIBUTE).is_some()
     }
 
+    /// The id of the call that has transferred its other party to this one.
+    pub(crate) fn referrer(&self) -> Option<&str> {
+        self.attribute(REFERRER_ATTRIBUTE)
+    }
+
     pub(crate) fn is_referred_by(&self, other: &Self) -> bool {
-        let referrer = self.profile.attributes.get(REFERRER_ATTRIBUTE);
-        referrer.is_some() && referrer == other.profile.attributes.get("sip.callID")
+        self.referrer().is_some() && self.referrer() == other.attribute("sip.callID")
     }
 
     /// Whether a ringing call is answered for this participant. Another phone counts while it rings, or two callers would

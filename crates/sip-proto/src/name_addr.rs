@@ -253,6 +253,21 @@ mod tests {
     use super::*;
 
     #[test]
+    fn user_may_be_an_email_address() {
+        let address = NameAddr::parse(b"<sip:desk@example.com@h:5070;a>;tag=1").expect("valid");
+        let uri = address.uri();
+        assert_eq!(
+            (uri.user(), uri.host()),
+            (&b"desk@example.com"[..], &b"h"[..])
+        );
+        assert_eq!(*uri.as_target(), *b"sip:desk%40example.com@h:5070;a");
+        assert!(address.is_repaired());
+        for value in ["<sip:a@b@c@d>", "<sip:a@b:1@h>", "<sip:a@@h>", "<sip:a@b@>"] {
+            assert!(NameAddr::parse(value.as_bytes()).is_err(), "{value}");
+        }
+    }
+
+    #[test]
     fn empty_or_blank_user_is_no_user() {
         for value in [
             "<sip:@h;a>",

@@ -27,6 +27,12 @@ use crate::{
 
 /// The most early dialogs that are tracked per call. Responses of further forks only report progress.
 const MAX_EARLY: usize = 8;
+/// The size of header fields and body above which a datagram may be fragmented: 1,300 octets (RFC 3261 §18.1.1), less the
+/// start line and Via.
+const MAX_UNFRAGMENTED: usize = 1_100;
+/// How long an INVITE in fragments may stay without any response: four transmissions. A server that is merely slow must have
+/// responded by then, because its answer would be hung up afterwards.
+const FRAGMENTS_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// How a call handles rejections, challenges and silent targets.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -95,6 +101,8 @@ struct Attempt {
     sent_at: Instant,
     has_response: bool,
     has_progress: bool,
+    /// Whether the progress was 180. With 183, carriers also announce their own refusals.
+    has_rung: bool,
     /// When the next target is tried, unless there is a response.
     until: Option<Instant>,
     early: Vec<EarlyDialog>,
@@ -151,8 +159,8 @@ impl Uac {
         self
     }
 
-    /// Adds content to the INVITE. If a callee refuses that before it rings, or is silent over UDP, where a large message may
-    /// not pass, the INVITE is sent again without it. Content that could inject a field is never sent.
+    /// Adds content to the INVITE. If a callee refuses that before it rings, or the last target cannot be
+    /// reached with it, the INVITE is sent again without it. Content that could inject a field is never sent.
     #[must_use]
     pub fn with_optional(mut self, content: OptionalContent) -> Self {
         self.fallbacks.set_optional(content, &self.invitation);
@@ -333,30 +341,8 @@ impl Uac {
         }
         if self.ends_at.is_some_and(|at| at <= now) {
             self.cancel_with(408, RefusedBy::NoAnswer, endpoint, now);
-        } else if self.may_be_too_large() {
-            self.repeat_without_optional(endpoint, now);
         } else {
             self.handle_failure_of_attempt(Failure::Timeout, endpoint, now);
-        }
-    }
-
-    /// Whether the optional content may keep the INVITE from arriving: many firewalls drop the fragments of a datagram.
-    fn may_be_too_large(&self) -> bool {
-        let is_datagram = |attempt: &Attempt| !attempt.flow.transport.is_reliable();
-        self.fallbacks.has_optional() && self.attempt.as_ref().is_some_and(is_datagram)
-    }
-
-    fn repeat_without_optional(&mut self, endpoint: &mut Endpoint, now: Instant) {
-        let Some(silent) = self.attempt.take() else {
-            return;
-        };
-        endpoint.stop_retransmissions(silent.tx);
-        endpoint.release_call(silent.tx, self.digest.as_ref(), now);
-        self.fallbacks.drop_optional();
-        self.invite(silent.flow, endpoint, now);
-        if let Some(attempt) = &mut self.attempt {
-            // The target has been silent since the first INVITE.
-            attempt.sent_at = silent.sent_at;
         }
     }
 
@@ -379,6 +365,10 @@ impl Uac {
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
+        // The size of the optional content may be the cause: firewalls drop fragments, and servers close the connection.
+        if self.targets.is_empty() && !self.has_rung() && self.fallbacks.drop_optional() {
+            return self.repeat_unanswered(endpoint, now);
+        }
         if let Some(attempt) = self.attempt.as_ref().filter(|one| !one.has_response) {
             endpoint.unresponsive_targets().insert(&attempt.flow, now);
         }
@@ -436,7 +426,7 @@ impl Uac {
             }
             401 | 407 => self.handle_challenge(message, endpoint, now),
             422 if self.raise_interval(&message) => self.repeat(endpoint, now),
-            status if !self.has_progress() && self.fallbacks.advance(status) => {
+            status if self.advance_form(status) => {
                 // The next INVITE may be challenged anew.
                 if let Some(digest) = &mut self.digest {
                     digest.accepted();
@@ -464,6 +454,25 @@ impl Uac {
         if let Some(attempt) = self.attempt.take() {
             self.invite(attempt.flow, endpoint, now);
         }
+    }
+
+    /// Gives up an INVITE without a final response, and sends it again in its current form.
+    fn repeat_unanswered(&mut self, endpoint: &mut Endpoint, now: Instant) {
+        if let Some(attempt) = &self.attempt {
+            endpoint.stop_retransmissions(attempt.tx);
+            endpoint.release_call(attempt.tx, self.digest.as_ref(), now);
+        }
+        self.repeat(endpoint, now);
+    }
+
+    /// Whether another form of the INVITE is tried after a refusal. A further target comes first, because it gets this form.
+    fn advance_form(&mut self, status: u16) -> bool {
+        let has_next_target = self.policy.failover.contains(&status) && !self.targets.is_empty();
+        !has_next_target && !self.has_rung() && self.fallbacks.advance(status)
+    }
+
+    fn has_rung(&self) -> bool {
+        self.attempt.as_ref().is_some_and(|one| one.has_rung)
     }
 
     fn has_progress(&self) -> bool {
@@ -502,6 +511,7 @@ impl Uac {
             return;
         };
         attempt.has_progress = true;
+        attempt.has_rung |= message.status() == 180;
         let to = message.to().ok();
         let tag = to.and_then(|to| to.tag()).unwrap_or_default().to_vec();
         let known = attempt
@@ -650,12 +660,12 @@ impl Uac {
         now: Instant,
         refused: impl FnOnce(&Self) -> Refused,
     ) {
-        let has_rung = self.has_progress();
+        let has_progress = self.has_progress();
         if let Some(attempt) = self.attempt.take() {
             endpoint.stop_retransmissions(attempt.tx);
             endpoint.release_call(attempt.tx, self.digest.as_ref(), now);
         }
-        match self.targets.pop_front().filter(|_| !has_rung) {
+        match self.targets.pop_front().filter(|_| !has_progress) {
             Some(flow) => {
                 self.tried.push(TriedTarget {
                     peer: flow.peer,
@@ -685,8 +695,13 @@ impl Uac {
         let uri = invite.uri.clone();
         add_credentials(self.digest.as_mut(), &mut invite, &uri);
         let tx = endpoint.request(&invite, flow, now);
-        let has_smaller_form = self.fallbacks.has_optional() && !flow.transport.is_reliable();
-        let has_other = !self.targets.is_empty() || has_smaller_form;
+        // The last target gets the whole timeout of its transaction, unless a smaller INVITE waits.
+        let timeout = if !self.targets.is_empty() {
+            Some(self.policy.response_timeout)
+        } else {
+            (self.fallbacks.has_optional() && is_fragmented(&invite, flow))
+                .then_some(FRAGMENTS_TIMEOUT)
+        };
         self.attempt = Some(Attempt {
             tx,
             invite,
@@ -694,8 +709,8 @@ impl Uac {
             sent_at: now,
             has_response: false,
             has_progress: false,
-            // The last target gets the whole timeout of its transaction, as no other one waits.
-            until: has_other.then(|| now + self.policy.response_timeout),
+            has_rung: false,
+            until: timeout.map(|timeout| now + timeout),
             early: Vec::new(),
         });
     }
@@ -706,6 +721,15 @@ impl Uac {
             self.events.push_back(UacEvent::Refused(refused));
         }
     }
+}
+
+fn is_fragmented(invite: &OutgoingRequest, flow: Flow) -> bool {
+    let fields = invite
+        .headers
+        .iter()
+        .map(|(name, value)| name.len() + value.len());
+    let body = invite.body.iter().map(|(_, body)| body.len());
+    !flow.transport.is_reliable() && fields.chain(body).sum::<usize>() > MAX_UNFRAGMENTED
 }
 
 /// The RSeq of a reliable provisional response, which must be acknowledged (RFC 3262 §4).

@@ -272,7 +272,8 @@ public final class Phone implements SipListener {
         if (status < 200) {
             return;
         }
-        if (status == Response.UNAUTHORIZED && cseq.getSeqNumber() == 1) {
+        var isChallenge = status == Response.UNAUTHORIZED || status == Response.PROXY_AUTHENTICATION_REQUIRED;
+        if (isChallenge && cseq.getSeqNumber() == 1) {
             var login = new Login(options.get("user"), options.get("password"), host());
             var helper = ((SipStackExt) provider.getSipStack()).getAuthenticationHelper((transaction, realm) -> login, headers);
             begin(helper.handleChallenge(response, event.getClientTransaction(), provider, 0));

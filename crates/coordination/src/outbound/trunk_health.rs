@@ -56,7 +56,10 @@ impl TrunkHealth {
             return false;
         }
         let failed = lock(&self.failed);
-        let failed = failed.get(&trunk.id);
+        // A change of the trunk counts at once, before `follow_probes` has forgotten its failures.
+        let failed = failed
+            .get(&trunk.id)
+            .filter(|failed| *failed.trunk == *trunk);
         failed.is_none_or(|failed| failed.breaker.allows_call(now))
     }
 

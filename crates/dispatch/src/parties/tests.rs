@@ -1,6 +1,6 @@
 use tandem_model::{
-    IdentityHeader, NumberFormat, Preset, PrivacyStyle, Registration, SipTransport, TrunkOptions,
-    TrunkProfile,
+    Forwarded, ForwardingReason, ForwardingStyle, IdentityHeader, NumberFormat, Preset,
+    PrivacyStyle, Registration, SipTransport, TrunkOptions, TrunkProfile,
 };
 
 use super::*;
@@ -38,6 +38,7 @@ fn forwarding(style: ForwardingStyle) -> TrunkProfile {
 
 fn withheld() -> CallOrigin {
     CallOrigin {
+        evidence: tandem_model::Evidence::default(),
         is_withheld: true,
         forwarded: None,
     }
@@ -45,6 +46,7 @@ fn withheld() -> CallOrigin {
 
 fn forwarded(caller: Option<&str>) -> CallOrigin {
     CallOrigin {
+        evidence: tandem_model::Evidence::default(),
         is_withheld: false,
         forwarded: Some(Forwarded {
             caller: caller.map(PhoneNumber::new),
@@ -150,21 +152,25 @@ fn setting_wins_over_preset() {
 #[test]
 fn registered_line_names_its_account() {
     let origin = CallOrigin::default();
-    let from = r#""+15105550100" <sip:4930111@g.test>"#;
+    let from = r#""+15105550100" <sip:4930111@c.test>"#;
+    let asserted = "P-Asserted-Identity: <sip:+15105550100@c.test>";
     assert_eq!(
         caller(&line(TrunkProfile::default()), &origin),
-        [from, ASSERTED]
+        [from, asserted]
     );
     let by_number = TrunkProfile {
         from_user: TrunkProfile::NUMBER.into(),
         ..TrunkProfile::default()
     };
-    assert_eq!(caller(&line(by_number), &origin), [OWN_FROM]);
+    assert_eq!(
+        caller(&line(by_number), &origin),
+        [r#""+15105550100" <sip:+15105550100@c.test>"#]
+    );
     assert_eq!(
         caller(&line(TrunkProfile::default()), &withheld()),
         [
-            r#""Anonymous" <sip:4930111@g.test>"#,
-            ASSERTED,
+            r#""Anonymous" <sip:4930111@c.test>"#,
+            asserted,
             "Privacy: id"
         ]
     );
@@ -191,7 +197,7 @@ fn withheld_number() {
         call.is_emergency = true
     });
     assert_eq!(emergency.from, OWN_FROM);
-    assert!(emergency.fields.is_empty());
+    assert_eq!(emergency.fields, [("Priority", "emergency".to_owned())]);
 }
 
 #[test]
@@ -244,9 +250,9 @@ fn line_asserts_a_forwarded_caller() {
             &forwarded(Some(CALLER))
         ),
         [
-            r#""+12125550111" <sip:4930111@g.test>"#,
-            "P-Asserted-Identity: <sip:+12125550111@g.test>",
-            DIVERSION
+            r#""+12125550111" <sip:4930111@c.test>"#,
+            "P-Asserted-Identity: <sip:+12125550111@c.test>",
+            "Diversion: <sip:+15105550101@c.test>;reason=no-answer;counter=1"
         ]
     );
 }

@@ -20,6 +20,7 @@ use super::outbound::{early_media, responses};
 use super::session_timer::SessionStep;
 use super::wait::fallback_call;
 use super::{CallContext, LiveCall, Side, failover, recording, ringing, script, wait};
+use crate::command::ReferOutcome;
 use crate::figures::count_attempt;
 use crate::forwarders::media_cookie;
 use crate::record;
@@ -360,7 +361,7 @@ impl LiveCall {
         cx.calls.release(self.slot, &self.id);
         cx.services.coordination.usage().end(&self.id);
         self.transfer.end(cx.services);
-        let mut transfer = None;
+        let mut referrer = None;
         match &mut self.side {
             Side::Inbound(inbound) => {
                 if let Some(invite) = inbound.invite.take() {
@@ -368,7 +369,7 @@ impl LiveCall {
                 }
             }
             Side::Outbound(outbound) => {
-                transfer = outbound.take_transfer();
+                referrer = outbound.take_referrer();
                 outbound.end(reason);
             }
         }
@@ -381,14 +382,8 @@ impl LiveCall {
             self.finish(None, cx);
         }
         // The referrer must get a final NOTIFY even if this call has ended without a final response.
-        match transfer {
-            Some((transfer, status)) if self.final_status != 200 => {
-                transfer.fail(status, reason, cx.command_sender);
-            }
-            Some((transfer, status)) => cx.with_call(transfer.referrer(), |referrer, cx| {
-                referrer.notify_referrer(status, cx)
-            }),
-            None => {}
+        if let Some((referrer, status)) = referrer {
+            ReferOutcome::failed(status, reason).post(referrer, cx.command_sender);
         }
     }
 

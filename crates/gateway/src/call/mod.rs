@@ -76,6 +76,7 @@ use self::script::CallScript;
 use self::session_timer::SessionRefresh;
 use self::spans::CallSpans;
 use self::table::CallTable;
+use self::transfer::pending::PendingTransfers;
 use self::transfer::refer_in::IncomingTransfer;
 use self::transfer::refer_out::OutgoingTransfer;
 use self::wait::fallback_call::FallbackCalls;
@@ -217,7 +218,7 @@ impl Side {
     fn take_pending_join(&mut self) -> Option<Box<Join>> {
         match self {
             Self::Inbound(inbound) => inbound.pending_join.take(),
-            Self::Outbound(_) => None,
+            Self::Outbound(outbound) => outbound.pending_join.take(),
         }
     }
 
@@ -296,6 +297,7 @@ pub(crate) struct CallContext<'a> {
     pub(crate) failover: &'a mut Failover,
     pub(crate) fallback_calls: &'a mut FallbackCalls,
     pub(crate) ringing: &'a mut Ringing,
+    pub(crate) transfers: &'a mut PendingTransfers,
     pub(crate) revocations: &'a mut Revocations,
     pub(crate) siprec: &'a mut RecordingSessions,
 }

@@ -226,8 +226,14 @@ impl<'a> CallProfile<'a> {
 
     /// The filter for header fields of the peer, whose INVITE or 200 is in the call's facts.
     pub(super) fn header_filter<'s>(&self, services: &'s Services) -> HeaderFilter<'s> {
-        let hidden = || HiddenParty::new(self.peer_number(), self.facts.remote_headers.fields());
-        HeaderFilter::new(services.tags(), self.hides_number().then(hidden))
+        HeaderFilter::new(services.tags(), self.hidden_party())
+    }
+
+    /// The peer, if its number is hidden.
+    pub(super) fn hidden_party(&self) -> Option<HiddenParty> {
+        let fields = self.facts.remote_headers.fields();
+        self.hides_number()
+            .then(|| HiddenParty::new(self.peer_number(), fields))
     }
 
     /// Custom header fields of the call's trunk, for our messages. `literal` adds those with a fixed value.

@@ -23,7 +23,9 @@ pub(super) fn dialled_by(call: CallProfile<'_>) -> CallOrigin {
 /// nothing.
 pub(super) fn evidence_of(call: CallProfile<'_>) -> Evidence {
     match (call.side, &call.facts.account) {
-        (Side::Inbound(_), None) => evidence::of_forwarded(&call.facts.remote_headers),
+        (Side::Inbound(_), None) => {
+            evidence::of_forwarded(&call.facts.remote_headers, call.hidden_party().as_ref())
+        }
         (Side::Outbound(outbound), Some(_)) => outbound.request().dial.origin.evidence.clone(),
         (Side::Inbound(_), Some(_)) | (Side::Outbound(_), None) => Evidence::default(),
     }

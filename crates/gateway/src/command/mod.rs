@@ -24,7 +24,6 @@ use tandem_twiml::{StreamId, Verb};
 use tokio::sync::oneshot;
 
 use self::orders::{CallOrder, MoveOrder, Referred, RoomBridge, ScriptOrder, TransferOrder};
-use crate::call::transfer::pending::{PendingTransfer, TransferOutcome};
 use crate::callbacks::CallbackError;
 use crate::saved_call::{RingingCall, SavedCall};
 use crate::slot::Slot;
@@ -89,6 +88,8 @@ pub enum GatewayCommand {
     Transfer(Box<TransferOrder>),
     /// The looked-up targets of a call that a peer requested by REFER.
     Referred(Box<Referred>),
+    /// The target of a peer's REFER has answered or failed.
+    ReferFinished(u64, ReferOutcome),
     /// Look up hosts that peers name with this resolver.
     Resolver(Resolver),
     /// Monitor and register these outbound trunks, and no others. For the first thread only.
@@ -131,6 +132,33 @@ impl ScriptEvent {
     }
 }
 
+/// The final status of the call that a peer has requested by REFER.
+#[derive(Debug, Clone, Copy)]
+pub struct ReferOutcome {
+    pub(crate) status: u16,
+    /// `None` after an answer.
+    pub(crate) failure: Option<ReasonCode>,
+}
+
+impl ReferOutcome {
+    pub(crate) const ANSWERED: Self = Self {
+        status: 200,
+        failure: None,
+    };
+
+    pub(crate) fn failed(status: u16, reason: ReasonCode) -> Self {
+        Self {
+            status,
+            failure: Some(reason),
+        }
+    }
+
+    /// Sends the outcome as a command of its own, because the referrer may be lent out now.
+    pub(crate) fn post(self, referrer: Slot, sender: &CommandSender<GatewayCommand>) {
+        sender.reply(GatewayCommand::ReferFinished(referrer.number(), self));
+    }
+}
+
 /// A command of the task that rings callees.
 #[derive(Debug)]
 pub enum RingCommand {
@@ -140,8 +168,6 @@ pub enum RingCommand {
         sequence: u64,
         result: Result<Branch, PlaceError>,
     },
-    /// The target of a REFER has answered or failed.
-    Referred(Box<PendingTransfer>, TransferOutcome),
     /// Nobody will join the other party of this bridge.
     LeaveBridge(RoomBridge),
     /// Connect or end a branch.

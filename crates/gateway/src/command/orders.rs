@@ -15,7 +15,7 @@ use tandem_sip_proto::{Flow, ForkTarget, Invitation, ReferRequest, Replaces};
 use tokio::sync::oneshot;
 use tracing::Span;
 
-use crate::call::transfer::pending::PendingTransfer;
+use crate::slot::Slot;
 
 /// An outbound call for the SIP thread to place.
 #[derive(Debug)]
@@ -134,7 +134,8 @@ pub struct Referred {
 /// The parts of the new INVITE that a REFER specifies, as the peer sent them.
 #[derive(Debug)]
 pub(crate) struct ReferTarget {
-    pub(crate) transfer: Box<PendingTransfer>,
+    /// The call whose peer sent the REFER.
+    pub(crate) referrer: Slot,
     pub(crate) refer_request: ReferRequest,
 }
 
@@ -191,7 +192,7 @@ impl RoomBridge {
         Some(Self::new(room.clone(), id.clone(), call.clone()))
     }
 
-    /// Takes the call out of the bridge, which ends the other party. Returns whether that was in the room.
+    /// Takes the call out of the bridge, which ends the other party. Returns `false` if the request should be repeated.
     pub(crate) async fn leave(&self, cluster: &Cluster) -> Result<bool, NodeUnreachable> {
         cluster
             .leave_bridge(&self.room, &self.id, self.call.as_str())

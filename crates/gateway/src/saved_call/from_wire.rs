@@ -14,7 +14,7 @@ use tandem_coordination::outbound::OutboundRequest;
 use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::{Entry, PinInput};
 use tandem_model::{
-    AccountId, BRIDGE_ATTRIBUTE, CallId, DispatchRuleId, PhoneNumber, PinTag, ReasonCode, Region,
+    AccountId, BRIDGE_ATTRIBUTE, CallId, DispatchRuleId, PhoneNumber, PinTag, ReasonCode,
     Residency, Revision, RoomName, Timestamp, TrunkId,
 };
 use tandem_registrar::SavedPhone;

@@ -1,7 +1,10 @@
 //! Reads the parts of a caller's INVITE that the next carrier needs, and writes those of an emergency call.
 
+use tandem_dispatch::HiddenParty;
 use tandem_model::{Evidence, LocationObject};
-use tandem_sip_proto::{LocationPart, Message, OptionalContent, check_header, is_emergency_urn};
+use tandem_sip_proto::{
+    LocationPart, Message, NameAddr, OptionalContent, check_header, is_emergency_urn,
+};
 
 use super::headers;
 use super::remote_headers::RemoteHeaders;
@@ -13,10 +16,28 @@ const EMERGENCY_FIELDS: &[&str] = &["Geolocation", "Geolocation-Routing", "Resou
 /// The most octets of the fields that are passed on. A signature has about 500.
 const MAX_OCTETS: usize = 4096;
 
-/// The evidence for a call that passes on the call with these fields.
-pub(crate) fn of_forwarded(received: &RemoteHeaders) -> Evidence {
+/// The evidence for a call that passes on the call with these fields. It does not show a `hidden` caller.
+pub(crate) fn of_forwarded(received: &RemoteHeaders, hidden: Option<&HiddenParty>) -> Evidence {
+    // RFC 7044 §10.1.
+    let hides_history = received.fields().any(|(name, value)| {
+        name.eq_ignore_ascii_case(b"Privacy")
+            && headers::text(value)
+                .to_ascii_lowercase()
+                .contains("history")
+    });
+    let mut fields = select(received, FORWARDED_FIELDS);
+    fields.retain(|(name, value)| {
+        let is_chain = || NameAddr::list(value.as_bytes()).all(|entry| entry.is_ok());
+        let is_passed = match &**name {
+            "Diversion" => is_chain(),
+            "History-Info" => is_chain() && !hides_history,
+            _ => true,
+        };
+        is_passed
+            && !hidden.is_some_and(|party| party.is_shown_by(name.as_bytes(), value.as_bytes()))
+    });
     Evidence {
-        fields: select(received.fields(), FORWARDED_FIELDS),
+        fields,
         ..Evidence::default()
     }
 }
@@ -24,7 +45,7 @@ pub(crate) fn of_forwarded(received: &RemoteHeaders) -> Evidence {
 /// The evidence in the INVITE of an emergency call.
 pub(crate) fn of_emergency(invite: &Message) -> Evidence {
     Evidence {
-        fields: select(RemoteHeaders::of(invite).fields(), EMERGENCY_FIELDS),
+        fields: select(&RemoteHeaders::of(invite), EMERGENCY_FIELDS),
         service: service_urn(invite).map(headers::text),
         location: invite.location().map(|part| LocationObject {
             content_id: part.content_id.into(),
@@ -59,27 +80,29 @@ pub(crate) fn emergency_content(evidence: &Evidence) -> Option<OptionalContent> 
     (content != OptionalContent::default()).then_some(content)
 }
 
-/// The fields with these names, as far as they can be written again and fit into [`MAX_OCTETS`].
-fn select<'a>(
-    fields: impl Iterator<Item = (&'a [u8], &'a [u8])>,
-    names: &[&str],
-) -> Vec<(Box<str>, Box<str>)> {
-    let selected = fields.filter_map(|(written, value)| {
-        // The compact form of RFC 8224 §4.
-        let is_identity = written.eq_ignore_ascii_case(b"y");
-        let written = if is_identity { b"Identity" } else { written };
-        let name = names
-            .iter()
-            .find(|name| written.eq_ignore_ascii_case(name.as_bytes()))?;
-        let value = std::str::from_utf8(value).ok()?;
-        check_header(name, value).ok()?;
-        Some((Box::from(*name), Box::<str>::from(value)))
-    });
-    let mut octets = 0;
+/// The fields with these names, as far as they can be written again and fit into [`MAX_OCTETS`]. Earlier names come first.
+fn select(received: &RemoteHeaders, names: &[&str]) -> Vec<(Box<str>, Box<str>)> {
+    let mut selected = Vec::new();
+    let mut room = MAX_OCTETS;
+    for name in names {
+        for (_, value) in received
+            .fields()
+            .filter(|(written, _)| is_named(written, name))
+        {
+            if let Ok(value) = std::str::from_utf8(value)
+                && (1..=room).contains(&value.len())
+                && check_header(name, value).is_ok()
+            {
+                room -= value.len();
+                selected.push((Box::from(*name), Box::from(value)));
+            }
+        }
+    }
     selected
-        .take_while(|(_, value)| {
-            octets += value.len();
-            octets <= MAX_OCTETS
-        })
-        .collect()
+}
+
+/// Identity has the compact form `y` (RFC 8224 §4).
+fn is_named(written: &[u8], name: &str) -> bool {
+    written.eq_ignore_ascii_case(name.as_bytes())
+        || (name == "Identity" && written.eq_ignore_ascii_case(b"y"))
 }

@@ -64,7 +64,8 @@ pub(crate) fn has_cause_of_callee(refused: &Refused) -> bool {
 /// The protocol is in lower case.
 fn protocol_and_cause(reason: &[u8]) -> Option<(String, u16)> {
     let text = String::from_utf8_lossy(reason).to_ascii_lowercase();
-    let text = text.replace([' ', '\t'], "");
+    let unquoted: String = text.split('"').step_by(2).collect();
+    let text = unquoted.replace([' ', '\t'], "");
     let (protocol, parameters) = text.split_once(';')?;
     let cause = parameters
         .split(';')

@@ -168,6 +168,20 @@ mod tests {
     }
 
     #[test]
+    fn number_of_a_service_urn() {
+        for (listed, homes, expected) in [
+            (&[][..], "US", "911"),
+            (&[], "DE", "112"),
+            (&[], "", "112"),
+            (&["933", "US"], "DE", "911"),
+            (&["2222"], "US", "2222"),
+        ] {
+            let list = EmergencyNumbers::try_new(listed).expect("valid");
+            assert_eq!(list.general(&countries(homes)), expected, "{listed:?}");
+        }
+    }
+
+    #[test]
     fn default_list_follows_the_country() {
         let list = EmergencyNumbers::default();
         for (homes, dialled, expected) in [

@@ -306,7 +306,7 @@ fn refusal_reasons() {
             .all_headers()
             .filter(|(name, _)| *name == b"Proxy-Authenticate")
             .count(),
-        2
+        1
     );
     anna.acknowledge(&challenge, 3);
     let challenge = challenge.header_by_text(b"Proxy-Authenticate");

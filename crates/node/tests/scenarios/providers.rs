@@ -218,7 +218,7 @@ fn documented_trunks_answer_challenges() {
     let words = [("status", "403 Forbidden"), ("more", header)];
     let provider = testbed.provider("refuse", &words);
     let (_, error) = testbed.create(&provider, &json!({}));
-    assert_eq!(error["meta"]["reason"], "declined", "{error}");
+    assert_eq!(error["meta"]["reason"], "trunk-refused", "{error}");
     provider.assert_success();
 }
 

@@ -394,7 +394,7 @@ fn declined_outbound_call() {
     });
     site.explained(
         &id,
-        "declined",
+        "trunk-refused",
         &["(out)", "403 \"Caller ID not verified\""],
     );
 }

@@ -34,7 +34,8 @@ fn start(sip: &str, sections: &str) -> (TempDir, Node) {
     let trunks = [
         json!({"numbers": [OPEN]}),
         json!({"numbers": [LISTED], "allowed_addresses": [format!("127.0.0.{CARRIER}")]}),
-        json!({"numbers": [PROTECTED], "auth_username": "anna", "auth_password": "right"}),
+        json!({"numbers": [PROTECTED], "auth_username": "anna", "auth_password": "right",
+            "digests": "md5,sha-256"}),
     ];
     let ids = trunks.map(|trunk| {
         node.sip_api("CreateSIPInboundTrunk", &json!({"trunk": trunk}))["sip_trunk_id"].clone()

@@ -20,11 +20,13 @@ const WAIT_STEP: Duration = Duration::from_secs(2);
 const MAX_ENDED_CALLS: usize = 16;
 
 impl Room {
-    /// Takes a call out of its bridge that has ended outside this room, as during a take-over. Returns whether the room
-    /// had another call of the bridge.
+    /// Takes a call out of its bridge that has ended outside this room, as during a take-over. Returns `false` if the request
+    /// should be repeated: the room has no other call of the bridge, or still has a transfer target of this call, which may have failed.
     pub fn leave_bridge(&mut self, bridge: &str, call: &str, now: Instant) -> bool {
         let is_ended = |one: &&Participant| one.call_id() == Some(call);
         let has_other_call = self.members_of(bridge).any(|one| !is_ended(&one));
+        let is_target = |one: &Participant| one.referrer() == Some(call);
+        let has_target = self.members_of(bridge).any(is_target);
         self.note_ended_call(call);
         // Its former gateway may not have left yet.
         let ended = self.members_of(bridge).find(is_ended);
@@ -34,7 +36,7 @@ impl Room {
             self.end_bridge_if_alone(Some(bridge));
         }
         self.handle_timeout(now);
-        has_other_call
+        has_other_call && !has_target
     }
 
     /// Whether [`Self::handle_timeout`] must run about once a second, because a call waits for its other party.

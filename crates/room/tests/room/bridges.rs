@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use tandem_model::{BRIDGE_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, RoomConfig};
+use tandem_model::{BRIDGE_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, REFERRER_ATTRIBUTE, RoomConfig};
 use tandem_room::{BRIDGE_TIMEOUT, Departure, Profile};
 
 use crate::support::{Observed, audio, phone, sid};
@@ -122,6 +122,20 @@ fn call_that_has_ended_outside_ends_its_bridge_at_once() {
         assert!(room.change(|room| room.leave_bridge("b", "callee", now)));
         assert!(!has_caller(&room));
     }
+}
+
+#[test]
+fn bridge_is_left_again_after_a_failed_transfer_target() {
+    let mut target = leg(2, "target");
+    target
+        .attributes
+        .insert(REFERRER_ATTRIBUTE.into(), "referrer".into());
+    let mut room = room_with([leg(1, "caller"), target]);
+    let now = room.now;
+    assert!(!room.change(|room| room.leave_bridge("b", "referrer", now)));
+    lose_callee(&mut room);
+    assert!(room.change(|room| room.leave_bridge("b", "referrer", now)));
+    assert!(!has_caller(&room));
 }
 
 fn hang_up_callee(room: &mut Observed) {

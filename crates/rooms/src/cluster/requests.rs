@@ -233,8 +233,8 @@ impl Cluster {
         )
     }
 
-    /// Takes a call out of its bridge that has ended outside its room, which ends the other party. Returns whether that
-    /// party was in the room.
+    /// Takes a call out of its bridge that has ended outside its room, which ends the other party. Returns `false` if
+    /// the request should be repeated.
     ///
     /// # Errors
     /// [`NodeUnreachable`].

@@ -310,7 +310,9 @@ impl wire::rooms_server::Rooms for Service {
             .rooms
             .leave_bridge(&room, &request.bridge, &request.call_id)
         {
-            return Err(Status::not_found("no call of the bridge is in the room"));
+            return Err(Status::not_found(
+                "the other party of the bridge is not alone in the room",
+            ));
         }
         Ok(Response::new(wire::Done {}))
     }

@@ -41,6 +41,9 @@ impl Endpoint {
         // A recorder repeats this tag in its requests (RFC 7866 §6.2). A new call with it takes this node for a recorder.
         let required = required
             .filter(|tag| !tag.eq_ignore_ascii_case(b"siprec") || is_outside_dialog(request));
+        // An emergency call must not fail because its phone insists on its location, which is passed on (RFC 6442 §4.6).
+        let is_location = |tag: &[u8]| tag.to_ascii_lowercase().starts_with(b"geolocation");
+        let required = required.filter(|tag| !is_location(tag));
         let unsupported: Vec<&[u8]> = required.filter(is_unserved).collect();
         let unsupported = String::from_utf8_lossy(&unsupported.join(&b", "[..])).into_owned();
         let reply = match request.method() {

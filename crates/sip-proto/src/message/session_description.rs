@@ -472,7 +472,7 @@ mod tests {
 
     #[test]
     fn refused_bodies() {
-        let place = "Content-Type: application/pidf+xml\r\n\r\n<presence/>";
+        let place = "Content-Type: application/vnd.place+xml\r\n\r\n<place/>";
         let marked = |handling: &str| {
             format!("Content-Type: a/b\r\nContent-Disposition: signal;handling={handling}\r\n\r\nx")
         };

@@ -81,10 +81,9 @@ impl Fallbacks {
                 self.form.offer += 1;
                 true
             }
-            // These tell of the callee or of the server's load, and not of the request.
-            408 | 480 | 486 | 487 | 503 => false,
-            // Servers object to an unknown body with many statuses, from 400 to 513.
-            400..=599 | 606 => self.drop_optional(),
+            486 | 487 => false,
+            // Servers object to an unknown body with nearly any status.
+            400.. => self.drop_optional(),
             _ => false,
         }
     }

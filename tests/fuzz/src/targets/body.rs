@@ -25,6 +25,12 @@ pub(super) fn run(octets: &[u8]) {
     let Some(invite) = message(kind, body.get(1..).unwrap_or_default()) else {
         return;
     };
+    if let Some(location) = invite.location() {
+        assert!(
+            !location.content_id.contains('\n'),
+            "a Content-ID has a line end"
+        );
+    }
     if let Some(found) = invite.session_description() {
         assert!(found.len() <= invite.body().len());
         let alone = message(b"application/sdp", &found).expect("a message");

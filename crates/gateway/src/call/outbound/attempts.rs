@@ -103,6 +103,8 @@ impl TrunkAttempt {
     fn is_trunk_failure(&self, refused: &Refused) -> bool {
         match refused.cause {
             RefusedBy::Peer => self.policy.counts(refused.status) && !has_cause_of_callee(refused),
+            // Some carriers refuse a barred destination in the same way, so the operator may leave this status out.
+            RefusedBy::Digest(_) if refused.status == 403 => self.policy.counts(403),
             RefusedBy::Failure(_) | RefusedBy::Digest(_) => true,
             RefusedBy::NoAnswer | RefusedBy::Us | RefusedBy::BrokenAnswer => false,
         }

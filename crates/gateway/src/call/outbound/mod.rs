@@ -16,6 +16,7 @@ use std::time::Instant;
 use tandem_coordination::outbound::{CallFailed, OutboundRequest};
 use tandem_dispatch::Entry;
 use tandem_model::{BRIDGE_ATTRIBUTE, CallId, REFERRER_ATTRIBUTE, ReasonCode};
+use tandem_rooms::Join;
 use tandem_rtp_proto::sdp::Session as Description;
 use tandem_sip_io::Resolver;
 use tandem_sip_proto::{Dialog, Endpoint, Flow, ForkingUac, Message, PendingInvite};
@@ -24,9 +25,9 @@ use tracing::Span;
 use self::attempts::TrunkAttempt;
 use self::offers::OfferedSessions;
 use self::redirect::Redirects;
-use crate::call::transfer::pending::PendingTransfer;
 use crate::command::orders::Requester;
 use crate::sip::invitation;
+use crate::slot::Slot;
 
 /// State of an outbound call.
 pub(crate) struct Outbound {
@@ -41,8 +42,10 @@ pub(crate) struct Outbound {
     offered: OfferedSessions,
     /// Whether the current trunk has sent 180.
     has_rung: bool,
-    /// The transfer for which a peer has requested this call by REFER.
-    transfer: Option<Box<PendingTransfer>>,
+    /// The call whose peer has requested this one by REFER, until the answer.
+    referrer: Option<Slot>,
+    /// The request of a transfer's target to enter the room, until its answer has come.
+    pub(super) pending_join: Option<Box<Join>>,
     /// Addresses of the trunk. Empty once another peer has replaced the callee.
     addresses: Vec<IpAddr>,
     sip_call_id: Box<[u8]>,
@@ -82,10 +85,10 @@ impl Outbound {
         self.requester.report_answered();
     }
 
-    /// The transfer that has requested this call, and the status for its referrer if the call ends without an answer.
-    pub(super) fn take_transfer(&mut self) -> Option<(Box<PendingTransfer>, u16)> {
+    /// The call whose peer has requested this one by REFER, and the status for it if this call ends without an answer.
+    pub(super) fn take_referrer(&mut self) -> Option<(Slot, u16)> {
         let status = self.failure.as_ref().and_then(|why| why.sip_status);
-        Some((self.transfer.take()?, status.unwrap_or(503)))
+        Some((self.referrer.take()?, status.unwrap_or(503)))
     }
 
     /// Whether this is the target of a transfer in a bridge.
@@ -105,7 +108,8 @@ impl Outbound {
             sequence: 0,
             offered: OfferedSessions::default(),
             has_rung: false,
-            transfer: None,
+            referrer: None,
+            pending_join: None,
             addresses: Vec::new(),
             sip_call_id: dialog.call_id().into(),
             stage: Stage::Talking(Box::new(dialog)),

@@ -28,6 +28,7 @@ use crate::call::options::CallProfile;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::spans::CallSpans;
 use crate::call::{CallContext, LiveCall, NewCall, Side, authority};
+use crate::command::ReferOutcome;
 use crate::command::orders::{CallOrder, Placed, ReferTarget};
 use crate::facts::Facts;
 use crate::login::outbound_login;
@@ -53,7 +54,7 @@ pub(crate) fn begin(mut order: CallOrder, cx: &mut CallContext<'_>) {
             tracing::debug!(call = %order.request.call, %reason, "an outbound call cannot begin");
             order.requester.report_refused(reason, text);
             if let Some(referral) = order.referral {
-                referral.transfer.fail(503, reason, cx.command_sender);
+                ReferOutcome::failed(503, reason).post(referral.referrer, cx.command_sender);
             }
         }
     }
@@ -102,9 +103,10 @@ fn start(order: CallOrder, prepared: Prepared, cx: &mut CallContext<'_>) {
         requester: order.requester,
         resolver: order.resolver,
         redirects: Redirects::new(uac.uri()),
-        transfer: order.referral.map(|referral| referral.transfer),
+        referrer: order.referral.map(|referral| referral.referrer),
         offered,
         has_rung: false,
+        pending_join: None,
         addresses: addresses.collect(),
         sip_call_id: sip_call_id.into_bytes().into(),
         stage: Stage::Waiting(

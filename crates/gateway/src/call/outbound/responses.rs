@@ -14,6 +14,7 @@ use super::{Outbound, Stage, early_media};
 use crate::call::room::RoomParticipant;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::{CallContext, LiveCall, Side};
+use crate::command::ReferOutcome;
 use crate::facts::Facts;
 use crate::owner::Owner;
 use crate::record::steps;
@@ -28,7 +29,7 @@ pub(crate) fn next_inputs(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Opti
     let Side::Outbound(outbound) = &mut call.side else {
         return None;
     };
-    let referrer = outbound.transfer.as_ref().map(|one| one.referrer());
+    let referrer = outbound.referrer;
     let invite = outbound.invite()?;
     let event = invite.poll_event(cx.endpoint, cx.now)?;
     let tried = invite.tried();
@@ -57,8 +58,11 @@ pub(crate) fn next_inputs(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Opti
             outbound.note_answer(form, cx.services);
             let input = apply_answer(call, *answered, &tried, cx.now, cx.services);
             // An answer with unusable SDP is hung up, so the referrer must not take it for a success.
-            let status = if input == Input::Answered { 200 } else { 488 };
-            (vec![input], status)
+            if input == Input::Answered {
+                complete_transfer(call, cx);
+                return Some(vec![input]);
+            }
+            (vec![input], 488)
         }
         UacEvent::Redirected { message, contacts } => {
             outbound.handle_redirection(message, contacts, call.slot, cx.node());
@@ -75,6 +79,15 @@ pub(crate) fn next_inputs(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Opti
         });
     }
     Some(inputs)
+}
+
+/// Reports the answer of a call to the peer that has requested it by REFER.
+pub(in crate::call) fn complete_transfer(call: &mut LiveCall, cx: &CallContext<'_>) {
+    if let Side::Outbound(outbound) = &mut call.side
+        && let Some(referrer) = outbound.referrer.take()
+    {
+        ReferOutcome::ANSWERED.post(referrer, cx.command_sender);
+    }
 }
 
 impl Outbound {

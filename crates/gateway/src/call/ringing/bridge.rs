@@ -10,7 +10,7 @@ use crate::command::orders::RoomBridge;
 use crate::facts::Facts;
 use crate::services::Services;
 
-/// How often the other party of an ended call is sought. It may be on its way into the room, like that call.
+/// How often the other party of an ended call is sought. It may be on its way into the room, or a failed transfer target on its way out.
 const SEARCHES: usize = 5;
 const SEARCH_PAUSE: Duration = Duration::from_secs(1);
 

@@ -289,7 +289,6 @@ pub(crate) fn handle_command(command: RingCommand, cx: &mut CallContext<'_>) {
                 settle_branch(call, settlement, requester, cx)
             });
         }
-        RingCommand::Referred(transfer, outcome) => transfer.finish(outcome, cx),
         RingCommand::LeaveBridge(bridge) => bridge::leave_from_outside(bridge, cx),
         RingCommand::Outcome {
             slot,
@@ -399,12 +398,12 @@ pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<
     if let Some(target) = cx.ringing.moving.remove(call.slot) {
         cx.services.coordination.ringer().dismiss(target);
     }
-    let is_failed_target = call.final_status != 200
+    let is_failed_target = (call.final_status != 200 || is_unusable_answer(reason))
         && matches!(&call.side, Side::Outbound(outbound) if outbound.is_referred());
     // A call that goes on at another gateway stays in its bridge. So does a failed transfer target: the gateway of its
     // referrer decides on the other party, which the room's timeout ends if that gateway is lost.
     if reason != ReasonCode::TakenOver && !is_failed_target {
-        let stranded = call.referral.take_stranded_party();
+        let stranded = call.referral.take_stranded_party(cx.now);
         let stranded = stranded.filter(|_| is_hangup_of_peer(reason));
         let is_referring = call.referral.is_pending() || stranded.is_some();
         bridge::leave(
@@ -421,6 +420,13 @@ pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<
         }
     }
     call.release_account(cx.services);
+}
+
+fn is_unusable_answer(reason: ReasonCode) -> bool {
+    matches!(
+        reason,
+        ReasonCode::NoCommonCodec | ReasonCode::NoCommonCrypto | ReasonCode::BadSdp
+    )
 }
 
 fn is_hangup_of_peer(reason: ReasonCode) -> bool {

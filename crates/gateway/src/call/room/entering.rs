@@ -63,9 +63,14 @@ impl LiveCall {
             at: tandem_telemetry::now(),
         };
         // Kept so that `handle_refusal` can try again under another identity.
-        if let (Side::Inbound(inbound), Replaces::SameOrigin(_)) = (&mut self.side, &join.replaces)
-        {
-            inbound.pending_join = Some(Box::new(join.clone()));
+        match (&mut self.side, &join.replaces) {
+            (Side::Inbound(inbound), Replaces::SameOrigin(_)) => {
+                inbound.pending_join = Some(Box::new(join.clone()));
+            }
+            (Side::Outbound(outbound), _) if outbound.is_referred() && !is_resumed => {
+                outbound.pending_join = Some(Box::new(join.clone()));
+            }
+            (Side::Inbound(_) | Side::Outbound(_), _) => {}
         }
         // The room of a resumed call may still exist, and this call has not drawn its name.
         let is_generated = !is_resumed
@@ -122,7 +127,8 @@ impl LiveCall {
     }
 
     /// A caller whose identity is taken enters beside that participant, under the id of its call. A refusal would let a
-    /// stranger keep the owner of a number out.
+    /// stranger keep the owner of a number out. So does the target of a transfer: after an attended one, the call that has
+    /// replaced a phone still has that phone's identity.
     pub(super) fn handle_refusal(
         &mut self,
         refusal: NotEntered,

@@ -12,7 +12,6 @@ mod sip_target;
 use tandem_coordination::outbound::{TransferError, TransferRequest};
 use tandem_sip_proto::{Dialog, Message, ReferProgress, Reply, Uri};
 
-use self::pending::PendingTransfer;
 use self::refer_in::ReferrerStep;
 use super::{CallContext, LiveCall, ringing};
 use crate::command::orders::{ReferTarget, TransferOrder};
@@ -157,7 +156,9 @@ pub(super) fn handle_refer(
         Ok(all) => all,
         Err(refused) => return refer.refuse_in_call(&call.id, &refused, cx.endpoint, cx.now),
     };
-    let transfer = PendingTransfer::new(call.profile(), &refer_request, &mut request, cx.node());
+    let node = cx.node();
+    cx.transfers
+        .begin(call.profile(), &refer_request, &mut request, node);
     let contact = call.side.contact(call.peer.flow());
     call.referral.accept(
         refer,
@@ -171,10 +172,10 @@ pub(super) fn handle_refer(
     call.notify_referrer(100, cx);
     // A call with a role rings as a branch, which another gateway may place.
     if request.role.is_some() {
-        return transfer.ring(request, cx);
+        return pending::ring(call.slot, &call.id, request, cx);
     }
     let referral = ReferTarget {
-        transfer,
+        referrer: call.slot,
         refer_request,
     };
     refer_in::look_up_referred(referral, request, resolver, cx.node());

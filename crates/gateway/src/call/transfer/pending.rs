@@ -3,31 +3,33 @@
 //! Phones hang up as soon as their transfer is accepted. If the target then fails, the transferred party is alone. The phone
 //! is called back in that case, and the party is hung up only if that fails too.
 
+use std::collections::HashMap;
 use std::time::Duration;
 
 use tandem_coordination::outbound::{OutboundRequest, RingStep};
 use tandem_model::{CallId, REFERRER_ATTRIBUTE, ReasonCode};
-use tandem_sip_io::CommandSender;
 use tandem_sip_proto::ReferRequest;
 
-use super::refer_in;
-use crate::call::CallContext;
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
 use crate::call::ringing::{self, bridge, emergency};
+use crate::call::{CallContext, Side};
 use crate::command::orders::RoomBridge;
-use crate::command::{GatewayCommand, RingCommand};
+use crate::command::{ReferOutcome, RingCommand};
 use crate::slot::Slot;
 use crate::toll;
 
 /// How long a phone is called back.
 const CALL_BACK_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// A transfer, with the calls that follow if its target fails. They are built at once, because the referrer may leave.
-#[derive(Debug)]
-pub struct PendingTransfer {
-    referrer: Slot,
-    referrer_id: CallId,
+/// The transfers of one SIP thread, by the slot of their referrer, which may have ended. Each has a call to its target, so the
+/// limits on calls bound them.
+#[derive(Default)]
+pub(crate) struct PendingTransfers(HashMap<Slot, PendingTransfer>);
+
+/// The calls that follow if the target fails. They are built at once, because the referrer may leave.
+struct PendingTransfer {
+    referrer: CallId,
     /// The call to a target that rings in the phone's consultation, in case the phone cancels that before it is taken over.
     redial: Option<OutboundRequest>,
     /// `None` if the referrer is in no bridge, so that nobody ends with it.
@@ -35,30 +37,21 @@ pub struct PendingTransfer {
 }
 
 /// The other party of a referrer.
-#[derive(Debug)]
 pub(crate) struct TransferredParty {
     bridge: RoomBridge,
     /// `None` unless the referrer is the phone of an account.
     call_back: Option<OutboundRequest>,
 }
 
-/// The end of the call to a transfer's target, or its answer.
-#[derive(Clone, Copy, Debug)]
-pub struct TransferOutcome {
-    /// The status for the referrer.
-    pub(crate) status: u16,
-    /// `None` after an answer.
-    pub(crate) reason: Option<ReasonCode>,
-}
-
-impl PendingTransfer {
-    /// Begins the transfer of a call to `target`, and marks that as its successor.
-    pub(super) fn new(
+impl PendingTransfers {
+    /// Begins the transfer of a call to `target`, and marks that as its successor. [`finish`] must follow.
+    pub(super) fn begin(
+        &mut self,
         call: CallProfile<'_>,
         refer: &ReferRequest,
         target: &mut OutboundRequest,
         node: LocalNode<'_>,
-    ) -> Box<Self> {
+    ) {
         let mut redial = ringing::transfer::redial(call, refer, node);
         let mut call_back = ringing::transfer::call_back(call, CALL_BACK_TIMEOUT, node);
         let room = target.participant.room.clone();
@@ -67,7 +60,7 @@ impl PendingTransfer {
             .chain(&mut redial)
             .chain(&mut call_back)
         {
-            request.limits.transfers = refer_in::transfers(call) + 1;
+            request.limits.transfers = transfers(call) + 1;
             if call.facts.bridge.is_some() {
                 let attributes = &mut request.participant.attributes;
                 attributes.insert(REFERRER_ATTRIBUTE.into(), call.id.as_str().into());
@@ -77,82 +70,77 @@ impl PendingTransfer {
             bridge: RoomBridge::new(room, id, call.id.clone()),
             call_back,
         });
-        Box::new(Self {
-            referrer: call.slot,
-            referrer_id: call.id.clone(),
+        let transfer = PendingTransfer {
+            referrer: call.id.clone(),
             redial,
             party,
-        })
+        };
+        self.0.insert(call.slot, transfer);
     }
+}
 
-    /// The call whose peer has sent the REFER. It may have ended.
-    pub(crate) fn referrer(&self) -> Slot {
-        self.referrer
+/// The transfers that have led to a call.
+pub(super) fn transfers(call: CallProfile<'_>) -> u8 {
+    match call.side {
+        Side::Inbound(_) => 0,
+        Side::Outbound(outbound) => outbound.request().limits.transfers,
     }
+}
 
-    /// Rings the target as a branch, which any gateway may place.
-    pub(super) fn ring(self: Box<Self>, target: OutboundRequest, cx: &CallContext<'_>) {
-        let is_emergency = target.is_emergency;
-        if is_emergency {
-            emergency::report_dialled(&self.referrer_id, cx.services);
+/// Rings the target of the call in the slot `referrer` as a branch, which any gateway may place.
+pub(super) fn ring(referrer: Slot, id: &CallId, target: OutboundRequest, cx: &CallContext<'_>) {
+    let emergency_call = target.is_emergency.then(|| id.clone());
+    if target.is_emergency {
+        emergency::report_dialled(id, cx.services);
+    }
+    if let Err(denied) = toll::check_destination(&cx.services.plane, &target) {
+        let outcome = ReferOutcome::failed(toll::status_of(&denied), denied.reason);
+        return outcome.post(referrer, cx.command_sender);
+    }
+    let sender = cx.command_sender.clone();
+    let ringer = cx.services.coordination.ringer();
+    let handle = ringer.ring(vec![RingStep::All(vec![target])], move |result| {
+        let Err(error) = result else {
+            return ReferOutcome::ANSWERED.post(referrer, &sender);
+        };
+        if let Some(call) = &emergency_call {
+            emergency::report_failed(call, error.reason());
         }
-        if let Err(denied) = toll::check_destination(&cx.services.plane, &target) {
-            return self.fail(toll::status_of(&denied), denied.reason, cx.command_sender);
-        }
-        let sender = cx.command_sender.clone();
-        let ringer = cx.services.coordination.ringer();
-        let handle = ringer.ring(vec![RingStep::All(vec![target])], move |result| {
-            let Err(error) = result else {
-                return self.post(200, None, &sender);
-            };
-            if is_emergency {
-                emergency::report_failed(&self.referrer_id, error.reason());
-            }
-            self.fail(ringing::status_for_caller(&error), error.reason(), &sender);
+        let status = ringing::status_for_caller(&error);
+        ReferOutcome::failed(status, error.reason()).post(referrer, &sender);
+    });
+    handle.detach();
+}
+
+/// Tells the referrer the final status of its target, or takes care of its other party if it has hung up.
+pub(crate) fn finish(referrer: Slot, outcome: ReferOutcome, cx: &mut CallContext<'_>) {
+    let ReferOutcome { status, failure } = outcome;
+    let Some(mut transfer) = cx.transfers.0.remove(&referrer) else {
+        return;
+    };
+    if let Some(target) = transfer.redial.take().filter(|_| status == 481) {
+        tracing::debug!(call = %transfer.referrer, "a consultation has ended, and its target is dialled again");
+        ring(referrer, &transfer.referrer, target, cx);
+        cx.transfers.0.insert(referrer, transfer);
+        return;
+    }
+    let mut party = transfer.party.filter(|_| failure.is_some());
+    if let Some(party) = &mut party {
+        party
+            .call_back
+            .take_if(|_| failure.is_some_and(ends_conversation));
+    }
+    if cx
+        .calls
+        .get(referrer)
+        .is_some_and(|call| call.closing.is_none())
+    {
+        cx.with_call(referrer, |referrer, cx| {
+            referrer.referral.keep_party(party, cx.now);
+            referrer.notify_referrer(status, cx);
         });
-        handle.detach();
-    }
-
-    /// Reports that the target has not answered. The thread handles that as a command, because the referrer may be lent out.
-    pub(crate) fn fail(
-        self: Box<Self>,
-        status: u16,
-        reason: ReasonCode,
-        sender: &CommandSender<GatewayCommand>,
-    ) {
-        self.post(status, Some(reason), sender);
-    }
-
-    fn post(
-        self: Box<Self>,
-        status: u16,
-        reason: Option<ReasonCode>,
-        sender: &CommandSender<GatewayCommand>,
-    ) {
-        RingCommand::Referred(self, TransferOutcome { status, reason }).post(sender);
-    }
-
-    /// Tells the referrer the outcome, or takes care of its other party if it has hung up.
-    pub(crate) fn finish(mut self: Box<Self>, outcome: TransferOutcome, cx: &mut CallContext<'_>) {
-        if let Some(target) = self.redial.take().filter(|_| outcome.status == 481) {
-            tracing::debug!(call = %self.referrer_id, "a consultation has ended, and its target is dialled again");
-            return self.ring(target, cx);
-        }
-        let mut party = self.party.filter(|_| outcome.reason.is_some());
-        if let Some(party) = &mut party {
-            party
-                .call_back
-                .take_if(|_| outcome.reason.is_some_and(ends_conversation));
-        }
-        let referrer = cx.calls.get(self.referrer);
-        if referrer.is_some_and(|call| call.closing.is_none()) {
-            cx.with_call(self.referrer, |referrer, cx| {
-                referrer.referral.keep_party(party);
-                referrer.notify_referrer(outcome.status, cx);
-            });
-        } else if let Some(party) = party {
-            party.call_back(cx);
-        }
+    } else if let Some(party) = party {
+        party.call_back(cx);
     }
 }
 

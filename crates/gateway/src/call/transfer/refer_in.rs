@@ -1,7 +1,7 @@
 //! REFER from a peer (RFC 3515): calls the transfer target and adds it to the peer's room. The call uses the outbound
 //! trunk that is set as `refer_trunk` in the peer's trunk.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use tandem_call::{Input, Referral, ReferralStep};
 use tandem_call_log::TransferStep;
@@ -17,13 +17,13 @@ use tandem_sip_proto::{
 };
 use tracing::Span;
 
-use super::pending::TransferredParty;
+use super::pending::{self, TransferredParty};
 use crate::call::authority::{live_record, owns_both};
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
 use crate::call::outbound::placing;
 use crate::call::outbound::placing::request_into_room;
-use crate::call::{CallContext, Side, authority, ringing};
+use crate::call::{CallContext, authority, ringing};
 use crate::command::GatewayCommand;
 use crate::command::orders::{CallOrder, ReferTarget, Referred, Requester};
 use crate::config::RedirectPolicy;
@@ -37,6 +37,8 @@ use crate::toll;
 const SUBSCRIBED_FOR_S: u32 = 3600;
 /// The most transfers in a row. Each call has its own maximum duration, so callees could otherwise run up a bill for ever.
 const MAX_TRANSFERS: u8 = 10;
+/// A BYE within this time after a failed transfer is the phone's own, which hangs up once its REFER is accepted.
+const UNNOTICED_FAILURE: Duration = Duration::from_secs(1);
 const SIPFRAG: &str = "message/sipfrag;version=2.0";
 
 /// The last REFER of a call's peer, pending or finished. Without one, all events are ignored.
@@ -51,8 +53,8 @@ struct Subscription {
     state_machine: Referral,
     /// The `id` in its NOTIFYs. Absent for the first REFER of a dialog (RFC 3515 §2.4.6).
     id: Option<u32>,
-    /// The other party of the peer, once the target has failed.
-    party: Option<TransferredParty>,
+    /// The other party of the peer, and the time at which the target has failed.
+    party: Option<(TransferredParty, Instant)>,
 }
 
 /// The next work of a call whose peer has sent a REFER.
@@ -72,17 +74,16 @@ impl IncomingTransfer {
     }
 
     /// Keeps the other party of a failed transfer, in case the peer's BYE is already on its way.
-    pub(super) fn keep_party(&mut self, party: Option<TransferredParty>) {
+    pub(super) fn keep_party(&mut self, party: Option<TransferredParty>, now: Instant) {
         if let Some(last) = &mut self.last {
-            last.party = party;
+            last.party = party.map(|party| (party, now));
         }
     }
 
-    /// The other party of a peer that leaves before it has learnt that its transfer has failed.
-    pub(crate) fn take_stranded_party(&mut self) -> Option<TransferredParty> {
-        let last = self.last.as_mut()?;
-        last.party
-            .take_if(|_| last.state_machine.has_unanswered_notify())
+    /// The other party of a peer that hangs up just after its transfer has failed.
+    pub(crate) fn take_stranded_party(&mut self, now: Instant) -> Option<TransferredParty> {
+        let (party, failed_at) = self.last.as_mut()?.party.take()?;
+        (now < failed_at + UNNOTICED_FAILURE).then_some(party)
     }
 
     /// Responds to a REFER with 202, and begins its subscription.
@@ -166,7 +167,7 @@ pub(super) fn referred_request(
         .and_then(|options| options.refer_trunk.as_ref());
     let trunk = trunk.filter(|id| first_trunk(&catalog, id).is_some());
     if !call.is_answered
-        || transfers(call) >= MAX_TRANSFERS
+        || pending::transfers(call) >= MAX_TRANSFERS
         || (trunk.is_none() && call.facts.account.is_none())
     {
         return Err(refused());
@@ -279,14 +280,6 @@ fn is_field_of_a_trunk(name: &str, dial: &Dial, catalog: &Catalog) -> bool {
     fields.any(|own| own.eq_ignore_ascii_case(name))
 }
 
-/// The transfers that have led to a call.
-pub(super) fn transfers(call: CallProfile<'_>) -> u8 {
-    match call.side {
-        Side::Inbound(_) => 0,
-        Side::Outbound(outbound) => outbound.request().limits.transfers,
-    }
-}
-
 /// The URI of this node, if a REFER is to replace a call of this node (RFC 5589 §7).
 fn own_uri_if_replacing(
     flow: Flow,
@@ -365,7 +358,7 @@ pub(crate) fn begin_referred(referred: Referred, cx: &mut CallContext<'_>) {
     let mut targets = referred.found.unwrap_or_default();
     targets.truncate(MAX_TARGETS);
     let id = referred.request.call.clone();
-    let referrer = referred.referral.transfer.referrer();
+    let referrer = referred.referral.referrer;
     let span = cx
         .calls
         .get(referrer)

@@ -12,6 +12,7 @@ use super::refer_in::IncomingTransfer;
 use crate::call::authority::Claimant;
 use crate::call::inbound::intake::Intake;
 use crate::call::options::CallProfile;
+use crate::call::outbound::responses;
 use crate::call::peer::CallPeer;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::{CallContext, LiveCall, Side, authority};
@@ -288,6 +289,7 @@ fn replace(
     // The new peer has picked up an outbound call that was still ringing.
     if !was_answered {
         call.final_status = 200;
+        responses::complete_transfer(call, cx);
         call.handle_input(Input::Answered, cx.now);
     }
     call.drive(cx);
