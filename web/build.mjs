@@ -1,10 +1,10 @@
-// Builds the console and the call page into crates/api/assets. With --check it writes nothing, and fails if a file there
+// Builds the console and the call page into crates/api/api/assets. With --check it writes nothing, and fails if a file there
 // is outdated.
 import {existsSync, readFileSync, readdirSync, writeFileSync} from "node:fs";
 import {basename} from "node:path";
 import {build} from "esbuild";
 
-const ASSETS = "../crates/api/assets";
+const ASSETS = "../crates/api/api/assets";
 const COPIES = {
   "console.html": "src/console/index.html",
   "page.html": "src/call-page/index.html",

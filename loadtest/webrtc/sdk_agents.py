@@ -11,7 +11,7 @@ from pathlib import Path
 import numpy as np
 from livekit import api, rtc
 
-PROMPT = Path(__file__).parents[2] / "crates/audio/prompts/enter-pin.alaw"
+PROMPT = Path(__file__).parents[2] / "crates/media/audio/prompts/enter-pin.alaw"
 PROMPT_RATE = 16_000
 # The rate of livekit-agents, and of most speech synthesisers.
 RATE = 24_000

@@ -39,8 +39,8 @@ pub(crate) fn provide(dir: &Path, hosts: &BTreeSet<String>) -> Result<()> {
     private_data::restrict_new_files();
     fs::create_dir_all(dir)?;
     // Emptied first and written last, so that a crash cannot leave a certificate beside the key of another.
-    tandem_atomic_file::replace(&certificate_file, b"")?;
-    tandem_atomic_file::replace(&key_file, key.serialize_pem().as_bytes())?;
-    tandem_atomic_file::replace(&certificate_file, certificate.as_bytes())?;
+    tandem_disk::replace(&certificate_file, b"")?;
+    tandem_disk::replace(&key_file, key.serialize_pem().as_bytes())?;
+    tandem_disk::replace(&certificate_file, certificate.as_bytes())?;
     Ok(())
 }

@@ -104,7 +104,7 @@ mod tests {
     fn only_packages_of_registries_are_cached() {
         let files = r#""filenames":["/a/target/debug/deps/libring-0123456789abcdef.rlib"],"out_dir":"/a/target/debug/build/ring-fedcba9876543210/out""#;
         let dependency = format!(r#"{{"package_id":"registry+index#ring@0.17.14",{files}}}"#);
-        let own = format!(r#"{{"package_id":"path+file:///a/crates/model#0.1.0",{files}}}"#);
+        let own = format!(r#"{{"package_id":"path+file:///a/crates/base/model#0.1.0",{files}}}"#);
 
         let hashes: Vec<_> = dependency_hashes(&dependency).collect();
         assert_eq!(hashes, ["0123456789abcdef", "fedcba9876543210"]);

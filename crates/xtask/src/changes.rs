@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::fmt;
+use std::path::Path;
 
 use crate::shell::{self, command};
 
@@ -11,7 +12,7 @@ const WORKSPACE_FILES: [&str; 6] = [
     ".clippy.toml",
     ".config/",
     "Cargo.",
-    "crates/consensus/no-histogram/",
+    "crates/cluster/consensus/no-histogram/",
     "rust-toolchain.toml",
 ];
 
@@ -58,17 +59,11 @@ impl Changes {
             return Some("all()".to_owned());
         }
         // No other package uses the tests of a crate.
-        let sources = self.code().filter(|path| {
-            !matches!(
-                path.split('/').nth(2),
-                Some("tests" | "benches" | "examples")
-            )
-        });
-        union(
-            sources
-                .filter_map(|path| package(path))
-                .map(|package| format!("rdeps(={package})")),
-        )
+        let packages = self
+            .code()
+            .filter(|path| !is_test_of_crate(path))
+            .filter_map(|path| package(path));
+        union(packages.map(|package| format!("rdeps(={package})")))
     }
 
     fn code(&self) -> impl Iterator<Item = &String> {
@@ -102,17 +97,31 @@ fn is_page(path: &str) -> bool {
 /// The package that a file belongs to, or whose tests check it.
 fn package(path: &str) -> Option<String> {
     let name = match path.split('/').collect::<Vec<_>>()[..] {
-        ["crates", name, _, ..] => name,
+        ["crates", ..] => crate_folder(path)?.file_name()?.to_str()?,
         ["loadtest", "src" | "tests" | "Cargo.toml", ..] => "loadtest",
         ["tests", "fuzz", ..] => "fuzz",
         ["proto", "tandem", "events" | "raft", ..] => "consensus",
         ["proto", ..] => "wire",
         _ => return None,
     };
-    // Nextest refuses the name of a package that has been removed.
-    let is_removed =
-        path.starts_with("crates/") && !shell::root().join("crates").join(name).exists();
-    (!is_removed).then(|| format!("tandem-{name}"))
+    Some(format!("tandem-{name}"))
+}
+
+/// The folder of the crate that has a file. `None` if the crate has been removed, because nextest refuses its name.
+fn crate_folder(path: &str) -> Option<&Path> {
+    Path::new(path)
+        .ancestors()
+        .take_while(|folder| folder.starts_with("crates"))
+        .filter(|folder| shell::root().join(folder).join("Cargo.toml").exists())
+        .last()
+}
+
+fn is_test_of_crate(path: &str) -> bool {
+    crate_folder(path).is_some_and(|folder| {
+        ["tests", "benches", "examples"]
+            .iter()
+            .any(|part| Path::new(path).starts_with(folder.join(part)))
+    })
 }
 
 fn union(filters: impl Iterator<Item = String>) -> Option<String> {
@@ -150,8 +159,8 @@ mod tests {
     fn source_selects_its_dependents() {
         assert_eq!(
             filters(&[
-                "crates/dispatch/src/lib.rs",
-                "crates/gateway/tests/cluster.rs"
+                "crates/calls/dispatch/src/lib.rs",
+                "crates/calls/gateway/tests/cluster.rs"
             ]),
             [
                 "package(=tandem-dispatch) + package(=tandem-gateway)",
@@ -168,7 +177,7 @@ mod tests {
     #[test]
     fn pages_and_removed_crates_select_no_package() {
         let paths = [
-            "crates/dispatch/NOTES.md",
+            "crates/calls/dispatch/NOTES.md",
             "docs/cli.md",
             "crates/removed/src/lib.rs",
         ];

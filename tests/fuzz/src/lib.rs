@@ -10,25 +10,25 @@ mod steps;
 mod targets;
 
 // These modules are included as source, because they are private, and their crates would take minutes to instrument.
-#[path = "../../../crates/turn/src/auth.rs"]
+#[path = "../../../crates/media/turn/src/auth.rs"]
 mod auth;
-#[path = "../../../crates/rtc-io/src/relay/datagram.rs"]
+#[path = "../../../crates/media/rtc-io/src/relay/datagram.rs"]
 mod datagram;
-#[path = "../../../crates/rtc-io/src/encoding.rs"]
+#[path = "../../../crates/media/rtc-io/src/encoding.rs"]
 mod encoding;
-#[path = "../../../crates/turn/src/frame.rs"]
+#[path = "../../../crates/media/turn/src/frame.rs"]
 mod frame;
-#[path = "../../../crates/turn/src/refusal.rs"]
+#[path = "../../../crates/media/turn/src/refusal.rs"]
 mod refusal;
-#[path = "../../../crates/rtc-io/src/relay/repair.rs"]
+#[path = "../../../crates/media/rtc-io/src/relay/repair.rs"]
 mod repair;
-#[path = "../../../crates/rtp-io/src/relay/seal.rs"]
+#[path = "../../../crates/media/rtp-io/src/relay/seal.rs"]
 mod seal;
-#[path = "../../../crates/turn/src/session.rs"]
+#[path = "../../../crates/media/turn/src/session.rs"]
 mod session;
-#[path = "../../../crates/turn/src/stun.rs"]
+#[path = "../../../crates/media/turn/src/stun.rs"]
 mod stun;
-#[path = "../../../crates/sip-io/src/websocket/mod.rs"]
+#[path = "../../../crates/sip/sip-io/src/websocket/mod.rs"]
 mod websocket;
 
 mod received {

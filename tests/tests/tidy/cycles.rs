@@ -10,7 +10,7 @@ use std::path::Path;
 use syn::visit::{self, Visit};
 use syn::{Attribute, Item, ItemMod, ItemUse, UseTree};
 
-use super::root;
+use super::Crate;
 
 /// The segments of a path, from the root of the crate.
 type ItemPath = Vec<String>;
@@ -200,11 +200,10 @@ fn is_for_tests(attribute: &Attribute) -> bool {
 #[test]
 fn modules_have_no_cycles() {
     let mut cycles = BTreeMap::new();
-    for entry in fs::read_dir(root().join("crates")).expect("a folder") {
-        let entry = entry.expect("an entry");
-        let library = entry.path().join("src/lib.rs");
+    for row in Crate::all() {
+        let library = row.folder.join("src/lib.rs");
         if library.exists() {
-            cycles.insert(entry.file_name(), Modules::read(&library).cycles());
+            cycles.insert(row.package, Modules::read(&library).cycles());
         }
     }
     assert!(cycles.len() > 20, "only {} crates were found", cycles.len());

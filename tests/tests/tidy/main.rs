@@ -12,67 +12,8 @@ use std::path::{Path, PathBuf};
 
 use cargo_metadata::{DependencyKind, MetadataCommand, PackageId};
 
-/// Crates by layer, lowest first. A crate may use lower layers, and crates before it in its own layer.
-const LAYERS: [(&str, &[&str]); 5] = [
-    ("vocabulary", &["model"]),
-    (
-        "core",
-        &[
-            "limits",
-            "twiml",
-            "provisioning",
-            "sip-proto",
-            "dispatch",
-            "rtp-proto",
-            "audio",
-            "call",
-            "room",
-            "agents",
-            "registrar",
-            "failover",
-            "stream-proto",
-        ],
-    ),
-    (
-        "adapter",
-        &[
-            "wire",
-            "http-client",
-            "telemetry",
-            "tcp-io",
-            "atomic-file",
-            "consensus",
-            "sip-trace",
-            "sip-io",
-            "rtp-io",
-            "rtc-io",
-            "turn",
-            "rooms",
-            "streams",
-            "recorder",
-            "webhooks",
-            "livekit-client",
-        ],
-    ),
-    (
-        "application",
-        &[
-            "call-log",
-            "control-plane",
-            "coordination",
-            "api-base",
-            "api-livekit",
-            "api-accounts",
-            "api-admin",
-            "signalling",
-            "api-videosdk",
-            "api-twilio",
-            "api",
-            "gateway",
-        ],
-    ),
-    ("binary", &["cli", "node"]),
-];
+/// The layers whose crates are pure.
+const PURE_LAYERS: [&str; 2] = ["vocabulary", "core"];
 
 /// Crates that no core may depend on, directly or indirectly.
 const IMPURE: [&str; 9] = [
@@ -86,14 +27,38 @@ fn root() -> PathBuf {
         .to_owned()
 }
 
-fn place(name: &str) -> Option<(usize, usize)> {
-    let name = name.strip_prefix("tandem-")?;
-    LAYERS.iter().enumerate().find_map(|(layer, (_, crates))| {
+/// A row of the table in crates/README.md.
+struct Crate {
+    layer: String,
+    folder: PathBuf,
+    package: String,
+}
+
+impl Crate {
+    /// In the order of the table: a crate may use those before it.
+    fn all() -> Vec<Self> {
+        let map = fs::read_to_string(root().join("crates/README.md")).expect("text");
+        let crates: Vec<_> = map.lines().filter_map(Self::of_row).collect();
+        assert!(crates.len() > 40, "only {} rows were found", crates.len());
         crates
-            .iter()
-            .position(|other| *other == name)
-            .map(|index| (layer, index))
-    })
+    }
+
+    fn of_row(row: &str) -> Option<Self> {
+        let (layer, rest) = row.strip_prefix("| ")?.split_once(" | [`")?;
+        let (name, rest) = rest.split_once("`](")?;
+        let (folder, _) = rest.split_once(')')?;
+        Some(Self {
+            layer: layer.to_owned(),
+            folder: root().join("crates").join(folder),
+            package: format!("tandem-{name}"),
+        })
+    }
+
+    fn cores() -> Vec<Self> {
+        let mut crates = Self::all();
+        crates.retain(|row| PURE_LAYERS.contains(&row.layer.as_str()));
+        crates
+    }
 }
 
 #[test]
@@ -103,17 +68,20 @@ fn dependencies_point_down() {
         .no_deps()
         .exec()
         .expect("metadata");
+    let crates = Crate::all();
+    let row_of = |package: &str| crates.iter().position(|row| row.package == package);
     let mut wrong = Vec::new();
     for package in &metadata.packages {
-        let Some(own) = place(&package.name) else {
+        if !package.manifest_path.starts_with(root().join("crates")) {
+            continue;
+        }
+        let Some(own) = row_of(&package.name) else {
+            wrong.push(format!("crates/README.md lacks {}", package.name));
             continue;
         };
-        for dependency in package
-            .dependencies
-            .iter()
-            .filter(|one| one.kind == DependencyKind::Normal)
-        {
-            if place(&dependency.name).is_some_and(|other| other >= own) {
+        for dependency in &package.dependencies {
+            let is_later = row_of(&dependency.name).is_some_and(|other| other >= own);
+            if is_later && dependency.kind == DependencyKind::Normal {
                 wrong.push(format!("{} uses {}", package.name, dependency.name));
             }
         }
@@ -151,8 +119,9 @@ fn cores_have_no_io_dependencies() {
             .map(|dependency| dependency.pkg.clone())
             .collect()
     };
+    let cores = Crate::cores();
     for package in &metadata.packages {
-        if place(&package.name).is_none_or(|(layer, _)| layer > 1) {
+        if !cores.iter().any(|core| core.package == *package.name) {
             continue;
         }
         let mut seen = BTreeSet::new();
@@ -182,14 +151,10 @@ fn cores_have_no_locks_or_clocks() {
         "thread::",
         "async fn",
     ];
-    let crates = root().join("crates");
-    let cores: Vec<_> = LAYERS[..2]
-        .iter()
-        .flat_map(|(_, names)| names.iter().map(|name| crates.join(name)))
-        .collect();
+    let cores = Crate::cores();
     let mut wrong = Vec::new();
     for path in sources() {
-        if !cores.iter().any(|core| path.starts_with(core)) {
+        if !cores.iter().any(|core| path.starts_with(&core.folder)) {
             continue;
         }
         let text = fs::read_to_string(&path).expect("text");

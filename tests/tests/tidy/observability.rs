@@ -30,8 +30,8 @@ fn words<'a>(text: &'a str, prefix: &str) -> BTreeSet<&'a str> {
 
 /// The series that a node can export. Most appear only after their first event, so the names come from the source.
 fn exported_names() -> BTreeSet<String> {
-    let mut sources = read_all("crates/telemetry/src/instruments");
-    sources.push(read("crates/telemetry/src/instruments.rs"));
+    let mut sources = read_all("crates/base/telemetry/src/instruments");
+    sources.push(read("crates/base/telemetry/src/instruments.rs"));
     let mut names = BTreeSet::new();
     for source in &sources {
         let constants = source

@@ -89,8 +89,8 @@ impl NodeFiles {
 
     /// The process's umask keeps other users from reading the file.
     fn write(&self, path: &Path, content: &[u8]) -> Result<()> {
-        tandem_atomic_file::replace(path, content)
-            .and_then(|()| tandem_atomic_file::sync_dir(&self.dir))
+        tandem_disk::replace(path, content)
+            .and_then(|()| tandem_disk::sync_dir(&self.dir))
             .with_context(|| path.display().to_string())
     }
 }

@@ -1,11 +1,11 @@
 //! The steps that make a running node the first one of a cluster.
 
 use anyhow::{Context as _, Result};
+use tandem_catalog::Actor;
 use tandem_control_plane::{ControlPlane, MembershipError};
 use tandem_coordination::Coordination;
 use tandem_enrolment::Admission;
 use tandem_model::{ApiKeySpec, Role};
-use tandem_provisioning::Actor;
 
 use super::files::{NodeFiles, Place};
 use super::prepare::Managed;

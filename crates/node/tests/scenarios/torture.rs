@@ -153,7 +153,7 @@ fn malformed_messages_during_calls() {
     );
 
     // The torture messages of RFC 4475.
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../sip-proto/tests/torture");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../sip/sip-proto/tests/torture");
     let files = std::fs::read_dir(folder)
         .expect("the corpus")
         .map(|file| file.expect("an entry").path());

@@ -30,7 +30,7 @@ fn written(http: SocketAddr, method: &str, path: &str, body: &Value) -> (u16, Va
 
 /// Returns VideoSDK's example of *Update Routing Rule*, without the fields for the other direction.
 fn example() -> Value {
-    let file = include_str!("../../../api/tests/api/videosdk/update_routing_rule.json");
+    let file = include_str!("../../../api/api/tests/api/videosdk/update_routing_rule.json");
     serde_json::from_str(file).expect("JSON")
 }
 

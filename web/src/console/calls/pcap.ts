@@ -1,5 +1,5 @@
 // Writes the SIP messages of a trace as a pcap file. The bytes are those of `tandem call trace --pcap`, and
-// crates/sip-trace/src/pcap.rs describes the format.
+// crates/sip/sip-trace/src/pcap.rs describes the format.
 import type {CallTrace, SipMessage} from "../api/messages";
 
 const MAGIC_NANOSECONDS = 0xa1b23c4d;

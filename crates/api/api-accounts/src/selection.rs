@@ -1,0 +1,107 @@
+//! The filters and pages of lists.
+
+use std::collections::HashSet;
+
+use tandem_api_base::ApiError;
+use tandem_api_base::context::Context;
+use tandem_api_base::messages::to_wire::account::number;
+use tandem_api_base::paging::{Page, PageItem, PageSize, Paging};
+use tandem_catalog::Accounts;
+use tandem_model::{Account, AccountId};
+use tandem_wire::livekit::Pagination;
+
+const PAGE_SIZE: PageSize = PageSize {
+    default: 1_000,
+    max: 10_000,
+};
+
+/// The accounts that a request asks for.
+pub struct Selection {
+    /// `None` for all ids.
+    ids: Option<HashSet<AccountId>>,
+    /// In lower case.
+    search: String,
+}
+
+impl Selection {
+    /// `names` are ids, users or numbers. Unknown ones are ignored; an empty list selects all accounts.
+    pub fn new(accounts: &Accounts, names: &[String], search: &str) -> Self {
+        let named = names.iter().filter_map(|name| accounts.named(name));
+        Self {
+            // A list of unknown names selects no account, and not all of them.
+            ids: (!names.is_empty()).then(|| named.map(|account| account.id.clone()).collect()),
+            search: search.to_lowercase(),
+        }
+    }
+
+    /// Whether the request asks for this account.
+    pub fn contains(&self, account: &Account) -> bool {
+        let spec = &account.spec;
+        let texts = [
+            &*spec.user,
+            &spec.name,
+            number(account),
+            account.id.as_str(),
+        ];
+        let is_found = |text: &str| text.to_lowercase().contains(&self.search);
+        self.ids
+            .as_ref()
+            .is_none_or(|ids| ids.contains(&account.id))
+            && (self.search.is_empty() || texts.into_iter().any(is_found))
+    }
+}
+
+/// The page that a request asks for, by `limit` and `page_token` or by LiveKit's `page`.
+pub(crate) struct AccountPaging {
+    paging: Paging<String>,
+    /// For `next_page`, which repeats the request's limit.
+    limit: i32,
+}
+
+impl AccountPaging {
+    /// Refuses a request with both forms, because one of them would be ignored.
+    pub(crate) fn read(
+        context: &Context,
+        page: Option<Pagination>,
+        limit: u32,
+        page_token: &str,
+    ) -> Result<Self, ApiError> {
+        let Some(page) = page else {
+            return Ok(Self {
+                paging: Paging::read(context, PAGE_SIZE.of(limit), page_token)?,
+                limit: limit.try_into().unwrap_or(i32::MAX),
+            });
+        };
+        if limit != 0 || !page_token.is_empty() {
+            let text = "page is set together with limit or page_token: leave out page";
+            return Err(ApiError::invalid(text).with("field", "page"));
+        }
+        let size = PAGE_SIZE.of(page.limit.try_into().unwrap_or(0));
+        Ok(Self {
+            paging: Paging::new(context, size, Some(page.after_id)),
+            limit: page.limit,
+        })
+    }
+
+    /// The key of the last item of the previous page; empty for the first page.
+    pub(crate) fn after(&self) -> &str {
+        self.paging.after().map_or("", String::as_str)
+    }
+
+    /// Takes the page from items that are ordered by `key`. Also returns the next page in LiveKit's form, if there is one.
+    pub(crate) fn take<T: PageItem>(
+        &self,
+        items: impl Iterator<Item = T>,
+        key: fn(&T) -> &str,
+    ) -> (Page<T>, Option<Pagination>) {
+        let page = self
+            .paging
+            .take(items.map(|item| (key(&item).to_owned(), item)));
+        let last = page.items.last().filter(|_| !page.next_token.is_empty());
+        let next_page = last.map(|last| Pagination {
+            after_id: key(last).to_owned(),
+            limit: self.limit,
+        });
+        (page, next_page)
+    }
+}

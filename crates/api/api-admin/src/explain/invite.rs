@@ -1,0 +1,125 @@
+//! The parties of an INVITE that is not sent.
+
+use tandem_api_base::auth::Grant;
+use tandem_api_base::context::Context;
+use tandem_api_base::{Answer, ApiError, Code, Outcome};
+use tandem_catalog::Catalog;
+use tandem_dispatch::parties::{OutboundCall, Parties};
+use tandem_dispatch::route_sets::{called_number, trunks_of};
+use tandem_model::{
+    CallOrigin, DtmfMethod, Forwarded, ForwardingReason, OutboundTrunkSpec, PhoneNumber, TrunkId,
+    international_prefix,
+};
+use tandem_wire::admin as wire;
+
+use super::ExplainService;
+
+/// Stands for the host of the gateway, which is only chosen when a call is placed.
+const GATEWAY_HOST: &str = "gateway.invalid";
+
+impl ExplainService {
+    pub(crate) async fn explain_invite(
+        &self,
+        context: &Context,
+        mut request: wire::ExplainInviteRequest,
+    ) -> Outcome<wire::ExplainInviteResponse> {
+        context.caller.check(Grant::SipRead)?;
+        let catalog = self.plane.catalog();
+        replace_route_set(&mut request, &catalog)?;
+        let id = TrunkId::try_new(request.trunk_id.as_str()).ok();
+        let Some(trunk) = id.and_then(|id| catalog.outbound_trunk(&id)) else {
+            let id = &request.trunk_id;
+            let text = format!("trunk_id is {id:?}: write the id of an outbound trunk");
+            return Err(ApiError::new(Code::NotFound, text).with("field", "trunk_id"));
+        };
+        let parties = parties(&request, &trunk.spec)?;
+        Ok(Answer::at(
+            catalog.revision(),
+            response(parties, &trunk.spec),
+        ))
+    }
+}
+
+/// Turns a request for a route set into one for its preferred trunk. Any other request stays as it is.
+fn replace_route_set(
+    request: &mut wire::ExplainInviteRequest,
+    catalog: &Catalog,
+) -> Result<(), ApiError> {
+    let id = TrunkId::try_new(request.trunk_id.as_str()).ok();
+    let Some(set) = id.and_then(|id| catalog.route_set(&id)) else {
+        return Ok(());
+    };
+    let called = called_number(catalog, set, &PhoneNumber::new(&request.to));
+    // A fixed turn, so that the same request gets the same response.
+    let trunks = trunks_of(catalog, set, &called, 0);
+    let trunk = trunks.first().ok_or_else(|| {
+        let id = &set.id;
+        let text = format!("to matches no prefix of route set {id}: add a route for it");
+        ApiError::new(Code::FailedPrecondition, text).with("field", "to")
+    })?;
+    request.trunk_id = trunk.id.to_string();
+    called.as_str().clone_into(&mut request.to);
+    Ok(())
+}
+
+fn parties(
+    request: &wire::ExplainInviteRequest,
+    trunk: &OutboundTrunkSpec,
+) -> Result<Parties, ApiError> {
+    let called = number("to", &request.to, trunk)?;
+    let calling = match trunk.numbers.first() {
+        Some(first) if request.from.is_empty() => first.clone(),
+        Some(_) | None => number("from", &request.from, trunk)?,
+    };
+    let forwarded = match request.forwarded_from.as_str() {
+        "" => None,
+        caller => Some(Forwarded {
+            caller: Some(number("forwarded_from", caller, trunk)?),
+            called: calling.clone(),
+            reason: ForwardingReason::NoAnswer,
+        }),
+    };
+    let origin = CallOrigin {
+        is_withheld: request.is_withheld,
+        forwarded,
+        ..CallOrigin::default()
+    };
+    let call = OutboundCall {
+        called: &called,
+        calling: &calling,
+        display_name: None,
+        to_user: None,
+        origin: &origin,
+        is_emergency: false,
+        home: trunk.home_country(),
+        gateway_host: GATEWAY_HOST,
+    };
+    Ok(Parties::of(call, trunk))
+}
+
+fn number(
+    field: &'static str,
+    text: &str,
+    trunk: &OutboundTrunkSpec,
+) -> Result<PhoneNumber, ApiError> {
+    let number = PhoneNumber::new(text);
+    let refused = |fault| ApiError::invalid(format!("{field}: {fault}")).with("field", field);
+    number.check().map_err(refused)?;
+    Ok(number.without_prefix(international_prefix(trunk.options.as_deref())))
+}
+
+fn response(parties: Parties, trunk: &OutboundTrunkSpec) -> wire::ExplainInviteResponse {
+    let addresses = [("From", parties.from), ("To", parties.to)];
+    let fields = addresses.into_iter().chain(parties.fields);
+    let fields = fields.map(|(name, value)| wire::InviteField {
+        name: name.to_owned(),
+        value,
+    });
+    let method = trunk.profile().dtmf_method.unwrap_or_default();
+    wire::ExplainInviteResponse {
+        request_uri: parties.request_uri,
+        next_hop: trunk.outbound_proxy().unwrap_or(&trunk.address).to_owned(),
+        fields: fields.collect(),
+        dtmf_method: DtmfMethod::name_of(Some(method)).to_owned(),
+    }
+}

@@ -1,0 +1,83 @@
+//! Converts entries of the history to messages, without secrets.
+
+use serde_json::Value;
+use tandem_api_base::messages::to_wire::timestamp;
+use tandem_catalog::{Change, Event, Origin};
+use tandem_control_plane::Vault;
+use tandem_control_plane::history::Entry;
+use tandem_model::Revision;
+use tandem_wire::admin as wire;
+
+use crate::audit_to_wire::audit_entry;
+use crate::join_tokens::to_wire::join_change;
+use crate::{keys, objects};
+
+pub(super) fn entry(vault: &Vault, revision: Revision, entry: &Entry) -> wire::HistoryEntry {
+    let envelope = &entry.envelope;
+    let origin = envelope.actor.origin.as_ref();
+    let changes = entry.changes.iter();
+    let changes = changes.map(|one| change(vault, one).unwrap_or_else(|| rewritten(one)));
+    let settings = envelope.events.iter().filter_map(setting);
+    let audited = envelope.audit_entry().map(audit_entry);
+    wire::HistoryEntry {
+        revision: revision.0,
+        event_id: envelope.event_id.to_string(),
+        recorded_at: Some(timestamp(envelope.recorded_at)),
+        actor: envelope.actor.key.to_string(),
+        identity: origin.map_or("", Origin::identity).to_owned(),
+        source: origin.map_or_else(String::new, |origin| origin.address().to_string()),
+        user_agent: origin.map_or("", Origin::user_agent).to_owned(),
+        comment: envelope.comment.to_string(),
+        changes: changes.chain(settings).chain(audited).collect(),
+        changes_left_out: u32::try_from(entry.left_out).unwrap_or(u32::MAX),
+    }
+}
+
+/// `None` if both states have the same settings.
+pub(super) fn change(vault: &Vault, change: &Change) -> Option<wire::ObjectChange> {
+    objects::change::change(vault, change.before.as_ref(), change.after.as_ref())
+}
+
+/// A write of the same settings. Such a write is recorded if it has a password.
+fn rewritten(change: &Change) -> wire::ObjectChange {
+    wire::ObjectChange {
+        id: change.id.as_str().to_owned(),
+        ..update(change.id.kind())
+    }
+}
+
+/// A setting of the whole cluster. The key for webhooks is omitted, because no user sets it.
+pub(crate) fn setting(event: &Event) -> Option<wire::ObjectChange> {
+    if let Event::Joining(event) = event {
+        return Some(join_change(event));
+    }
+    if let Event::Vault(event) = event {
+        return Some(crate::vault::history_change(event));
+    }
+    if let Event::Trust(event) = event {
+        return Some(crate::trust_to_wire::history_entry(event));
+    }
+    if let Event::ApiKey(event) = event {
+        return Some(keys::change::change(event));
+    }
+    let Event::PolicyTestsSet(tests) = event else {
+        return None;
+    };
+    let names: Vec<&str> = tests.iter().map(|test| &*test.name).collect();
+    Some(wire::ObjectChange {
+        fields: vec![wire::FieldChange {
+            path: "required".to_owned(),
+            before: String::new(),
+            after: Value::from(names).to_string(),
+        }],
+        ..update("policy_tests")
+    })
+}
+
+fn update(kind: &str) -> wire::ObjectChange {
+    wire::ObjectChange {
+        action: "update".to_owned(),
+        kind: kind.to_owned(),
+        ..wire::ObjectChange::default()
+    }
+}

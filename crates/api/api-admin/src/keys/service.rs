@@ -1,0 +1,171 @@
+//! Creates, changes and revokes the API keys of the log.
+
+use std::sync::Arc;
+
+use tandem_api_base::auth::Caller;
+use tandem_api_base::commands::{Commands, recorded_or_stored};
+use tandem_api_base::context::Context;
+use tandem_api_base::keys::{KeyRing, LimitsByKey};
+use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
+use tandem_catalog::{Command, Event, KeyCommand, OperatorKey};
+use tandem_control_plane::{ControlPlane, ExecuteError, Receipt, StoredKeys};
+use tandem_model::{ApiKey, ApiKeyId};
+use tandem_wire::admin as wire;
+
+use super::{from_wire, to_wire};
+
+/// The methods that the leader serves.
+#[derive(Clone)]
+pub(crate) struct KeyService {
+    plane: ControlPlane,
+    commands: Commands,
+    ring: KeyRing,
+    limits: LimitsByKey,
+}
+
+impl KeyService {
+    pub(crate) fn new(handles: &Handles) -> Self {
+        Self {
+            plane: handles.plane.clone(),
+            commands: handles.commands.clone(),
+            ring: handles.key_ring.clone(),
+            limits: handles.key_limits.clone(),
+        }
+    }
+
+    pub(crate) async fn create_key(
+        &self,
+        context: &Context,
+        request: wire::CreateKeyRequest,
+    ) -> Outcome<wire::CreateKeyResponse> {
+        self.commands.check_operator(&context.caller)?;
+        let spec = Box::new(from_wire::spec(request)?);
+        let drawn = StoredKeys::new_secret();
+        let command = KeyCommand::Create(spec, self.plane.vault().seal_api_secret(&drawn));
+        let receipt = self.execute(context, command).await?;
+        let key = self.key_after(&receipt, None)?;
+        // An earlier attempt may have been recorded, whose answer was lost between two nodes.
+        let recorded = self.plane.stored_keys().open(&key);
+        let recorded = recorded.ok_or_else(|| secret_not_shown(&key.id))?;
+        // A client that repeats its request may have the secret already. So may anybody who has learned that request.
+        if context.has_idempotency_key && recorded.secret() != drawn {
+            return Err(secret_not_shown(&key.id));
+        }
+        let message = wire::CreateKeyResponse {
+            key: Some(to_wire::stored(&key, tandem_telemetry::now())),
+            secret: recorded.secret().to_owned(),
+        };
+        Ok(Answer::at(receipt.revision, message))
+    }
+
+    pub(crate) async fn update_key(
+        &self,
+        context: &Context,
+        request: wire::UpdateKeyRequest,
+    ) -> Outcome<wire::Key> {
+        self.commands.check_operator(&context.caller)?;
+        let id = self.id_of_log(&request.id)?;
+        let update = Box::new(from_wire::update(request)?);
+        let command = KeyCommand::Update(id.clone(), update, self.operator_key(&context.caller));
+        self.change(context, &id, command).await
+    }
+
+    pub(crate) async fn revoke_key(
+        &self,
+        context: &Context,
+        request: wire::RevokeKeyRequest,
+    ) -> Outcome<wire::Key> {
+        self.commands.check_operator(&context.caller)?;
+        let id = self.id_of_log(&request.id)?;
+        let command = KeyCommand::Revoke(id.clone(), self.operator_key(&context.caller));
+        self.change(context, &id, command).await
+    }
+
+    /// Tells a node that lacks a key which revision has all acknowledged changes.
+    pub(crate) async fn get_leader_revision(
+        &self,
+        _: &Context,
+        _: wire::GetLeaderRevisionRequest,
+    ) -> Outcome<wire::GetLeaderRevisionResponse> {
+        self.plane.lead().await.map_err(ExecuteError::NotApplied)?;
+        let revision = self.plane.revision().0;
+        Ok(wire::GetLeaderRevisionResponse { revision }.into())
+    }
+
+    async fn change(
+        &self,
+        context: &Context,
+        id: &ApiKeyId,
+        command: KeyCommand,
+    ) -> Outcome<wire::Key> {
+        let receipt = self.execute(context, command).await?;
+        let key = self.key_after(&receipt, Some(id))?;
+        Ok(Answer::at(
+            receipt.revision,
+            to_wire::stored(&key, tandem_telemetry::now()),
+        ))
+    }
+
+    async fn execute(&self, context: &Context, command: KeyCommand) -> Result<Receipt, ApiError> {
+        self.commands
+            .execute(context, Command::ApiKey(command))
+            .await
+    }
+
+    /// The key that a command has recorded, or the one with this id if the command has changed nothing.
+    fn key_after(&self, receipt: &Receipt, id: Option<&ApiKeyId>) -> Result<Arc<ApiKey>, ApiError> {
+        let stored = id.and_then(|id| self.plane.stored_keys().get(id.as_str()));
+        recorded_or_stored(receipt, key_of, stored)
+            .ok_or_else(|| ApiError::new(Code::Internal, "the command has recorded no API key"))
+    }
+
+    /// Refuses the name of a configured key.
+    fn id_of_log(&self, text: &str) -> Result<ApiKeyId, ApiError> {
+        if self.limits.configured().contains_key(text)
+            && self.plane.stored_keys().get(text).is_none()
+        {
+            let text = format!(
+                "the API key {text} is in the configuration: change or remove it in the file of each node, and restart them"
+            );
+            return Err(
+                ApiError::new(Code::FailedPrecondition, text).with("reason", "configured-key")
+            );
+        }
+        from_wire::id(text)
+    }
+
+    /// A person does not count, because the identity provider may be away or may remove them.
+    fn operator_key(&self, caller: &Caller) -> OperatorKey {
+        let stored = self.plane.stored_keys();
+        let is_operators =
+            |name: &str| stored.get(name).is_none() && !self.limits.of(name).denies_changes;
+        let is_here = self.ring.configured().any(|key| is_operators(key.name()));
+        // The requester may use a key that only its own node has in the configuration.
+        let is_requesters = !caller.is_person() && is_operators(caller.key());
+        if is_here || is_requesters {
+            return OperatorKey::Exists;
+        }
+        let all = stored.all();
+        let lost = all
+            .iter()
+            .filter(|key| !key.is_revoked() && stored.open(key).is_none());
+        OperatorKey::Unknown {
+            lost: lost.map(|key| key.id.clone()).collect(),
+        }
+    }
+}
+
+fn key_of(event: &Event) -> Option<&Arc<ApiKey>> {
+    let Event::ApiKey(event) = event else {
+        return None;
+    };
+    Some(event.key())
+}
+
+fn secret_not_shown(id: &ApiKeyId) -> ApiError {
+    let text = format!(
+        "an earlier attempt of this request has created the API key {id}, whose secret is not shown again: if you lack \
+         the secret, revoke the key and create another one"
+    );
+    ApiError::new(Code::AlreadyExists, text).with("key", id.to_string())
+}

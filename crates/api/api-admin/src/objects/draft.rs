@@ -1,0 +1,321 @@
+//! Reads a draft: finds the ids of its objects, resolves their references to trunks, and plans the result.
+
+use std::collections::HashMap;
+use std::collections::hash_map::Entry;
+
+use tandem_api_base::commands::targets;
+use tandem_api_base::{ApiError, Handles};
+use tandem_catalog::{
+    Catalog, Draft, Object, ObjectId, Plan, Problem, Refusal, TRUNK_ATTRIBUTES, plan,
+};
+use tandem_control_plane::{ControlPlane, Vault};
+use tandem_model::{ACCOUNTS_TRUNK, AccountId, DispatchRuleId, TrunkId};
+use tandem_sip_proto::RefusedNetworks;
+use tandem_telemetry::now;
+use tandem_wire::admin as wire;
+use tandem_wire::admin::object::Kind;
+use tandem_wire::document::{Section, child};
+
+use super::change::change;
+use super::names::{Names, OUTBOUND_TARGETS};
+use super::problems::{position, problem, refused, wrong};
+use super::{from_wire, problems, to_wire};
+
+/// Reads drafts, and plans their changes.
+#[derive(Clone)]
+pub(crate) struct DraftPlanner {
+    plane: ControlPlane,
+    refused: RefusedNetworks,
+}
+
+impl DraftPlanner {
+    pub(crate) fn new(handles: &Handles) -> Self {
+        Self {
+            plane: handles.plane.clone(),
+            refused: handles.refused.clone(),
+        }
+    }
+
+    /// The catalog as it would be after a draft.
+    ///
+    /// # Errors
+    /// As [`Self::plan_draft`].
+    pub(crate) fn drafted_catalog(
+        &self,
+        catalog: &Catalog,
+        draft: wire::Draft,
+    ) -> Result<Catalog, ApiError> {
+        Ok(self.plan_draft(catalog, draft)?.1.catalog)
+    }
+
+    /// Reads and plans a draft. The time grows with the draft and the catalog, so call it on a blocking thread.
+    ///
+    /// # Errors
+    /// `invalid_argument` with the problems of the draft.
+    pub(crate) fn plan_draft(
+        &self,
+        catalog: &Catalog,
+        message: wire::Draft,
+    ) -> Result<(Draft, Plan), ApiError> {
+        let reader = DraftReader::new(self.plane.vault(), &self.refused, catalog);
+        reader.plan(message).map_err(problems::error)
+    }
+}
+
+/// The problems that an empty cluster would find in these objects, at most one for each.
+#[must_use]
+pub fn check_objects(objects: Vec<wire::Object>) -> Vec<wire::Problem> {
+    // Any key will do, because nothing that is sealed here is stored.
+    let vault = Vault::from_key(rand::random());
+    let refused = RefusedNetworks::default();
+    let catalog = Catalog::default();
+    let draft = wire::Draft {
+        objects,
+        prune: false,
+    };
+    DraftReader::new(&vault, &refused, &catalog)
+        .plan(draft)
+        .err()
+        .unwrap_or_default()
+}
+
+struct DraftReader<'a> {
+    vault: &'a Vault,
+    refused: &'a RefusedNetworks,
+    catalog: &'a Catalog,
+    /// The position of each object in the request.
+    positions: HashMap<ObjectId, usize>,
+    problems: Vec<wire::Problem>,
+}
+
+impl<'a> DraftReader<'a> {
+    fn new(vault: &'a Vault, refused: &'a RefusedNetworks, catalog: &'a Catalog) -> Self {
+        Self {
+            vault,
+            refused,
+            catalog,
+            positions: HashMap::new(),
+            problems: Vec::new(),
+        }
+    }
+
+    fn plan(mut self, message: wire::Draft) -> Result<(Draft, Plan), Vec<wire::Problem>> {
+        let draft = self.read(message);
+        // Planned even if some objects could not be read, so that one response also has the problems of the others.
+        match plan(self.catalog, &draft, now()) {
+            Ok(plan) if self.problems.is_empty() => return Ok((draft, plan)),
+            Ok(_) => {}
+            Err(problems) => {
+                for Problem { index, refusal } in problems {
+                    let object = &draft.put[index];
+                    if self.problems.is_empty() || !names_unread_target(object, &draft) {
+                        self.refuse(&object.id(), refusal);
+                    }
+                }
+            }
+        }
+        Err(self.problems)
+    }
+
+    /// Leaves out the objects with problems.
+    fn read(&mut self, message: wire::Draft) -> Draft {
+        // Clients send an empty draft to learn the leader's revision, which must not cost an index of all names.
+        if message == wire::Draft::default() {
+            return Draft::default();
+        }
+        let objects = self.identify(message.objects);
+        let others = self.catalog.objects();
+        let others = others.filter(|stored| !self.positions.contains_key(&stored.id()));
+        let mut draft = Draft::default();
+        let mut names = Names::default();
+        // Pruning deletes the other objects, so the draft must not refer to them.
+        if message.prune {
+            draft.delete = others.map(|stored| stored.id()).collect();
+        } else {
+            names = Names::of(others);
+        }
+        // All trunks are named before any object is read, so that a reference may precede its trunk in the draft.
+        for (id, object) in &objects {
+            match &object.kind {
+                Some(Kind::InboundTrunk(trunk)) => names.insert(id, &trunk.name),
+                Some(Kind::OutboundTrunk(trunk)) => names.insert(id, &trunk.name),
+                Some(Kind::RouteSet(set)) => names.insert(id, &set.name),
+                Some(_) | None => {}
+            }
+        }
+        for (id, object) in objects {
+            match self.object(&id, object, &names) {
+                Ok(object) => draft.put.push(object),
+                Err(error) => {
+                    self.problems.push(problem(self.positions[&id], &error));
+                    // The draft fails anyway. The old claims of this object must not add false conflicts.
+                    draft.delete.push(id);
+                }
+            }
+        }
+        draft.normalize(self.catalog);
+        // A secret that is sealed again has other bytes, which are not a change.
+        for object in &mut draft.put {
+            if let Some(stored) = self.catalog.object(&object.id())
+                && change(self.vault, Some(&stored), Some(object)).is_none()
+            {
+                *object = stored;
+            }
+        }
+        draft
+    }
+
+    fn identify(&mut self, objects: Vec<wire::Object>) -> Vec<(ObjectId, wire::Object)> {
+        let stored = Names::of(self.catalog.objects());
+        let mut identified = Vec::with_capacity(objects.len());
+        for (index, object) in objects.into_iter().enumerate() {
+            let id = match &object.kind {
+                Some(kind) => stored.identify(kind, self.catalog.accounts()),
+                None => Err(wrong(
+                    "",
+                    "the object is empty: set a trunk, a route set, a rule, an account, a route or a webhook",
+                )),
+            };
+            match id.map(|id| self.positions.entry(id)) {
+                Ok(Entry::Vacant(entry)) => {
+                    identified.push((entry.key().clone(), object));
+                    entry.insert(index);
+                }
+                Ok(Entry::Occupied(first)) => {
+                    let text = format!(
+                        "{} is defined twice: remove one, or give each its own id",
+                        first.key()
+                    );
+                    self.problems.push(wire::Problem {
+                        other_index: Some(position(*first.get())),
+                        ..problem(index, &wrong("id", text))
+                    });
+                }
+                Err(error) => self.problems.push(problem(index, &error)),
+            }
+        }
+        identified
+    }
+
+    fn object(
+        &self,
+        id: &ObjectId,
+        mut message: wire::Object,
+        names: &Names,
+    ) -> Result<Object, ApiError> {
+        let stored = self.catalog.object(id);
+        for (section, field, text) in references(&mut message) {
+            match names.resolve(section, &field, text) {
+                Ok(id) => *text = id,
+                Err(_) if self.was_dangling(stored.as_ref(), section, text) => {}
+                Err(error) => return Err(error),
+            }
+        }
+        let object = from_wire::object(self.vault, id.clone(), message, stored.as_ref())?;
+        targets::check_object(&object, self.catalog, self.refused)?;
+        Ok(object)
+    }
+
+    /// Whether the stored object already refers to this missing trunk. Its export must still apply.
+    fn was_dangling(&self, stored: Option<&Object>, section: Section, trunk: &str) -> bool {
+        let (Some(stored), Ok(id)) = (stored, TrunkId::try_new(trunk)) else {
+            return false;
+        };
+        let exists = if section == Section::INBOUND_TRUNKS {
+            self.catalog.inbound_trunk(&id).is_some()
+        } else {
+            self.catalog.is_outbound_target(&id)
+        };
+        let mut stored = to_wire::object(self.vault, stored);
+        !exists
+            && references(&mut stored)
+                .iter()
+                .any(|(_, _, text)| **text == trunk)
+    }
+
+    fn refuse(&mut self, id: &ObjectId, refusal: Refusal) {
+        let other = match (&refusal, id) {
+            (Refusal::Conflict { other, .. }, ObjectId::DispatchRule(_)) => {
+                DispatchRuleId::try_new(other)
+                    .ok()
+                    .map(ObjectId::DispatchRule)
+            }
+            (Refusal::Conflict { other, .. }, ObjectId::Account(_)) => {
+                AccountId::try_new(other).ok().map(ObjectId::Account)
+            }
+            (Refusal::Conflict { other, .. }, _) => {
+                // Trunks conflict over called numbers, which only inbound trunks claim.
+                TrunkId::try_new(other).ok().map(ObjectId::InboundTrunk)
+            }
+            _ => None,
+        };
+        let other = other.and_then(|other| self.positions.get(&other).copied());
+        self.problems.push(wire::Problem {
+            other_index: other.map(position),
+            ..problem(self.positions[id], &refused(id, refusal))
+        });
+    }
+}
+
+/// Whether a route set has a target that could not be read, and that the plan therefore takes for missing.
+fn names_unread_target(object: &Object, draft: &Draft) -> bool {
+    let Object::RouteSet(set) = object else {
+        return false;
+    };
+    let is_unread = |id: &TrunkId| draft.delete.iter().any(|gone| gone.as_str() == id.as_str());
+    set.spec.target_ids().any(is_unread)
+}
+
+/// The fields that refer to trunks: the kind of trunk, the field's path and its value.
+fn references(object: &mut wire::Object) -> Vec<(Section, String, &mut String)> {
+    let mut found = Vec::new();
+    let (field, outbound) = match &mut object.kind {
+        Some(Kind::InboundTrunk(trunk)) => {
+            ("refer_trunk_id".to_owned(), trunk.refer_trunk_id.as_mut())
+        }
+        Some(Kind::OutboundTrunk(trunk)) => {
+            ("refer_trunk_id".to_owned(), trunk.refer_trunk_id.as_mut())
+        }
+        Some(Kind::DispatchRule(rule)) => {
+            let section = if object
+                .rule_terms
+                .as_ref()
+                .is_some_and(|options| options.outbound)
+            {
+                Section::OUTBOUND_TRUNKS
+            } else {
+                Section::INBOUND_TRUNKS
+            };
+            let ids = rule.trunk_ids.iter_mut().enumerate();
+            // This id stands for the calls of accounts. No trunk has it, so it cannot be resolved.
+            let ids = ids.filter(|(_, id)| *id != ACCOUNTS_TRUNK);
+            found.extend(ids.map(|(index, id)| (section, child("trunk_ids", index), id)));
+            for (key, id) in &mut rule.attributes {
+                if TRUNK_ATTRIBUTES.contains(&key.as_str()) && !id.is_empty() {
+                    found.push((OUTBOUND_TARGETS, child("attributes", key), id));
+                }
+            }
+            return found;
+        }
+        Some(Kind::RouteSet(set)) => return targets_of(set),
+        Some(Kind::Account(account)) => (
+            "outbound_trunk_id".to_owned(),
+            Some(&mut account.outbound_trunk_id),
+        ),
+        Some(Kind::CountryRoute(_) | Kind::Webhook(_)) | None => return found,
+    };
+    let outbound = outbound.filter(|id| !id.is_empty());
+    found.extend(outbound.map(|id| (OUTBOUND_TARGETS, field, id)));
+    found
+}
+
+fn targets_of(set: &mut wire::RouteSet) -> Vec<(Section, String, &mut String)> {
+    let mut found = Vec::new();
+    for (route_index, route) in set.routes.iter_mut().enumerate() {
+        for (index, target) in route.targets.iter_mut().enumerate() {
+            let field = format!("routes.{route_index}.targets.{index}.trunk_id");
+            found.push((OUTBOUND_TARGETS, field, &mut target.trunk_id));
+        }
+    }
+    found
+}

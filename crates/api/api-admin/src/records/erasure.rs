@@ -1,0 +1,184 @@
+//! Erases the calls of one person at all nodes.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+use tandem_api_base::audit::Audit;
+use tandem_api_base::call::{ADMIN_SERVICE, Call, Reply};
+use tandem_api_base::commands::Commands;
+use tandem_api_base::context::Context;
+use tandem_api_base::forward::Forwarder;
+use tandem_api_base::{ApiError, Handles, Outcome};
+use tandem_catalog::AuditedAction;
+use tandem_control_plane::ControlPlane;
+use tandem_model::PhoneNumber;
+use tandem_wire::admin as wire;
+
+use super::Records;
+use super::recordings::RecordingErasure;
+use crate::CallStreams;
+
+/// The most ids in an answer.
+const MAX_LISTED: usize = 10_000;
+const RECORDS_STAY: &str =
+    "the call records were kept, so that a repeat finds the remaining recordings";
+
+#[derive(Clone)]
+pub(crate) struct ErasureService {
+    plane: ControlPlane,
+    commands: Commands,
+    audit: Audit,
+    forwarder: Forwarder,
+    records: Records,
+    call_streams: CallStreams,
+    pub(crate) recordings: RecordingErasure,
+}
+
+impl ErasureService {
+    pub(crate) fn new(handles: &Handles, records: Records, call_streams: CallStreams) -> Self {
+        Self {
+            plane: handles.plane.clone(),
+            commands: handles.commands.clone(),
+            audit: handles.audit.clone(),
+            forwarder: handles.forwarder.clone(),
+            recordings: RecordingErasure::new(handles, records.clone()),
+            records,
+            call_streams,
+        }
+    }
+
+    pub(crate) async fn erase_calls(
+        &self,
+        context: &Context,
+        request: wire::EraseCallsRequest,
+    ) -> Outcome<wire::EraseCallsResponse> {
+        self.commands.check_operator(&context.caller)?;
+        let number = number(&request)?;
+        if context.is_forwarded {
+            return Ok(self.erase_here(number).await.into());
+        }
+        // All nodes are asked before any erases, because an erasure also reaches the node that has the copies.
+        let mut answer = self.find_here(context, &number).await;
+        for found in self
+            .ask_other_nodes(context, "FindCallsToErase", &request)
+            .await
+        {
+            merge(&mut answer, found);
+        }
+        let found: BTreeSet<_> = answer.call_ids.iter().collect();
+        let action = AuditedAction::CallsErased(found.len() as u64);
+        self.audit.record(context.actor(), action).await?;
+        // Recordings come first, because only the records lead to those of whole rooms.
+        let recordings = self.recordings.erase(context, &number).await;
+        answer.recording_ids = recordings.ids;
+        if recordings.problems.is_empty() {
+            let (here, others) = tokio::join!(
+                self.erase_here(number),
+                self.ask_other_nodes(context, "EraseCalls", &request)
+            );
+            for erased in others.into_iter().chain([here]) {
+                merge(&mut answer, erased);
+            }
+        } else {
+            answer.call_ids.clear();
+            answer.problems.extend(recordings.problems);
+            answer.problems.sort();
+            answer.problems.dedup();
+            answer.problems.push(RECORDS_STAY.to_owned());
+        }
+        let mut seen = BTreeSet::new();
+        answer.call_ids.retain(|id| seen.insert(id.clone()));
+        answer.call_ids.truncate(MAX_LISTED);
+        answer.unreachable_nodes = context.missing_nodes.count();
+        tracing::info!(
+            calls = seen.len(),
+            recordings = answer.recording_ids.len(),
+            key = context.caller.key(),
+            "the calls of a number were erased"
+        );
+        Ok(answer.into())
+    }
+
+    /// Lists what [`Self::erase_calls`] would erase at this node. Only other nodes ask for it.
+    pub(crate) async fn find_calls_to_erase(
+        &self,
+        context: &Context,
+        request: wire::EraseCallsRequest,
+    ) -> Outcome<wire::EraseCallsResponse> {
+        self.commands.check_operator(&context.caller)?;
+        Ok(self.find_here(context, &number(&request)?).await.into())
+    }
+
+    async fn find_here(&self, context: &Context, number: &str) -> wire::EraseCallsResponse {
+        let mut reader = self.records.reader(context).await;
+        let mut calls = reader.calls_of_number(number.to_owned()).await;
+        calls.sort_by_key(|call| Reverse(call.started_unix_nanos));
+        wire::EraseCallsResponse {
+            call_ids: calls.into_iter().map(|call| call.call_id).collect(),
+            live_calls: self
+                .plane
+                .calls()
+                .live_with(number)
+                .try_into()
+                .unwrap_or(u32::MAX),
+            problems: reader.problems().to_vec(),
+            ..Default::default()
+        }
+    }
+
+    async fn erase_here(&self, number: String) -> wire::EraseCallsResponse {
+        let mut answer = wire::EraseCallsResponse::default();
+        // Memory comes first, because a trace is stored from there some seconds after its call.
+        for record in self.plane.calls().erase(&number) {
+            for id in record.sip_call_ids() {
+                self.records.capture().withhold(id.as_bytes());
+            }
+            answer.call_ids.push(record.id.to_string());
+        }
+        self.call_streams.erase(&number);
+        if let Err(error) = self.records.store().erase(number).await {
+            let node = self.plane.node_id();
+            answer.problems.push(format!(
+                "node {node} has not erased all stored records yet: {error}"
+            ));
+        }
+        answer
+    }
+
+    async fn ask_other_nodes(
+        &self,
+        context: &Context,
+        method: &str,
+        request: &wire::EraseCallsRequest,
+    ) -> Vec<wire::EraseCallsResponse> {
+        let asked = Call::protobuf(context, request);
+        let replies = self
+            .forwarder
+            .ask_all_nodes((ADMIN_SERVICE, method), &asked)
+            .await;
+        replies
+            .into_iter()
+            .flatten()
+            .flat_map(Reply::read)
+            .collect()
+    }
+}
+
+/// The number without its leading `+`.
+fn number(request: &wire::EraseCallsRequest) -> Result<String, ApiError> {
+    let number = PhoneNumber::new(&request.number);
+    match number.as_str().trim_start_matches('+') {
+        "" => {
+            let text = "number is empty: send a whole number, such as +14155550100";
+            Err(ApiError::invalid(text).with("field", "number"))
+        }
+        digits => Ok(digits.to_owned()),
+    }
+}
+
+fn merge(answer: &mut wire::EraseCallsResponse, part: wire::EraseCallsResponse) {
+    answer.call_ids.extend(part.call_ids);
+    answer.recording_ids.extend(part.recording_ids);
+    answer.live_calls += part.live_calls;
+    answer.problems.extend(part.problems);
+}

@@ -1,0 +1,313 @@
+//! The figures of all nodes.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use tandem_api_base::auth::Grant;
+use tandem_api_base::context::Context;
+use tandem_api_base::{ApiError, Handles, Outcome};
+use tandem_call_store::{CallStore, Dimension, Figures, Period, Scope, UNCOUNTED_ORIGIN};
+use tandem_catalog::Catalog;
+use tandem_control_plane::ControlPlane;
+use tandem_model::{DispatchRuleId, TrunkId};
+use tandem_wire::admin as wire;
+use tandem_wire::internal::{FiguresReply, FiguresRequest, FiguresRow};
+use tandem_wire::well_known::Timestamp;
+
+use super::exchange::{OtherNodes, own_figures};
+
+const DEFAULT_PERIOD_SECONDS: u64 = 24 * 60 * 60;
+/// The default and the maximum number of groups.
+const DEFAULT_GROUPS: usize = 100;
+const MAX_GROUPS: usize = 1_000;
+
+#[derive(Clone)]
+pub(crate) struct StatsService {
+    plane: ControlPlane,
+    store: CallStore,
+    others: OtherNodes,
+}
+
+impl StatsService {
+    pub(crate) fn new(handles: &Handles, store: CallStore) -> Self {
+        Self {
+            plane: handles.plane.clone(),
+            store,
+            others: OtherNodes::new(&handles.coordination),
+        }
+    }
+
+    pub(crate) async fn get_call_stats(
+        &self,
+        context: &Context,
+        request: wire::GetCallStatsRequest,
+    ) -> Outcome<wire::GetCallStatsResponse> {
+        context.caller.check(Grant::SipRead)?;
+        let by = dimension(&request)?;
+        let period = period(&request)?;
+        // The total is not kept for each trunk.
+        let whole = if request.trunk_id.is_empty() {
+            Dimension::All
+        } else {
+            Dimension::Trunk
+        };
+        let gather = |dimension| self.gather(context, figures_request(&request, dimension, period));
+        let grouped = async {
+            match by {
+                Some(by) => gather(by).await,
+                None => FiguresReply::default(),
+            }
+        };
+        let (total, grouped) = tokio::join!(gather(whole), grouped);
+
+        let catalog = self.plane.catalog();
+        let mut groups = groups(&grouped.rows, period);
+        let left_out = groups.split_off(groups.len().min(limit(&request)));
+        let whole = group("", &total.rows.iter().collect::<Vec<_>>(), period);
+        for group in &mut groups {
+            if total.problems.is_empty() {
+                limit_peaks(group, &whole);
+            }
+            group.name = name(&catalog, by, &group.key).unwrap_or_default();
+        }
+        let problems: BTreeSet<_> = total.problems.into_iter().chain(grouped.problems).collect();
+        Ok(wire::GetCallStatsResponse {
+            since: Some(timestamp(period.since)),
+            until: Some(timestamp(period.until)),
+            total: Some(whole),
+            groups,
+            groups_left_out: left_out.len().try_into().unwrap_or(u32::MAX),
+            unreachable_nodes: context.missing_nodes.count(),
+            problems: problems.into_iter().collect(),
+        }
+        .into())
+    }
+
+    /// The rows of all databases, in which each call counts once.
+    async fn gather(&self, context: &Context, request: FiguresRequest) -> FiguresReply {
+        let (mut replies, own) = tokio::join!(
+            self.others.figures(&request, &context.missing_nodes),
+            own_figures(&self.store, request.clone()),
+        );
+        replies.push(own);
+        let mut all = without_repeated_copies(replies);
+        // Read last, because each node has written its latest records there before it answered.
+        let mut shared = self.store.reader(Scope::Shared).await;
+        all.rows.extend(shared.figures(request).await);
+        all.problems.extend_from_slice(shared.problems());
+        all
+    }
+}
+
+/// Copies count only for an origin whose own database has not answered: its node is away, or has lost its disk.
+fn without_repeated_copies(replies: Vec<FiguresReply>) -> FiguresReply {
+    let has_answered = |reply: &&FiguresReply| reply.problems.is_empty() || !reply.rows.is_empty();
+    let mut answered: BTreeSet<u64> = replies
+        .iter()
+        .filter(has_answered)
+        .map(|reply| reply.origin)
+        .collect();
+    answered.insert(UNCOUNTED_ORIGIN);
+    let mut all = FiguresReply::default();
+    for reply in replies {
+        let counts =
+            |row: &FiguresRow| row.origin == reply.origin || !answered.contains(&row.origin);
+        all.rows.extend(reply.rows.into_iter().filter(counts));
+        all.problems.extend(reply.problems);
+    }
+    all
+}
+
+/// The groups with the most attempts come first.
+fn groups(rows: &[FiguresRow], period: Period) -> Vec<wire::CallStatsGroup> {
+    let mut by_key = BTreeMap::<&str, Vec<&FiguresRow>>::new();
+    for row in rows {
+        by_key.entry(&row.key).or_default().push(row);
+    }
+    let mut groups: Vec<_> = by_key
+        .iter()
+        .map(|(key, rows)| group(key, rows, period))
+        .collect();
+    // A group is left with zeros when its only record was replaced by a better one.
+    groups.retain(|group| {
+        group
+            .figures
+            .is_some_and(|figures| figures.attempts > 0 || figures.peak_calls > 0)
+    });
+    groups.sort_by_key(|group| Reverse(group.figures.map(|figures| figures.attempts)));
+    groups
+}
+
+fn group(key: &str, rows: &[&FiguresRow], period: Period) -> wire::CallStatsGroup {
+    let mut whole = Figures::default();
+    let mut steps = BTreeMap::<u64, Figures>::new();
+    for row in rows {
+        whole.add(row);
+        if period.step > 0 {
+            steps.entry(row.start_unix_seconds).or_default().add(row);
+        }
+    }
+    let steps = steps.iter().map(|(start, figures)| wire::CallStatsStep {
+        start_time: Some(timestamp(*start)),
+        figures: Some(figures_to_wire(figures)),
+    });
+    wire::CallStatsGroup {
+        key: key.to_owned(),
+        name: String::new(),
+        figures: Some(figures_to_wire(&whole)),
+        steps: steps.collect(),
+    }
+}
+
+/// A group's peak adds those of its trunks, which need not have come at once. It cannot exceed the peak of all calls.
+fn limit_peaks(group: &mut wire::CallStatsGroup, whole: &wire::CallStatsGroup) {
+    let limit = |part: &mut Option<wire::CallFigures>, whole: Option<wire::CallFigures>| {
+        if let (Some(part), Some(whole)) = (part, whole) {
+            part.peak_calls = part.peak_calls.min(whole.peak_calls);
+        }
+    };
+    limit(&mut group.figures, whole.figures);
+    // Both have their steps in the order of time, and every step of a group is one of the whole.
+    let mut whole_steps = whole.steps.iter();
+    for step in &mut group.steps {
+        let same = whole_steps.find(|other| other.start_time == step.start_time);
+        limit(&mut step.figures, same.and_then(|same| same.figures));
+    }
+}
+
+fn figures_to_wire(figures: &Figures) -> wire::CallFigures {
+    let sums = figures.sums();
+    wire::CallFigures {
+        attempts: sums.attempts(),
+        answered: sums.answered(),
+        asr: sums.asr(),
+        ner: sums.ner(),
+        acd_seconds: sums.acd_seconds(),
+        pdd_seconds: sums.pdd_seconds(),
+        minutes: sums.duration().as_secs_f64() / 60.0,
+        peak_calls: figures.peak(),
+        mos: sums.mos(),
+        packet_loss: sums.packet_loss(),
+        first_word_seconds: sums.first_word_seconds(),
+    }
+}
+
+fn name(catalog: &Catalog, by: Option<Dimension>, key: &str) -> Option<String> {
+    if by == Some(Dimension::Rule) {
+        let rule = catalog.dispatch_rule(&DispatchRuleId::try_new(key).ok()?)?;
+        return Some(rule.spec.name.to_string());
+    }
+    let id = TrunkId::try_new(key)
+        .ok()
+        .filter(|_| by == Some(Dimension::Trunk))?;
+    let inbound = catalog
+        .inbound_trunk(&id)
+        .map(|trunk| trunk.spec.name.to_string());
+    inbound.or_else(|| Some(catalog.outbound_trunk(&id)?.spec.name.to_string()))
+}
+
+fn dimension(request: &wire::GetCallStatsRequest) -> Result<Option<Dimension>, ApiError> {
+    let invalid = |field: &'static str, value: &str, expected: &str| {
+        ApiError::invalid(format!("{field}: {value:?} is unknown: write {expected}"))
+            .with("field", field)
+    };
+    if !["", "inbound", "outbound"].contains(&request.direction.as_str()) {
+        return Err(invalid(
+            "direction",
+            &request.direction,
+            "inbound or outbound",
+        ));
+    }
+    match Dimension::of_name(&request.by) {
+        None if request.by.is_empty() => Ok(None),
+        None | Some(Dimension::All) => Err(invalid(
+            "by",
+            &request.by,
+            "trunk, rule, country, region, reason or agent",
+        )),
+        by => Ok(by),
+    }
+}
+
+fn period(request: &wire::GetCallStatsRequest) -> Result<Period, ApiError> {
+    let seconds = |time: Timestamp| u64::try_from(time.seconds).unwrap_or(0);
+    let now = tandem_telemetry::now().unix_nanos / 1_000_000_000;
+    // The current second is not over yet.
+    let until = request.until.map_or(now + 1, seconds);
+    let since = request
+        .since
+        .map_or(until.saturating_sub(DEFAULT_PERIOD_SECONDS), seconds);
+    Period::new(since..until, request.step_seconds.into(), now)
+        .map_err(|error| ApiError::invalid(error.to_string()))
+}
+
+fn limit(request: &wire::GetCallStatsRequest) -> usize {
+    match request.limit {
+        0 => DEFAULT_GROUPS,
+        limit => MAX_GROUPS.min(limit as usize),
+    }
+}
+
+fn figures_request(
+    request: &wire::GetCallStatsRequest,
+    dimension: Dimension,
+    period: Period,
+) -> FiguresRequest {
+    FiguresRequest {
+        dimension: dimension.name().to_owned(),
+        since_unix_seconds: period.since,
+        until_unix_seconds: period.until,
+        step_seconds: period.step,
+        trunk_id: request.trunk_id.clone(),
+        direction: request.direction.clone(),
+    }
+}
+
+fn timestamp(unix_seconds: u64) -> Timestamp {
+    Timestamp {
+        seconds: unix_seconds.try_into().unwrap_or(i64::MAX),
+        nanos: 0,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn peak_of_a_group_is_at_most_that_of_all_calls() {
+        let period = Period::new(0..7_200, 3_600, 7_200).unwrap();
+        let row = |start, peak| FiguresRow {
+            start_unix_seconds: start,
+            peaks: [(start, peak)].into(),
+            ..Default::default()
+        };
+        let whole = group("", &[&row(0, 5), &row(3_600, 3)], period);
+        let mut region = group("eu", &[&row(3_600, 3), &row(3_600, 3)], period);
+        limit_peaks(&mut region, &whole);
+        assert_eq!(region.figures.unwrap().peak_calls, 5);
+        assert_eq!(region.steps[0].figures.unwrap().peak_calls, 3);
+    }
+
+    #[test]
+    fn copies_count_only_for_an_absent_origin() {
+        let reply = |origin, of: &[u64]| FiguresReply {
+            origin,
+            rows: of
+                .iter()
+                .map(|origin| FiguresRow {
+                    origin: *origin,
+                    ..Default::default()
+                })
+                .collect(),
+            problems: Vec::new(),
+        };
+        let broken = FiguresReply {
+            problems: vec!["locked".to_owned()],
+            ..reply(4, &[])
+        };
+        let all = without_repeated_copies(vec![reply(1, &[1, 3, 4]), reply(2, &[2, 1]), broken]);
+        let origins: Vec<_> = all.rows.iter().map(|row| row.origin).collect();
+        assert_eq!(origins, [1, 3, 4, 2]);
+    }
+}

@@ -1,0 +1,114 @@
+//! Lists the targets that a route set offers for a number.
+
+use std::collections::HashSet;
+
+use tandem_api_base::ApiError;
+use tandem_catalog::Catalog;
+use tandem_dispatch::route_sets::{called_number, matched_form, route_of};
+use tandem_model::{
+    DialledNumber, OutboundTrunk, PhoneNumber, PrefixRoute, RouteSet, RouteTarget, TrunkId,
+};
+use tandem_wire::admin as wire;
+
+use super::from_wire::wrong;
+
+/// The targets for a call to `to`, by priority. Each nested set is followed by its own targets.
+pub(super) fn choices(
+    catalog: &Catalog,
+    set: &RouteSet,
+    to: &str,
+) -> Result<Vec<wire::RouteChoice>, ApiError> {
+    if to.is_empty() {
+        return Err(wrong("to", "it is empty: write the called number"));
+    }
+    let number = PhoneNumber::new(to);
+    number
+        .check()
+        .map_err(|error| wrong("to", &error.to_string()))?;
+    let mut walk = Walk {
+        catalog,
+        number: called_number(catalog, set, &number),
+        seen: HashSet::new(),
+        choices: Vec::new(),
+    };
+    walk.add_set(set, 0);
+    Ok(walk.choices)
+}
+
+struct Walk<'a> {
+    catalog: &'a Catalog,
+    number: PhoneNumber,
+    /// The nested sets that were listed. Each is listed once, which bounds the response.
+    seen: HashSet<&'a TrunkId>,
+    choices: Vec<wire::RouteChoice>,
+}
+
+impl<'a> Walk<'a> {
+    fn add_set(&mut self, set: &'a RouteSet, depth: u32) {
+        let Some(route) = self.route_in(set) else {
+            return;
+        };
+        let mut targets: Vec<_> = route.targets.iter().collect();
+        targets.sort_by_key(|target| target.priority);
+        for target in targets {
+            self.choices.push(wire::RouteChoice {
+                route_set_id: set.id.to_string(),
+                prefix: route.prefix.to_string(),
+                trunk_id: target.id.to_string(),
+                name: self.name_of(&target.id).to_owned(),
+                priority: target.priority.into(),
+                weight: target.weight.into(),
+                share: share(route, target),
+                depth,
+                obstacle: self.obstacle(&target.id).unwrap_or_default(),
+            });
+            if let Some(nested) = self.catalog.route_set(&target.id)
+                && self.seen.insert(&target.id)
+            {
+                self.add_set(nested, depth + 1);
+            }
+        }
+    }
+
+    fn route_in(&self, set: &'a RouteSet) -> Option<&'a PrefixRoute> {
+        route_of(set, &matched_form(&self.number))
+    }
+
+    fn name_of(&self, id: &TrunkId) -> &'a str {
+        match self.catalog.route_set(id) {
+            Some(set) => &set.spec.name,
+            None => self
+                .catalog
+                .outbound_trunk(id)
+                .map_or("", |trunk| &trunk.spec.name),
+        }
+    }
+
+    fn obstacle(&self, id: &TrunkId) -> Option<String> {
+        match self.catalog.route_set(id) {
+            Some(set) if self.route_in(set).is_none() => {
+                Some("the set has no route for this number".to_owned())
+            }
+            Some(_) => None,
+            None => self.refusal_by(self.catalog.outbound_trunk(id)?),
+        }
+    }
+
+    /// The reason code with which the trunk's `allowed_destinations` refuse the number.
+    fn refusal_by(&self, trunk: &OutboundTrunk) -> Option<String> {
+        let options = trunk.spec.options.as_deref();
+        let allowed = options.map(|options| options.limits.destinations.clone());
+        let dialled = DialledNumber::new(self.number.as_str(), trunk.spec.home_country());
+        let reason = allowed.unwrap_or_default().check(&dialled).err()?;
+        Some(reason.code().to_owned())
+    }
+}
+
+fn share(route: &PrefixRoute, target: &RouteTarget) -> f64 {
+    let equals = route
+        .targets
+        .iter()
+        .filter(|other| other.priority == target.priority);
+    let total: f64 = equals.map(|other| f64::from(other.weight)).sum();
+    f64::from(target.weight) / total
+}

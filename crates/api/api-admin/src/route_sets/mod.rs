@@ -1,0 +1,138 @@
+//! Route sets, which spread outbound calls over several trunks.
+
+mod explain;
+pub(crate) mod from_wire;
+pub(crate) mod to_wire;
+
+use std::sync::Arc;
+
+use tandem_api_base::auth::Grant;
+use tandem_api_base::commands::{Commands, recorded_or_stored};
+use tandem_api_base::context::Context;
+use tandem_api_base::paging::{PageSize, Paging};
+use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
+use tandem_catalog::{Catalog, Command, Event, texts};
+use tandem_control_plane::ControlPlane;
+use tandem_model::RouteSet;
+use tandem_wire::admin as wire;
+
+/// The methods for route sets.
+#[derive(Clone)]
+pub(crate) struct RouteSetService {
+    plane: ControlPlane,
+    commands: Commands,
+}
+
+impl RouteSetService {
+    pub(crate) fn new(handles: &Handles) -> Self {
+        Self {
+            plane: handles.plane.clone(),
+            commands: handles.commands.clone(),
+        }
+    }
+
+    pub(crate) async fn create_route_set(
+        &self,
+        context: &Context,
+        request: wire::CreateRouteSetRequest,
+    ) -> Outcome<wire::RouteSet> {
+        context.caller.check(Grant::SipAdmin)?;
+        let spec = from_wire::requested("route_set", request.route_set, "")?;
+        let command = Command::CreateRouteSet(Box::new(spec));
+        let receipt = self.commands.execute(context, command).await?;
+        let set = recorded_or_stored(&receipt, Event::route_set, None).ok_or_else(not_found)?;
+        Ok(Answer::at(receipt.revision, to_wire::route_set(&set)))
+    }
+
+    pub(crate) async fn update_route_set(
+        &self,
+        context: &Context,
+        request: wire::UpdateRouteSetRequest,
+    ) -> Outcome<wire::RouteSet> {
+        context.caller.check(Grant::SipAdmin)?;
+        let id = from_wire::id("route_set_id", &request.route_set_id)?;
+        let spec = from_wire::requested("replace", request.replace, id.as_str())?;
+        let command = Command::ReplaceRouteSet(id.clone(), Box::new(spec));
+        let receipt = self.commands.execute(context, command).await?;
+        // Equal settings record no event, so the response then shows the stored set.
+        let stored = self.plane.catalog().route_set(&id).cloned();
+        let set = recorded_or_stored(&receipt, Event::route_set, stored).ok_or_else(not_found)?;
+        Ok(Answer::at(receipt.revision, to_wire::route_set(&set)))
+    }
+
+    pub(crate) async fn get_route_set(
+        &self,
+        context: &Context,
+        request: wire::GetRouteSetRequest,
+    ) -> Outcome<wire::RouteSet> {
+        context.caller.check(Grant::SipRead)?;
+        let catalog = self.plane.catalog();
+        let set = find(&catalog, &request.route_set_id)?;
+        Ok(Answer::at(catalog.revision(), to_wire::route_set(set)))
+    }
+
+    pub(crate) async fn list_route_sets(
+        &self,
+        context: &Context,
+        request: wire::ListRouteSetsRequest,
+    ) -> Outcome<wire::ListRouteSetsResponse> {
+        context.caller.check(Grant::SipRead)?;
+        let catalog = self.plane.catalog();
+        let size = PageSize::WHOLE.of(request.limit);
+        let paging = Paging::read(context, size, &request.page_token)?;
+        let sets = catalog.route_sets().map(|set| to_wire::route_set(set));
+        let page = paging.select(sets, |set| set.id.clone());
+        let message = wire::ListRouteSetsResponse {
+            items: page.items,
+            next_page_token: page.next_token,
+        };
+        Ok(Answer::at(catalog.revision(), message))
+    }
+
+    pub(crate) async fn delete_route_set(
+        &self,
+        context: &Context,
+        request: wire::DeleteRouteSetRequest,
+    ) -> Outcome<wire::RouteSet> {
+        context.caller.check(Grant::SipAdmin)?;
+        let id = from_wire::id("route_set_id", &request.route_set_id)?;
+        // Read before the command, because the event of a deletion has only the id.
+        let former = self.plane.catalog().route_set(&id).cloned();
+        let command = Command::DeleteRouteSet(id);
+        let receipt = self.commands.execute(context, command).await?;
+        let message = match former {
+            Some(former) => to_wire::route_set(&former),
+            // Already deleted: the request is a repeat.
+            None => wire::RouteSet {
+                id: request.route_set_id,
+                ..wire::RouteSet::default()
+            },
+        };
+        Ok(Answer::at(receipt.revision, message))
+    }
+
+    /// Dry run: lists the trunks that a call to a number may try.
+    pub(crate) async fn explain_route_set(
+        &self,
+        context: &Context,
+        request: wire::ExplainRouteSetRequest,
+    ) -> Outcome<wire::ExplainRouteSetResponse> {
+        context.caller.check(Grant::SipRead)?;
+        let catalog = self.plane.catalog();
+        let set = find(&catalog, &request.route_set_id)?;
+        let message = wire::ExplainRouteSetResponse {
+            choices: explain::choices(&catalog, set, &request.to)?,
+            revision: catalog.revision().0,
+        };
+        Ok(Answer::at(catalog.revision(), message))
+    }
+}
+
+fn find<'a>(catalog: &'a Catalog, id: &str) -> Result<&'a Arc<RouteSet>, ApiError> {
+    let id = from_wire::id("route_set_id", id)?;
+    catalog.route_set(&id).ok_or_else(not_found)
+}
+
+fn not_found() -> ApiError {
+    ApiError::new(Code::NotFound, texts::ROUTE_SET_NOT_FOUND)
+}

@@ -1,0 +1,134 @@
+//! Records downloads and erasures in the history.
+//!
+//! ```text
+//! request ─► Audit::record ─► Outbox, on this node's disk ─► Sender ─► the leader's AuditMethods ─► the log
+//! ```
+//!
+//! A request needs only the outbox. So it is also served without a quorum, and while an older member cannot read audit
+//! entries.
+
+mod event_ids;
+mod outbox;
+mod sender;
+mod service;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use tandem_catalog::{Actor, AuditEntry, AuditedAction, Envelope, Event};
+use tandem_control_plane::ControlPlane;
+use tandem_model::EventId;
+use tokio::sync::watch;
+
+use crate::blocking::on_blocking_thread;
+use crate::forward::Forwarder;
+use crate::shutdown::until;
+use crate::{ApiError, Code};
+use event_ids::EventIds;
+pub use outbox::Outbox;
+use sender::{Progress, Sender};
+pub use service::AuditMethods;
+
+/// How long a request waits until its entry is in the history. It allows for two round trips between continents.
+const HISTORY_TIMEOUT: Duration = Duration::from_secs(2);
+/// The most entries of recordings in the outbox. Each is a file of about 200 octets.
+const MAX_WAITING: usize = 10_000;
+/// Further entries for backups and erasures, so that downloads of recordings cannot block those.
+const OPERATOR_RESERVE: usize = 10_000;
+
+/// Records the downloads and erasures that this node serves. Clones share the outbox.
+#[derive(Clone)]
+pub struct Audit {
+    plane: ControlPlane,
+    outbox: Arc<Outbox>,
+    progress: watch::Receiver<Progress>,
+}
+
+impl Audit {
+    /// Also returns the task that sends the entries of `outbox` to the leader, until `stopped` is set.
+    pub fn new(
+        outbox: Outbox,
+        plane: ControlPlane,
+        forwarder: Forwarder,
+        stopped: watch::Receiver<bool>,
+    ) -> (Self, BoxFuture<'static, ()>) {
+        let outbox = Arc::new(outbox);
+        let (sender, progress) = Sender::new(plane.clone(), forwarder, Arc::clone(&outbox));
+        let task = async move {
+            tokio::select! {
+                () = sender.run() => {}
+                () = until(stopped) => {}
+            }
+        };
+        let audit = Self {
+            plane,
+            outbox,
+            progress,
+        };
+        (audit, Box::pin(task))
+    }
+
+    /// Records an action before it is done, because a client could otherwise avoid the entry by disconnecting.
+    ///
+    /// Returns when the entry is in this node's history. If the cluster cannot record it within 2 s, it waits on this
+    /// node's disk. A repeat for the same recording within 5 minutes makes no entry.
+    ///
+    /// # Errors
+    /// `unavailable` if the outbox is full. The action must not be done then.
+    pub async fn record(&self, actor: Actor, action: AuditedAction) -> Result<(), ApiError> {
+        let now = tandem_telemetry::now();
+        let ids = EventIds::of(&actor, &action, now);
+        if ids.all().any(|id| self.plane.has_recorded(id)) {
+            return Ok(());
+        }
+        let bound = bound_for(&action);
+        let entry = AuditEntry {
+            action,
+            at: now,
+            node_id: self.plane.node_id(),
+        };
+        let envelope = Envelope {
+            event_id: ids.own.clone(),
+            actor,
+            recorded_at: now,
+            // The request's comment is left out: that of an erasure may well have the phone number.
+            comment: "".into(),
+            expected_revision: None,
+            events: vec![Event::Audited(entry)],
+        };
+        let add = move |outbox: &Arc<Outbox>| outbox.add(envelope, ids.earlier.as_ref(), bound);
+        let Some(waiting) = on_blocking_thread(&self.outbox, add).await? else {
+            return Err(self.full(bound));
+        };
+        self.wait_for_history(&waiting).await;
+        Ok(())
+    }
+
+    async fn wait_for_history(&self, id: &EventId) {
+        let mut progress = self.progress.clone();
+        let is_over =
+            |progress: &Progress| *progress == Progress::Stalled || self.plane.has_recorded(id);
+        // The entry is safe in the outbox, whatever the outcome.
+        let _ = tokio::time::timeout(HISTORY_TIMEOUT, progress.wait_for(is_over)).await;
+    }
+
+    fn full(&self, bound: usize) -> ApiError {
+        let node = self.plane.node_id();
+        let text = format!(
+            "node {node} has {bound} audit entries that the cluster could not record yet: restore its quorum, or finish its upgrade"
+        );
+        ApiError::new(Code::Unavailable, text)
+    }
+}
+
+fn bound_for(action: &AuditedAction) -> usize {
+    match action {
+        AuditedAction::RecordingDownloaded(_)
+        | AuditedAction::RecordingDownloadedByLink(_)
+        | AuditedAction::RecordingDeleted(_) => MAX_WAITING,
+        AuditedAction::BackupDownloaded(_) | AuditedAction::CallsErased(_) => {
+            MAX_WAITING + OPERATOR_RESERVE
+        }
+    }
+}

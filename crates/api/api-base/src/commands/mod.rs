@@ -1,0 +1,196 @@
+//! Writes to the catalog.
+//!
+//! The *catalog* is the replicated configuration, such as trunks and rules, and its *revision* grows with each recorded
+//! write. The Raft leader *decides* a write: it records or refuses it.
+
+pub mod targets;
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::{Duration, Instant};
+
+use tandem_catalog::{Command, Event};
+use tandem_control_plane::{ControlPlane, ExecuteError, Leader, Receipt, Request};
+use tandem_sip_proto::RefusedNetworks;
+use tandem_telemetry::instruments;
+
+use crate::auth::{Caller, Grant};
+use crate::call::Reply;
+use crate::context::Context;
+use crate::endpoints::Endpoints;
+use crate::keys::LimitsByKey;
+use crate::{ApiError, Code};
+
+/// The default of how long a request waits for the revision in `Tandem-Wait-Revision`.
+pub const WAIT_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Checks the commands of all protocols, and submits them to the replicated log.
+#[derive(Clone)]
+pub struct Commands {
+    plane: ControlPlane,
+    key_limits: LimitsByKey,
+    /// Addresses that outbound trunks must not have.
+    refused: RefusedNetworks,
+    endpoints: Endpoints,
+    wait_timeout: Duration,
+}
+
+impl Commands {
+    /// `wait_timeout` is how long a request waits for the revision in `Tandem-Wait-Revision`.
+    #[must_use]
+    pub fn new(
+        plane: ControlPlane,
+        key_limits: LimitsByKey,
+        refused: RefusedNetworks,
+        endpoints: Endpoints,
+        wait_timeout: Duration,
+    ) -> Self {
+        Self {
+            plane,
+            key_limits,
+            refused,
+            endpoints,
+            wait_timeout,
+        }
+    }
+
+    /// Checks that a caller may change the cluster, its keys and its records, or take a copy of them.
+    ///
+    /// # Errors
+    /// `unauthenticated` without `sip.admin`. `permission_denied` without the role admin, and for a key with
+    /// `deny_changes`.
+    pub fn check_operator(&self, caller: &Caller) -> Result<(), ApiError> {
+        caller.check(Grant::Operate)?;
+        self.check_key_may_change(caller)
+    }
+
+    /// # Errors
+    /// `permission_denied` for a key with `deny_changes`.
+    pub fn check_key_may_change(&self, caller: &Caller) -> Result<(), ApiError> {
+        let key = caller.key();
+        if !caller.limits(&self.key_limits).denies_changes {
+            return Ok(());
+        }
+        let text = if self.key_limits.configured().contains_key(key) {
+            format!("api.key_limits.{key}.deny_changes is set: use another API key")
+        } else {
+            format!("deny_changes is set for the API key {key}: use another one")
+        };
+        Err(ApiError::new(Code::PermissionDenied, text))
+    }
+
+    /// Checks a command, and has it decided and recorded.
+    pub async fn execute(&self, context: &Context, command: Command) -> Result<Receipt, ApiError> {
+        self.check_key_may_change(&context.caller)?;
+        targets::check(&command, &self.plane.catalog(), &self.refused)?;
+        self.endpoints
+            .check_command(&command, &self.plane.catalog())?;
+        let begun = Instant::now();
+        let request = Request {
+            actor: context.actor(),
+            command,
+            comment: context.comment.clone(),
+            expected_revision: context.expected_revision,
+            event_id: context.event_id.clone(),
+        };
+        let receipt = self.plane.request(request).await;
+        let outcome = match &receipt {
+            Ok(_) => "recorded",
+            Err(ExecuteError::Refused(_) | ExecuteError::NameTaken(_)) => "refused",
+            Err(ExecuteError::NotApplied(_)) => "not-applied",
+            Err(ExecuteError::Unknown(_)) => "unknown",
+        };
+        instruments::command_answered(outcome, begun.elapsed());
+        // Tells `decide_here` that the answer comes from the log, and needs no confirmation.
+        if !matches!(
+            receipt,
+            Err(ExecuteError::NotApplied(_) | ExecuteError::Unknown(_))
+        ) {
+            context.is_decided.store(true, Ordering::Relaxed);
+        }
+        Ok(receipt?)
+    }
+
+    /// Serves a write on this node, if it can decide it.
+    ///
+    /// Methods also answer from this node's catalog without a command, for example that an object does not exist. Such an
+    /// answer is only given when a majority has confirmed that the catalog is the cluster's.
+    ///
+    /// # Errors
+    /// The errors of `write` and of `check_can_decide`; an undecided one if the answer cannot be confirmed.
+    pub async fn decide_here(
+        &self,
+        context: &Context,
+        write: impl Future<Output = Result<Reply, ApiError>>,
+    ) -> Result<Reply, ApiError> {
+        self.check_can_decide(context).await?;
+        // Taken before the method reads the catalog, so that the confirmation covers that read. Its error counts only
+        // if a confirmation is needed.
+        let lead = self.plane.lead().await;
+        let served = write.await;
+        let is_from_catalog = match &served {
+            Ok(reply) => reply.revision.is_some(),
+            Err(error) => error.may_depend_on_catalog(),
+        };
+        // A decision of the log needs no confirmation. Confirming every write would double its time between regions.
+        if is_from_catalog && !context.is_trial && !context.is_decided.load(Ordering::Relaxed) {
+            let confirmed = async { lead?.confirm().await };
+            confirmed.await.map_err(ExecuteError::NotApplied)?;
+        }
+        served
+    }
+
+    /// Fails if another node must decide a write. This runs before the body is parsed, so that only the leader parses
+    /// it.
+    ///
+    /// # Errors
+    /// `unauthenticated` without the grant that all writes need, so that such requests do not reach the leader. Otherwise
+    /// an undecided error, with which the caller forwards the request.
+    async fn check_can_decide(&self, context: &Context) -> Result<(), ApiError> {
+        let event_id = context.event_id.as_ref();
+        let is_repeat = event_id.is_some_and(|id| self.plane.has_recorded(id));
+        // A repeat of an applied write is answered without a leader, and a trial is meant to run on a follower.
+        if is_repeat || context.is_trial || !matches!(self.plane.leader(), Leader::At { .. }) {
+            return Ok(());
+        }
+        context.caller.check_claim(Grant::SipAdmin)?;
+        // The method refuses such a role by itself, and knows which one it needs.
+        if context.caller.role() < Grant::SipAdmin.least_role() {
+            return Ok(());
+        }
+        self.wait_for_revision(context).await?;
+        Err(ApiError::not_applied("another node leads"))
+    }
+
+    /// Waits until this node has applied the revision that the request names.
+    ///
+    /// # Errors
+    /// `unavailable` with both revisions, after the time limit.
+    pub async fn wait_for_revision(&self, context: &Context) -> Result<(), ApiError> {
+        // Anonymous requests are refused anyway, so they need not wait.
+        let wanted = context.wait_revision.filter(|_| context.caller.is_known());
+        let Some(wanted) = wanted else {
+            return Ok(());
+        };
+        self.plane
+            .wait_for(wanted, self.wait_timeout)
+            .await
+            .map_err(|behind| {
+                ApiError::new(Code::Unavailable, behind.to_string())
+                    .with("reason", "behind")
+                    .with("wait_revision", behind.wanted.to_string())
+                    .with("revision", behind.at.to_string())
+            })
+    }
+}
+
+/// The object that a command has recorded, or the stored one if the command changed nothing.
+pub fn recorded_or_stored<T>(
+    receipt: &Receipt,
+    of_event: impl Fn(&Event) -> Option<&Arc<T>>,
+    stored: Option<Arc<T>>,
+) -> Option<Arc<T>> {
+    // The last event of a transaction has the final state.
+    let decided = receipt.envelope.events.iter().rev().find_map(of_event);
+    decided.cloned().or(stored)
+}

@@ -1,0 +1,181 @@
+//! Requests and answers as the nodes exchange them.
+
+use std::collections::BTreeMap;
+use std::error::Error as _;
+use std::sync::Arc;
+
+use tandem_catalog::Origin;
+use tandem_model::{EventId, Revision};
+use tandem_telemetry::spans::{self, TRACEPARENT};
+use tandem_wire::internal as wire;
+use tandem_wire::internal::call_response::Outcome;
+use tonic::Status;
+
+use super::key_limits;
+use crate::auth::Caller;
+use crate::call::{Call, Encoding, MethodName, Reply};
+use crate::context::{COMMENT, Context};
+use crate::{ApiError, Code};
+
+/// The longest answer accepted from another node, in bytes. A write returns an object that fitted into a request.
+pub(super) const MAX_ANSWER_LEN: usize = 64 << 20;
+
+const CLUSTER: &str = "tandem-cluster";
+const EVENT_ID: &str = "tandem-event-id";
+const MAY_BE_REPEAT: &str = "tandem-may-be-repeat";
+const ORIGIN: &str = "tandem-origin";
+const EXPECTED: &str = "tandem-expected-revision";
+
+/// The forwarded form of a request, and the encoding of its answer.
+///
+/// # Errors
+/// An unknown content type.
+pub(super) fn request(
+    name: MethodName<'_>,
+    call: &Call,
+    cluster: Option<&str>,
+) -> Result<(Encoding, wire::CallRequest), ApiError> {
+    let (service, method) = name;
+    let encoding = call.encoding.clone()?;
+    let request = wire::CallRequest {
+        service: service.to_owned(),
+        method: method.to_owned(),
+        content_type: encoding.name().to_owned(),
+        body: call.body.clone(),
+        claims: Some(call.context.caller.to_wire()),
+        headers: headers(&call.context, cluster),
+    };
+    Ok((encoding, request))
+}
+
+fn headers(context: &Context, cluster: Option<&str>) -> BTreeMap<String, String> {
+    let expected = context.expected_revision;
+    let comment = Some(&*context.comment).filter(|comment| !comment.is_empty());
+    let headers = [
+        (CLUSTER, cluster.map(str::to_owned)),
+        (EVENT_ID, context.event_id.as_ref().map(ToString::to_string)),
+        (EXPECTED, expected.map(|revision| revision.to_string())),
+        (MAY_BE_REPEAT, context.has_idempotency_key.then(String::new)),
+        (ORIGIN, context.origin.as_ref().map(Origin::encode)),
+        (COMMENT, comment.map(str::to_owned)),
+        (TRACEPARENT, spans::traceparent()),
+    ];
+    let headers = headers.into_iter();
+    headers
+        .filter_map(|(name, value)| Some((name.to_owned(), value?)))
+        .collect()
+}
+
+/// Reads a forwarded request. Its body stays encoded.
+///
+/// # Errors
+/// `unauthenticated` for a request from another cluster, whose claims are not valid here; [`unreadable`] otherwise.
+pub(super) fn read_request(
+    request: wire::CallRequest,
+    cluster: Option<&str>,
+) -> Result<Call, ApiError> {
+    let header = |name: &str| request.headers.get(name);
+    if header(CLUSTER).map(String::as_str) != cluster {
+        return Err(ApiError::new(
+            Code::Unauthenticated,
+            "this node belongs to another cluster",
+        ));
+    }
+    let event_id = header(EVENT_ID).map(EventId::try_new).transpose();
+    let expected_revision = header(EXPECTED).map(|text| text.parse()).transpose();
+    let mut caller = Caller::from_wire(request.claims.unwrap_or_default());
+    let limits = key_limits::read(&request.headers).map_err(|_| unreadable("limits"))?;
+    caller.forwarded_limits = limits.map(Arc::new);
+    let context = Context {
+        caller,
+        expected_revision: expected_revision
+            .map_err(|_| unreadable("revision"))?
+            .map(Revision),
+        origin: header(ORIGIN).and_then(|text| Origin::decode(text)),
+        comment: header(COMMENT).map_or("", String::as_str).into(),
+        // The node that the client has asked has waited for the revision already.
+        wait_revision: None,
+        event_id: event_id.map_err(|_| unreadable("name"))?,
+        has_idempotency_key: header(MAY_BE_REPEAT).is_some(),
+        is_forwarded: true,
+        ..Context::default()
+    };
+    let encoding = Encoding::from_content_type(&request.content_type);
+    Ok(Call {
+        encoding: encoding.ok_or_else(|| unreadable("content type")),
+        body: request.body,
+        context,
+    })
+}
+
+/// The error of a request that this release does not know, as the nodes may run different ones. Nothing was applied.
+pub(super) fn unreadable(part: &str) -> ApiError {
+    ApiError::not_applied(format!(
+        "the leader cannot read the {part} of a forwarded request"
+    ))
+}
+
+/// The answer to a forwarded request.
+pub(super) fn answer(served: Result<Reply, ApiError>) -> wire::CallResponse {
+    let outcome = match served {
+        Ok(reply) => Outcome::Answer(wire::Answer {
+            body: reply.body,
+            revision: reply.revision.map(|revision| revision.0),
+            warnings: reply.warnings,
+        }),
+        Err(error) => Outcome::Error(error_to_wire(error)),
+    };
+    let outcome = Some(outcome);
+    wire::CallResponse { outcome }
+}
+
+/// Reads an answer.
+///
+/// # Errors
+/// The error of the other node.
+pub(super) fn read_answer(
+    encoding: Encoding,
+    response: wire::CallResponse,
+) -> Result<Reply, ApiError> {
+    match response.outcome {
+        Some(Outcome::Answer(answer)) => Ok(Reply {
+            encoding,
+            body: answer.body,
+            revision: answer.revision.map(Revision),
+            warnings: answer.warnings,
+        }),
+        Some(Outcome::Error(error)) => Err(error_from_wire(error)),
+        None => Err(ApiError::unknown("the node's answer is malformed")),
+    }
+}
+
+/// Without a connection the request was not sent. After any other failure its outcome is unknown.
+pub(super) fn unreachable(status: &Status) -> ApiError {
+    let text = format!("the node cannot be reached: {}", status.message());
+    let mut source = status.source();
+    while let Some(error) = source {
+        if error.is::<tonic::ConnectError>() {
+            return ApiError::not_applied(text);
+        }
+        source = error.source();
+    }
+    ApiError::unknown(text)
+}
+
+fn error_to_wire(error: ApiError) -> wire::Error {
+    let meta = error.meta.into_iter();
+    wire::Error {
+        code: error.code.name().to_owned(),
+        message: error.message,
+        meta: meta.map(|(key, value)| (key.into_owned(), value)).collect(),
+    }
+}
+
+fn error_from_wire(error: wire::Error) -> ApiError {
+    // A later release may send a code that this one does not know.
+    let code = Code::of_name(&error.code).unwrap_or(Code::Internal);
+    let meta = error.meta.into_iter();
+    meta.fold(ApiError::new(code, error.message), |error, (key, value)| {
+        error.with(key, value)
+    })
+}

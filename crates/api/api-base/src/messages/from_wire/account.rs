@@ -1,0 +1,211 @@
+//! Converts messages to the settings of accounts. Errors name the wrong field.
+
+mod password;
+
+use std::fmt::Display;
+
+use tandem_catalog::{AccountUpdate, QuotaUpdate};
+use tandem_model::{
+    Account, AccountOptions, AccountSpec, AllowedDestinations, EmergencyNumbers, MediaConfig,
+    PhoneNumber, Quota, Region, Sealed, TrunkId,
+};
+use tandem_wire::admin as wire;
+use tandem_wire::livekit::SipMediaConfig;
+
+use super::{Reader, address, addresses, list, map, media};
+use crate::ApiError;
+
+impl Reader<'_> {
+    /// Reads a new account, or the replacement of `stored`.
+    pub fn account(
+        &self,
+        info: wire::SipAccountInfo,
+        stored: Option<&Account>,
+    ) -> Result<AccountSpec, ApiError> {
+        let options = AccountOptions {
+            is_disabled: info.disabled,
+            identity: info.identity.into(),
+            metadata: info.metadata.into(),
+            attributes: map(info.attributes),
+            allowed_addresses: addresses(&info.allowed_addresses)?,
+            allowed_destinations: destinations(&info.allowed_destinations)?,
+            quota: quota_update(info.limits).applied_to(Quota::default()),
+            region: region(&info.region)?,
+            outbound_trunk: trunk(&info.outbound_trunk_id)?,
+            emergency_numbers: emergency_numbers(&info.emergency_numbers)?,
+            media: boxed_media(info.media.unwrap_or_default())?,
+        };
+        let spec = AccountSpec {
+            user: info.user.into(),
+            password: self.account_password(&info.password, stored)?,
+            name: info.name.into(),
+            number: number(&info.number),
+            options: options.boxed(),
+        };
+        self.check_password_differs(&spec, stored)?;
+        Ok(spec)
+    }
+
+    /// Reads a change of some fields of `stored`.
+    pub fn account_update(
+        &self,
+        update: wire::SipAccountUpdate,
+        stored: Option<&Account>,
+    ) -> Result<AccountUpdate, ApiError> {
+        let password = |text: String| self.account_password(&text, stored);
+        let addresses = update.allowed_addresses;
+        let update = AccountUpdate {
+            user: update.user.map(Into::into),
+            password: update.password.map(password).transpose()?,
+            name: update.name.map(Into::into),
+            number: update.number.as_deref().map(number),
+            is_disabled: update.disabled,
+            identity: update.identity.map(Into::into),
+            metadata: update.metadata.map(Into::into),
+            attributes: map(update.attributes),
+            allowed_addresses: addresses.map(|change| list(&change, address)).transpose()?,
+            allowed_destinations: update
+                .allowed_destinations
+                .map(|change| list(&change, destination))
+                .transpose()?,
+            quota: quota_update(update.limits),
+            region: update.region.as_deref().map(region).transpose()?,
+            outbound_trunk: update.outbound_trunk_id.as_deref().map(trunk).transpose()?,
+            emergency_numbers: update
+                .emergency_numbers
+                .map(|change| list(&change, emergency_number))
+                .transpose()?,
+            media: update.media.map(boxed_media).transpose()?,
+        };
+        let before = stored.map(|account| account.spec.clone());
+        self.check_password_differs(&update.applied_to(before.unwrap_or_default())?, stored)?;
+        Ok(update)
+    }
+
+    /// Checks the password against user and number, if any of the three changes. So an account from before this rule can
+    /// still be edited and disabled.
+    fn check_password_differs(
+        &self,
+        spec: &AccountSpec,
+        stored: Option<&Account>,
+    ) -> Result<(), ApiError> {
+        let stored = stored.map(|account| &account.spec);
+        let sealed = spec.password.as_ref().or_else(|| stored?.password.as_ref());
+        let is_unchanged = stored.is_some_and(|stored| {
+            stored.password.as_ref() == sealed
+                && stored.user == spec.user
+                && stored.number == spec.number
+        });
+        match sealed
+            .filter(|_| !is_unchanged)
+            .map(|sealed| self.0.open(sealed))
+        {
+            Some(Ok(text)) => password::check_differs(&text, spec),
+            // A missing password is refused later, when the command is decided.
+            Some(Err(_)) | None => Ok(()),
+        }
+    }
+
+    /// An unchanged password keeps its ciphertext, because a new one ends the account's registrations. It may be
+    /// shorter than a new one.
+    fn account_password(
+        &self,
+        text: &str,
+        stored: Option<&Account>,
+    ) -> Result<Option<Sealed>, ApiError> {
+        let unchanged = stored
+            .and_then(|account| account.spec.password.clone())
+            .filter(|sealed| self.0.open(sealed).is_ok_and(|old| old == text));
+        if unchanged.is_none() && !text.is_empty() {
+            password::check_length(text)?;
+        }
+        Ok(unchanged.or_else(|| self.secret(text)))
+    }
+}
+
+/// An error about one field of a request.
+pub fn wrong(field: &'static str, text: impl Display) -> ApiError {
+    ApiError::invalid(format!("{field}: {text}")).with("field", field)
+}
+
+fn quota_update(limits: Option<wire::SipAccountLimits>) -> QuotaUpdate {
+    let limits = limits.unwrap_or_default();
+    QuotaUpdate {
+        calls_per_day: limits.calls_per_day,
+        minutes_per_day: limits.minutes_per_day,
+        concurrent_calls: limits.concurrent_calls,
+        calls_per_second: limits.calls_per_second,
+    }
+}
+
+fn number(text: &str) -> Option<PhoneNumber> {
+    (!text.is_empty()).then(|| PhoneNumber::new(text))
+}
+
+fn destinations(texts: &[impl AsRef<str>]) -> Result<AllowedDestinations, ApiError> {
+    AllowedDestinations::try_new(texts).map_err(|error| wrong("allowed_destinations", error))
+}
+
+/// One destination in its stored spelling.
+fn destination(text: &str) -> Result<String, ApiError> {
+    Ok(destinations(&[text])?.to_texts().concat())
+}
+
+fn emergency_numbers(texts: &[impl AsRef<str>]) -> Result<EmergencyNumbers, ApiError> {
+    EmergencyNumbers::try_new(texts).map_err(|error| wrong("emergency_numbers", error))
+}
+
+/// One entry in its stored spelling.
+fn emergency_number(text: &str) -> Result<String, ApiError> {
+    Ok(emergency_numbers(&[text])?.to_texts().concat())
+}
+
+fn region(text: &str) -> Result<Option<Region>, ApiError> {
+    let region = (!text.is_empty()).then(|| Region::try_new(text));
+    region.transpose().map_err(|error| wrong("region", error))
+}
+
+fn trunk(text: &str) -> Result<Option<TrunkId>, ApiError> {
+    let id = (!text.is_empty()).then(|| TrunkId::try_new(text));
+    id.transpose()
+        .map_err(|error| wrong("outbound_trunk_id", error))
+}
+
+fn boxed_media(message: SipMediaConfig) -> Result<Option<Box<MediaConfig>>, ApiError> {
+    let media = media(message)?;
+    Ok((media != MediaConfig::default()).then(|| Box::new(media)))
+}
+
+#[cfg(test)]
+mod tests {
+    use tandem_control_plane::Vault;
+    use tandem_model::{AccountId, Stamps};
+
+    use super::*;
+
+    #[test]
+    fn stored_weak_password_keeps_working() {
+        let vault = Vault::from_key([1; 32]);
+        let stored = Account {
+            id: AccountId::from_random(0),
+            stamps: Stamps::default(),
+            spec: AccountSpec {
+                user: "101".into(),
+                password: Some(vault.seal("101")),
+                ..AccountSpec::default()
+            },
+        };
+        let info = |password: &str| wire::SipAccountInfo {
+            user: "101".into(),
+            password: password.into(),
+            disabled: true,
+            ..wire::SipAccountInfo::default()
+        };
+        let is_accepted = |password| {
+            Reader(&vault)
+                .account(info(password), Some(&stored))
+                .is_ok()
+        };
+        assert_eq!(["", "101", "102"].map(is_accepted), [true, true, false]);
+    }
+}

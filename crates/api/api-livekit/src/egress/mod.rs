@@ -1,0 +1,460 @@
+//! Recordings: LiveKit's `Egress` service, and those that rules and rooms request. `tandem-recorder` makes them.
+
+mod automatic;
+pub(crate) mod config;
+mod events;
+mod file_name;
+mod from_wire;
+pub(crate) mod index;
+mod links;
+mod refused_methods;
+mod requested;
+mod start_request;
+mod subjects;
+mod to_wire;
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use prost::Message;
+use tandem_api_base::audit::Audit;
+use tandem_api_base::auth::Grant;
+use tandem_api_base::call::Call;
+use tandem_api_base::call_changes::CallChanges;
+use tandem_api_base::context::Context;
+use tandem_api_base::endpoints::Endpoints;
+use tandem_api_base::events::queue::EventQueue;
+use tandem_api_base::forward::Forwarder;
+use tandem_api_base::messages::from_wire::room_name;
+use tandem_api_base::shutdown::until;
+use tandem_api_base::{Answer, ApiError, Code, Handles};
+use tandem_call_store::CallStore;
+use tandem_catalog::AuditedAction;
+use tandem_control_plane::ControlPlane;
+use tandem_recorder::{
+    FilePart, Filter, Recorder, Recording, RecordingError, RecordingId, RecordingKeys, Status,
+};
+use tandem_rooms::{ChangedCalls, Cluster};
+use tandem_wire::livekit as wire;
+use tokio::sync::watch;
+
+use automatic::Automatic;
+use config::RecordingsConfig;
+use events::EgressWebhooks;
+use index::{ClusterIndex, Orphans, StoredIndex};
+use links::Links;
+use requested::StartRequest;
+use to_wire::{egress_info, recording_failed};
+
+const SERVICE: &str = "livekit.Egress";
+/// The most recordings in one page of the list.
+const PAGE_LENGTH: usize = 500;
+
+type Outcome<T = wire::EgressInfo> = Result<Answer<T>, ApiError>;
+
+/// The methods of `livekit.Egress`. A recording is on the node of its room, and stays there.
+#[derive(Clone)]
+pub struct EgressService {
+    plane: ControlPlane,
+    audit: Audit,
+    rooms: Cluster,
+    call_changes: CallChanges,
+    forwarder: Forwarder,
+    endpoints: Endpoints,
+    recorder: Recorder,
+    links: Arc<Links>,
+    pub(crate) index: ClusterIndex,
+    orphans: Orphans,
+}
+
+impl EgressService {
+    /// Also returns the task that makes the recordings. Links begin with `own_url`, unless `config` has a public one.
+    pub fn new(
+        handles: &Handles,
+        config: &RecordingsConfig,
+        own_url: &str,
+        queue: EventQueue,
+        store: CallStore,
+        stopped: watch::Receiver<bool>,
+    ) -> (Self, BoxFuture<'static, ()>) {
+        let vault = handles.plane.vault();
+        let rooms = handles.rooms.here();
+        let keys = RecordingKeys::new({
+            let vault = vault.clone();
+            move || vault.recording_keys()
+        });
+        let links = Arc::new(Links::new(
+            config.public_url.as_deref().unwrap_or(own_url),
+            vault.clone(),
+        ));
+        let events = Arc::new(EgressWebhooks {
+            queue,
+            links: Arc::clone(&links),
+        });
+        let shared = Arc::new(StoredIndex(store.clone()));
+        let (recorder, owner) =
+            Recorder::new(config.recorder.clone(), keys, rooms.clone(), events, shared);
+        let index = ClusterIndex::new(handles, recorder.clone(), store);
+        let orphans = Orphans::new(index.clone());
+        let automatic = Automatic {
+            config: config.clone(),
+            recorder: recorder.clone(),
+            rooms: rooms.clone(),
+            vault: vault.clone(),
+            endpoints: handles.endpoints.clone(),
+        };
+        let service = Self {
+            plane: handles.plane.clone(),
+            audit: handles.audit.clone(),
+            rooms: handles.rooms.clone(),
+            call_changes: CallChanges::new(handles),
+            forwarder: handles.forwarder.clone(),
+            endpoints: handles.endpoints.clone(),
+            recorder,
+            links,
+            index,
+            orphans: orphans.clone(),
+        };
+        let retention = config.recorder.retention;
+        let task = async move {
+            tokio::select! {
+                () = owner.run(automatic.run(until(stopped))) => {}
+                () = orphans.expire(retention) => {}
+                () = orphans.follow_deletions() => {}
+            }
+        };
+        (service, Box::pin(task))
+    }
+
+    /// The index of the recordings of all nodes.
+    #[must_use]
+    pub fn index(&self) -> &ClusterIndex {
+        &self.index
+    }
+
+    /// The key or person that a link to a recording was issued to; empty if it names none. `None` if the signature is not
+    /// valid at `now`, in seconds since 1970.
+    #[must_use]
+    pub fn verify_link(&self, id: &str, signature: &str, now: u64) -> Option<String> {
+        self.links.verify(id, signature, now)
+    }
+
+    pub(crate) async fn start_egress(
+        &self,
+        context: &Context,
+        request: wire::StartEgressRequest,
+    ) -> Outcome {
+        self.start_recording(context, &request).await
+    }
+
+    /// `StartRoomCompositeEgress`: records the audio of a whole room.
+    pub async fn start_room_composite_egress(
+        &self,
+        context: &Context,
+        request: wire::RoomCompositeEgressRequest,
+    ) -> Outcome {
+        self.start_recording(context, &request).await
+    }
+
+    pub(crate) async fn start_participant_egress(
+        &self,
+        context: &Context,
+        request: wire::ParticipantEgressRequest,
+    ) -> Outcome {
+        self.start_recording(context, &request).await
+    }
+
+    pub(crate) async fn start_track_egress(
+        &self,
+        context: &Context,
+        request: wire::TrackEgressRequest,
+    ) -> Outcome {
+        self.start_recording(context, &request).await
+    }
+
+    /// `StopEgress`: ends a recording of any node.
+    pub async fn stop_egress(
+        &self,
+        context: &Context,
+        request: wire::StopEgressRequest,
+    ) -> Outcome {
+        let stopped = self
+            .recorder
+            .stop(permitted_id(context, &request.egress_id)?)
+            .await;
+        let stopped = self.flushed(context, stopped).await?;
+        self.or_other_node(context, "StopEgress", &request, stopped)
+            .await
+    }
+
+    pub(crate) async fn pause_egress(
+        &self,
+        context: &Context,
+        request: wire::PauseEgressRequest,
+    ) -> Outcome {
+        let id = permitted_id(context, &request.egress_id)?;
+        let paused = self.recorder.set_paused(id, !request.resume).await;
+        let paused = self.flushed(context, paused).await?;
+        self.or_other_node(context, "PauseEgress", &request, paused)
+            .await
+    }
+
+    /// The outcome of a pause or a stop at this node, once a take-over cannot undo it.
+    async fn flushed(
+        &self,
+        context: &Context,
+        halted: Result<(Recording, ChangedCalls), RecordingError>,
+    ) -> Result<Result<wire::EgressInfo, RecordingError>, ApiError> {
+        let (recording, calls) = match halted {
+            Ok(halted) => halted,
+            Err(error) => return Ok(Err(error)),
+        };
+        self.call_changes.flush(calls).await?;
+        Ok(Ok(self.shown(context, &recording)))
+    }
+
+    /// `DeleteEgress`: deletes a recording that has ended.
+    pub async fn delete_egress(
+        &self,
+        context: &Context,
+        request: wire::DeleteEgressRequest,
+    ) -> Outcome {
+        let id = permitted_id(context, &request.egress_id)?;
+        // The node that the client has asked makes the audit entry.
+        if !context.is_forwarded && has_ended(&self.get_egress(context, &request.egress_id).await?)
+        {
+            let action = AuditedAction::RecordingDeleted(id.to_string().into());
+            self.audit.record(context.actor(), action).await?;
+        }
+        let error = match self.delete_at_node(context, &request).await {
+            Ok(answer) => return Ok(answer),
+            Err(error) => error,
+        };
+        let orphan = self.orphans.find(context, id, error).await?;
+        self.orphans.delete(&orphan).await?;
+        Ok(self.shown(context, &orphan).into())
+    }
+
+    /// Deletes a recording at the node that has it in its own index.
+    async fn delete_at_node(
+        &self,
+        context: &Context,
+        request: &wire::DeleteEgressRequest,
+    ) -> Outcome {
+        let deleted = self
+            .recorder
+            .delete(permitted_id(context, &request.egress_id)?)
+            .await;
+        self.or_other_node(
+            context,
+            "DeleteEgress",
+            request,
+            deleted.map(|one| self.shown(context, &one)),
+        )
+        .await
+    }
+
+    /// `ReadEgress`: one part of a recording's file, and the position of the next.
+    pub(crate) async fn read_egress(
+        &self,
+        context: &Context,
+        request: wire::ReadEgressRequest,
+    ) -> Outcome<wire::ReadEgressResponse> {
+        let id = permitted_id(context, &request.egress_id)?;
+        let part = self.read_part(context, request).await?;
+        // For any position, because a client need not begin with the first part.
+        if !context.is_forwarded {
+            let action = AuditedAction::RecordingDownloaded(id.to_string().into());
+            self.audit.record(context.actor(), action).await?;
+        }
+        Ok(part)
+    }
+
+    /// Like `ReadEgress`, but the audit entry is left to the calling code.
+    pub async fn read_part(
+        &self,
+        context: &Context,
+        request: wire::ReadEgressRequest,
+    ) -> Outcome<wire::ReadEgressResponse> {
+        let id = permitted_id(context, &request.egress_id)?;
+        let part = self.recorder.read(id, request.position).await;
+        let part = part.map(part_to_wire);
+        let error = match self
+            .or_other_node(context, "ReadEgress", &request, part)
+            .await
+        {
+            Ok(answer) => return Ok(answer),
+            Err(error) => error,
+        };
+        let orphan = self.orphans.find(context, id, error).await?;
+        let part = self.orphans.read(&orphan, request.position).await?;
+        Ok(part_to_wire(part).into())
+    }
+
+    /// `ListEgress`: the recordings of all nodes that answer and those in buckets, the latest first.
+    pub async fn list_egress(
+        &self,
+        context: &Context,
+        request: wire::ListEgressRequest,
+    ) -> Outcome<wire::ListEgressResponse> {
+        context.caller.check(Grant::RoomRecord)?;
+        if !request.egress_id.is_empty() {
+            return self.list_one(context, &request).await;
+        }
+        let filter = filter(&request)?;
+        let call = Call::protobuf(context, &request);
+        let (own, replies, orphans) = tokio::join!(
+            self.recorder.list(filter.clone(), PAGE_LENGTH),
+            self.forwarder
+                .ask_other_nodes((SERVICE, "ListEgress"), &call),
+            self.orphans.list(context, filter)
+        );
+        let mut items: Vec<_> = own.iter().map(|one| self.shown(context, one)).collect();
+        for reply in replies {
+            items.extend(reply.read::<wire::ListEgressResponse>()?.items);
+        }
+        items.extend(orphans.iter().map(|one| self.shown(context, one)));
+        Ok(page(items).into())
+    }
+
+    async fn list_one(
+        &self,
+        context: &Context,
+        request: &wire::ListEgressRequest,
+    ) -> Outcome<wire::ListEgressResponse> {
+        let id = permitted_id(context, &request.egress_id)?;
+        let page_of = |one: Recording| page(vec![self.shown(context, &one)]);
+        let own = self.recorder.get(id).await.map(page_of);
+        match self
+            .or_other_node(context, "ListEgress", request, own)
+            .await
+        {
+            Ok(answer) => Ok(answer),
+            Err(error) => Ok(page_of(self.orphans.find(context, id, error).await?).into()),
+        }
+    }
+
+    /// One recording of any node.
+    pub async fn get_egress(
+        &self,
+        context: &Context,
+        id: &str,
+    ) -> Result<wire::EgressInfo, ApiError> {
+        let request = wire::ListEgressRequest {
+            egress_id: permitted_id(context, id)?.to_string(),
+            ..Default::default()
+        };
+        self.list_egress(context, request)
+            .await?
+            .message
+            .items
+            .pop()
+            .ok_or_else(|| recording_failed(RecordingError::Unknown))
+    }
+
+    /// Starts a recording on the node of its room. The answer waits until the file exists, or the WebSocket is open.
+    async fn start_recording<R: StartRequest>(&self, context: &Context, request: &R) -> Outcome {
+        context.caller.check(Grant::RoomRecord)?;
+        let name = room_name("room_name", request.room_name())?;
+        let Some(room) = self.rooms.here().snapshot(&name) else {
+            return self
+                .forwarder
+                .to_room_node(context, (SERVICE, R::METHOD), request)
+                .await;
+        };
+        let kept = request.to_kept();
+        let request = request.plan(&room)?.strict()?;
+        self.endpoints.check_request(&request).await?;
+        let id = self.recorder.start(request).map_err(recording_failed)?;
+        self.rooms
+            .here()
+            .keep_recording(&name, &id.to_string(), kept);
+        let recording = self.recorder.get(id).await.map_err(recording_failed)?;
+        if recording.status == Status::Failed {
+            return Err(ApiError::new(
+                Code::Unavailable,
+                recording.error.unwrap_or_default(),
+            ));
+        }
+        Ok(self.shown(context, &recording).into())
+    }
+
+    /// This node's result, unless another node has the recording.
+    async fn or_other_node<T: Message + Default>(
+        &self,
+        context: &Context,
+        method: &str,
+        request: &impl Message,
+        own: Result<T, RecordingError>,
+    ) -> Outcome<T> {
+        let Err(unknown @ RecordingError::Unknown) = own else {
+            return own.map(Answer::from).map_err(recording_failed);
+        };
+        let call = Call::protobuf(context, request);
+        let reply =
+            self.forwarder
+                .to_call_node((SERVICE, method), &call, recording_failed(unknown));
+        Ok(reply.await?.read::<T>()?.into())
+    }
+
+    fn shown(&self, context: &Context, recording: &Recording) -> wire::EgressInfo {
+        // Every node must accept the link, and earlier releases refuse one with a name.
+        let issued_to = if self.plane.has_older_member() {
+            ""
+        } else {
+            context.caller.key()
+        };
+        egress_info(recording, &self.links, issued_to)
+    }
+}
+
+/// Other recordings cannot be deleted.
+fn has_ended(info: &wire::EgressInfo) -> bool {
+    use wire::EgressStatus::{EgressComplete, EgressFailed};
+    matches!(info.status(), EgressComplete | EgressFailed)
+}
+
+fn part_to_wire(part: FilePart) -> wire::ReadEgressResponse {
+    wire::ReadEgressResponse {
+        data: part.data,
+        next_position: part.next.unwrap_or_default(),
+    }
+}
+
+fn permitted_id(context: &Context, id: &str) -> Result<RecordingId, ApiError> {
+    context.caller.check(Grant::RoomRecord)?;
+    RecordingId::parse(id).ok_or_else(|| recording_failed(RecordingError::Unknown))
+}
+
+fn filter(request: &wire::ListEgressRequest) -> Result<Filter, ApiError> {
+    let token = request.page_token.as_ref().map_or("", |page| &page.token);
+    let before = RecordingId::parse(token);
+    if before.is_none() && !token.is_empty() {
+        let text =
+            format!("page_token: {token:?} is unknown: send next_page_token of the previous page");
+        return Err(ApiError::invalid(text).with("field", "page_token"));
+    }
+    Ok(Filter {
+        room: Some(request.room_name.clone()).filter(|name| !name.is_empty()),
+        only_open: request.active,
+        before,
+    })
+}
+
+/// The latest of these recordings. Ids sort by the time of the start.
+fn page(mut items: Vec<wire::EgressInfo>) -> wire::ListEgressResponse {
+    items.sort_by(|one, other| other.egress_id.cmp(&one.egress_id));
+    // A slow node may have answered one request and not the other, so that its recordings also count as orphans.
+    items.dedup_by(|one, other| one.egress_id == other.egress_id);
+    items.truncate(PAGE_LENGTH);
+    // Every full page gets a token, so the last page may be empty.
+    let next_page_token = items
+        .get(PAGE_LENGTH - 1)
+        .map(|last| wire::TokenPagination {
+            token: last.egress_id.clone(),
+        });
+    wire::ListEgressResponse {
+        items,
+        next_page_token,
+    }
+}

@@ -1,0 +1,493 @@
+//! Trunks and dispatch rules.
+
+mod list;
+
+use tandem_api_base::auth::Grant;
+use tandem_api_base::commands::{Commands, recorded_or_stored};
+use tandem_api_base::context::Context;
+use tandem_api_base::messages::egress_secrets::with_stored_secrets;
+use tandem_api_base::messages::options::{
+    InboundFields as _, OutboundFields as _, named_regions, replacing,
+};
+use tandem_api_base::messages::to_wire::{ShownSecrets, Writer, legacy_inbound, legacy_outbound};
+use tandem_api_base::secrets::Secrets;
+use tandem_api_base::warnings::RuleWarnings;
+use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
+use tandem_catalog::{
+    Command, DispatchRuleUpdate, Event, InboundTrunkUpdate, OutboundTrunkUpdate,
+    TrunkOptionsUpdate, texts,
+};
+use tandem_control_plane::{ControlPlane, Receipt, Vault};
+use tandem_model::{DispatchRule, DispatchRuleId, PhoneNumber, RuleDirection, TrunkId};
+use tandem_wire::livekit as wire;
+
+use list::{is_after_cursor, matches_ids, numbers_overlap};
+
+/// The methods of `livekit.SIP` for trunks and dispatch rules.
+#[derive(Clone)]
+pub(crate) struct SipService {
+    plane: ControlPlane,
+    commands: Commands,
+    secrets: Secrets,
+    warnings: RuleWarnings,
+}
+
+impl SipService {
+    pub(crate) fn new(handles: &Handles) -> Self {
+        Self {
+            plane: handles.plane.clone(),
+            commands: handles.commands.clone(),
+            secrets: handles.secrets.clone(),
+            warnings: handles.warnings.clone(),
+        }
+    }
+
+    fn inbound_answer(
+        &self,
+        receipt: &Receipt,
+        id: Option<&TrunkId>,
+    ) -> Outcome<wire::SipInboundTrunkInfo> {
+        let stored = id.and_then(|id| self.plane.catalog().inbound_trunk(id).cloned());
+        let trunk =
+            recorded_or_stored(receipt, Event::inbound_trunk, stored).ok_or_else(no_trunk)?;
+        Ok(Answer::at(
+            receipt.revision,
+            self.secrets.writer().inbound_trunk(&trunk),
+        ))
+    }
+
+    fn outbound_answer(
+        &self,
+        receipt: &Receipt,
+        id: Option<&TrunkId>,
+    ) -> Outcome<wire::SipOutboundTrunkInfo> {
+        let stored = id.and_then(|id| self.plane.catalog().outbound_trunk(id).cloned());
+        let trunk =
+            recorded_or_stored(receipt, Event::outbound_trunk, stored).ok_or_else(no_trunk)?;
+        Ok(Answer::at(
+            receipt.revision,
+            self.secrets.writer().outbound_trunk(&trunk),
+        ))
+    }
+
+    fn rule_answer(
+        &self,
+        receipt: &Receipt,
+        id: Option<&DispatchRuleId>,
+    ) -> Outcome<wire::SipDispatchRuleInfo> {
+        let stored = id.and_then(|id| self.plane.catalog().dispatch_rule(id).cloned());
+        let rule = recorded_or_stored(receipt, Event::dispatch_rule, stored).ok_or_else(no_rule)?;
+        Ok(Answer {
+            message: self.secrets.writer().dispatch_rule(&rule),
+            warnings: self.warnings.warn_about(&rule),
+            revision: Some(receipt.revision),
+        })
+    }
+
+    pub(crate) async fn create_sip_inbound_trunk(
+        &self,
+        context: &Context,
+        request: wire::CreateSipInboundTrunkRequest,
+    ) -> Outcome<wire::SipInboundTrunkInfo> {
+        context.caller.check(Grant::SipAdmin)?;
+        let trunk = request
+            .trunk
+            .ok_or_else(|| ApiError::invalid(texts::MISSING_TRUNK))?;
+        if !trunk.sip_trunk_id.is_empty() {
+            return Err(ApiError::invalid(texts::TRUNK_ID_SET));
+        }
+        let spec = self.secrets.reader().inbound_trunk(trunk)?;
+        let receipt = self
+            .commands
+            .execute(context, Command::CreateInboundTrunk(Box::new(spec)))
+            .await?;
+        self.inbound_answer(&receipt, None)
+    }
+
+    pub(crate) async fn create_sip_outbound_trunk(
+        &self,
+        context: &Context,
+        request: wire::CreateSipOutboundTrunkRequest,
+    ) -> Outcome<wire::SipOutboundTrunkInfo> {
+        context.caller.check(Grant::SipAdmin)?;
+        let trunk = request
+            .trunk
+            .ok_or_else(|| ApiError::invalid(texts::MISSING_TRUNK))?;
+        if !trunk.sip_trunk_id.is_empty() {
+            return Err(ApiError::invalid(texts::TRUNK_ID_SET));
+        }
+        let spec = self.secrets.reader().outbound_trunk(trunk)?;
+        let receipt = self
+            .commands
+            .execute(context, Command::CreateOutboundTrunk(Box::new(spec)))
+            .await?;
+        self.outbound_answer(&receipt, None)
+    }
+
+    pub(crate) async fn update_sip_inbound_trunk(
+        &self,
+        context: &Context,
+        request: wire::UpdateSipInboundTrunkRequest,
+    ) -> Outcome<wire::SipInboundTrunkInfo> {
+        use wire::update_sip_inbound_trunk_request::Action;
+        context.caller.check(Grant::SipAdmin)?;
+        let id = required(&request.sip_trunk_id, texts::TRUNK_ID_UNSET)?;
+        let command = match request
+            .action
+            .ok_or_else(|| ApiError::invalid(texts::MISSING_ACTION))?
+        {
+            Action::Replace(trunk) => {
+                same_id(&trunk.sip_trunk_id, id.as_str(), texts::TRUNK_ID_DIFFERS)?;
+                // A replace keeps Tandem's own options, which LiveKit's clients do not know. Those that the request
+                // names are set by an update in the same transaction.
+                let named = InboundTrunkUpdate {
+                    options: TrunkOptionsUpdate {
+                        regions: named_regions(&trunk.regions)?,
+                        ..trunk.inbound_fields()?
+                    },
+                    ..InboundTrunkUpdate::default()
+                };
+                let spec = Box::new(self.secrets.reader().inbound_trunk(trunk)?);
+                let replace = Command::ReplaceInboundTrunk(id.clone(), spec);
+                replacing(replace, named, |named| {
+                    Command::UpdateInboundTrunk(id.clone(), Box::new(named))
+                })
+            }
+            Action::Update(update) => Command::UpdateInboundTrunk(
+                id.clone(),
+                Box::new(self.secrets.reader().inbound_update(update)?),
+            ),
+        };
+        let receipt = self.commands.execute(context, command).await?;
+        self.inbound_answer(&receipt, Some(&id))
+    }
+
+    pub(crate) async fn update_sip_outbound_trunk(
+        &self,
+        context: &Context,
+        request: wire::UpdateSipOutboundTrunkRequest,
+    ) -> Outcome<wire::SipOutboundTrunkInfo> {
+        use wire::update_sip_outbound_trunk_request::Action;
+        context.caller.check(Grant::SipAdmin)?;
+        let id = required(&request.sip_trunk_id, texts::TRUNK_ID_UNSET)?;
+        let command = match request
+            .action
+            .ok_or_else(|| ApiError::invalid(texts::MISSING_ACTION))?
+        {
+            Action::Replace(trunk) => {
+                same_id(&trunk.sip_trunk_id, id.as_str(), texts::TRUNK_ID_DIFFERS)?;
+                // As for inbound trunks: a replace keeps the options that the request does not name.
+                let named = OutboundTrunkUpdate {
+                    options: trunk.outbound_fields()?,
+                    ..OutboundTrunkUpdate::default()
+                };
+                let spec = Box::new(self.secrets.reader().outbound_trunk(trunk)?);
+                let replace = Command::ReplaceOutboundTrunk(id.clone(), spec);
+                replacing(replace, named, |named| {
+                    Command::UpdateOutboundTrunk(id.clone(), Box::new(named))
+                })
+            }
+            Action::Update(update) => Command::UpdateOutboundTrunk(
+                id.clone(),
+                Box::new(self.secrets.reader().outbound_update(update)?),
+            ),
+        };
+        let receipt = self.commands.execute(context, command).await?;
+        self.outbound_answer(&receipt, Some(&id))
+    }
+
+    pub(crate) async fn get_sip_inbound_trunk(
+        &self,
+        context: &Context,
+        request: wire::GetSipInboundTrunkRequest,
+    ) -> Outcome<wire::GetSipInboundTrunkResponse> {
+        context.caller.check(Grant::SipRead)?;
+        let id = required(&request.sip_trunk_id, texts::TRUNK_ID_REQUIRED)?;
+        let catalog = self.plane.catalog();
+        let trunk = catalog.inbound_trunk(&id).ok_or_else(no_trunk)?;
+        let message = wire::GetSipInboundTrunkResponse {
+            trunk: Some(self.secrets.writer_for(context).inbound_trunk(trunk)),
+        };
+        Ok(Answer::at(catalog.revision(), message))
+    }
+
+    pub(crate) async fn get_sip_outbound_trunk(
+        &self,
+        context: &Context,
+        request: wire::GetSipOutboundTrunkRequest,
+    ) -> Outcome<wire::GetSipOutboundTrunkResponse> {
+        context.caller.check(Grant::SipRead)?;
+        let id = required(&request.sip_trunk_id, texts::TRUNK_ID_REQUIRED)?;
+        let catalog = self.plane.catalog();
+        let trunk = catalog.outbound_trunk(&id).ok_or_else(no_trunk)?;
+        let message = wire::GetSipOutboundTrunkResponse {
+            trunk: Some(self.secrets.writer_for(context).outbound_trunk(trunk)),
+        };
+        Ok(Answer::at(catalog.revision(), message))
+    }
+
+    pub(crate) async fn list_sip_inbound_trunk(
+        &self,
+        context: &Context,
+        request: wire::ListSipInboundTrunkRequest,
+    ) -> Outcome<wire::ListSipInboundTrunkResponse> {
+        context.caller.check(Grant::SipRead)?;
+        let catalog = self.plane.catalog();
+        let listed = catalog.inbound_trunks().filter(|trunk| {
+            is_after_cursor(request.page.as_ref(), trunk.id.as_str())
+                && matches_ids(&request.trunk_ids, trunk.id.as_str())
+                && (numbers_overlap(
+                    &request.numbers,
+                    trunk.spec.numbers.iter().map(PhoneNumber::as_str),
+                ) || list::is_in_block(&request.numbers, &trunk.spec.numbers))
+        });
+        let items = listed
+            .map(|trunk| self.secrets.writer_for(context).inbound_trunk(trunk))
+            .collect();
+        let message = wire::ListSipInboundTrunkResponse { items };
+        Ok(Answer::at(catalog.revision(), message))
+    }
+
+    pub(crate) async fn list_sip_outbound_trunk(
+        &self,
+        context: &Context,
+        request: wire::ListSipOutboundTrunkRequest,
+    ) -> Outcome<wire::ListSipOutboundTrunkResponse> {
+        context.caller.check(Grant::SipRead)?;
+        let catalog = self.plane.catalog();
+        let listed = catalog.outbound_trunks().filter(|trunk| {
+            is_after_cursor(request.page.as_ref(), trunk.id.as_str())
+                && matches_ids(&request.trunk_ids, trunk.id.as_str())
+                && (trunk.spec.numbers.is_empty()
+                    || request.numbers.is_empty()
+                    || trunk.spec.numbers.iter().any(|number| {
+                        request
+                            .numbers
+                            .iter()
+                            .any(|wanted| wanted == number.as_str())
+                    }))
+        });
+        let items = listed
+            .map(|trunk| self.secrets.writer_for(context).outbound_trunk(trunk))
+            .collect();
+        let message = wire::ListSipOutboundTrunkResponse { items };
+        Ok(Answer::at(catalog.revision(), message))
+    }
+
+    pub(crate) async fn list_sip_trunk(
+        &self,
+        context: &Context,
+        request: wire::ListSipTrunkRequest,
+    ) -> Outcome<wire::ListSipTrunkResponse> {
+        context.caller.check(Grant::SipRead)?;
+        let catalog = self.plane.catalog();
+        let inbound = catalog
+            .inbound_trunks()
+            .map(|trunk| legacy_inbound(self.secrets.writer_for(context).inbound_trunk(trunk)));
+        let outbound = catalog
+            .outbound_trunks()
+            .map(|trunk| legacy_outbound(self.secrets.writer_for(context).outbound_trunk(trunk)));
+        let mut items: Vec<_> = inbound
+            .chain(outbound)
+            .filter(|trunk| is_after_cursor(request.page.as_ref(), &trunk.sip_trunk_id))
+            .collect();
+        items.sort_by(|one, other| one.sip_trunk_id.cmp(&other.sip_trunk_id));
+        let message = wire::ListSipTrunkResponse { items };
+        Ok(Answer::at(catalog.revision(), message))
+    }
+
+    pub(crate) async fn delete_sip_trunk(
+        &self,
+        context: &Context,
+        request: wire::DeleteSipTrunkRequest,
+    ) -> Outcome<wire::SipTrunkInfo> {
+        context.caller.check(Grant::SipAdmin)?;
+        let id = required(&request.sip_trunk_id, texts::TRUNK_ID_REQUIRED)?;
+        // Deleting a missing trunk succeeds, as in LiveKit.
+        let receipt = self
+            .commands
+            .execute(context, Command::DeleteTrunk(id))
+            .await?;
+        let message = wire::SipTrunkInfo {
+            sip_trunk_id: request.sip_trunk_id,
+            ..wire::SipTrunkInfo::default()
+        };
+        Ok(Answer::at(receipt.revision, message))
+    }
+
+    pub(crate) async fn create_sip_dispatch_rule(
+        &self,
+        context: &Context,
+        request: wire::CreateSipDispatchRuleRequest,
+    ) -> Outcome<wire::SipDispatchRuleInfo> {
+        context.caller.check(Grant::SipAdmin)?;
+        let rule = request
+            .dispatch_rule
+            .clone()
+            .unwrap_or_else(|| flat_rule(request));
+        if !rule.sip_dispatch_rule_id.is_empty() {
+            return Err(ApiError::invalid(texts::RULE_ID_SET));
+        }
+        let spec = self.secrets.reader().dispatch_rule(rule)?;
+        let receipt = self
+            .commands
+            .execute(context, Command::CreateDispatchRule(Box::new(spec)))
+            .await?;
+        self.rule_answer(&receipt, None)
+    }
+
+    pub(crate) async fn update_sip_dispatch_rule(
+        &self,
+        context: &Context,
+        request: wire::UpdateSipDispatchRuleRequest,
+    ) -> Outcome<wire::SipDispatchRuleInfo> {
+        use wire::update_sip_dispatch_rule_request::Action;
+        context.caller.check(Grant::SipAdmin)?;
+        let id = required_rule(&request.sip_dispatch_rule_id, texts::RULE_ID_UNSET)?;
+        let command = match request
+            .action
+            .ok_or_else(|| ApiError::invalid(texts::MISSING_ACTION))?
+        {
+            Action::Replace(mut rule) => {
+                same_id(
+                    &rule.sip_dispatch_rule_id,
+                    id.as_str(),
+                    texts::RULE_ID_DIFFERS,
+                )?;
+                if let Some(stored) = self.plane.catalog().dispatch_rule(&id) {
+                    keep_egress_secrets(&mut rule, stored, self.plane.vault());
+                }
+                // As for trunks: a replace keeps the options that the request does not name.
+                let named = DispatchRuleUpdate {
+                    regions: named_regions(&rule.regions)?,
+                    ..DispatchRuleUpdate::default()
+                };
+                let spec = Box::new(self.secrets.reader().dispatch_rule(rule)?);
+                let replace = Command::ReplaceDispatchRule(id.clone(), spec);
+                replacing(replace, named, |named| {
+                    Command::UpdateDispatchRule(id.clone(), Box::new(named))
+                })
+            }
+            Action::Update(update) => Command::UpdateDispatchRule(
+                id.clone(),
+                Box::new(self.secrets.reader().rule_update(update)?),
+            ),
+        };
+        let receipt = self.commands.execute(context, command).await?;
+        self.rule_answer(&receipt, Some(&id))
+    }
+
+    pub(crate) async fn list_sip_dispatch_rule(
+        &self,
+        context: &Context,
+        request: wire::ListSipDispatchRuleRequest,
+    ) -> Outcome<wire::ListSipDispatchRuleResponse> {
+        context.caller.check(Grant::SipRead)?;
+        let catalog = self.plane.catalog();
+        let listed = catalog.dispatch_rules().filter(|rule| {
+            let trunks = &rule.spec.scope.trunk_ids;
+            // LiveKit's API has no rules for outbound calls.
+            rule.direction() == RuleDirection::Inbound
+                && is_after_cursor(request.page.as_ref(), rule.id.as_str())
+                && matches_ids(&request.dispatch_rule_ids, rule.id.as_str())
+                && (trunks.is_empty()
+                    || request.trunk_ids.is_empty()
+                    || trunks
+                        .iter()
+                        .any(|id| matches_ids(&request.trunk_ids, id.as_str())))
+        });
+        let items = listed
+            .map(|rule| self.secrets.writer_for(context).dispatch_rule(rule))
+            .collect();
+        let message = wire::ListSipDispatchRuleResponse { items };
+        Ok(Answer::at(catalog.revision(), message))
+    }
+
+    pub(crate) async fn delete_sip_dispatch_rule(
+        &self,
+        context: &Context,
+        request: wire::DeleteSipDispatchRuleRequest,
+    ) -> Outcome<wire::SipDispatchRuleInfo> {
+        context.caller.check(Grant::SipAdmin)?;
+        let id = required_rule(&request.sip_dispatch_rule_id, texts::RULE_ID_REQUIRED)?;
+        // Read before the deletion, because the response is the deleted rule.
+        let former = self.plane.catalog().dispatch_rule(&id).cloned();
+        let receipt = self
+            .commands
+            .execute(context, Command::DeleteDispatchRule(id))
+            .await?;
+        let message = match former {
+            Some(former) => self.secrets.writer().dispatch_rule(&former),
+            // Already deleted: the request is a repeat.
+            None => wire::SipDispatchRuleInfo {
+                sip_dispatch_rule_id: request.sip_dispatch_rule_id,
+                ..wire::SipDispatchRuleInfo::default()
+            },
+        };
+        Ok(Answer::at(receipt.revision, message))
+    }
+}
+
+/// A client that reads a rule and writes it back has never seen the secrets of its buckets.
+fn keep_egress_secrets(rule: &mut wire::SipDispatchRuleInfo, stored: &DispatchRule, vault: &Vault) {
+    let writer = Writer {
+        vault,
+        shows: ShownSecrets::All,
+    };
+    if let Some(egress) = rule
+        .room_config
+        .as_mut()
+        .and_then(|config| config.egress.as_mut())
+        && let Some(stored) = stored.spec.room.config.as_deref()
+        && let Some(stored) = writer.room_egress(stored)
+        && let Some(filled) = with_stored_secrets(egress, &stored)
+    {
+        *egress = filled;
+    }
+}
+
+/// The rule in a request of LiveKit's first API, which has the rule's fields in the request itself.
+fn flat_rule(request: wire::CreateSipDispatchRuleRequest) -> wire::SipDispatchRuleInfo {
+    wire::SipDispatchRuleInfo {
+        rule: request.rule,
+        trunk_ids: request.trunk_ids,
+        hide_phone_number: request.hide_phone_number,
+        name: request.name,
+        metadata: request.metadata,
+        inbound_numbers: request.inbound_numbers,
+        attributes: request.attributes,
+        room_preset: request.room_preset,
+        room_config: request.room_config,
+        ..wire::SipDispatchRuleInfo::default()
+    }
+}
+
+fn required(id: &str, missing: &'static str) -> Result<TrunkId, ApiError> {
+    if id.is_empty() {
+        return Err(ApiError::invalid(missing));
+    }
+    TrunkId::try_new(id).map_err(|_| no_trunk())
+}
+
+fn required_rule(id: &str, missing: &'static str) -> Result<DispatchRuleId, ApiError> {
+    if id.is_empty() {
+        return Err(ApiError::invalid(missing));
+    }
+    DispatchRuleId::try_new(id).map_err(|_| no_rule())
+}
+
+fn same_id(given: &str, id: &str, differs: &'static str) -> Result<(), ApiError> {
+    if given.is_empty() || given == id {
+        Ok(())
+    } else {
+        Err(ApiError::invalid(differs))
+    }
+}
+
+fn no_trunk() -> ApiError {
+    ApiError::new(Code::NotFound, texts::TRUNK_NOT_FOUND)
+}
+
+fn no_rule() -> ApiError {
+    ApiError::new(Code::NotFound, texts::RULE_NOT_FOUND)
+}

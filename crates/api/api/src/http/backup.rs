@@ -1,0 +1,107 @@
+//! Backups over HTTP. The file is as long as the history, so that it is streamed in parts.
+
+use std::pin::Pin;
+use std::task::{Context as Waker, Poll};
+use std::{io, mem};
+
+use axum::body::Body;
+use axum::extract::{Request, State};
+use axum::response::{IntoResponse, Response};
+use bytes::Bytes;
+use futures::StreamExt as _;
+use futures::stream::BoxStream;
+use http::StatusCode;
+use http::header::{CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_TYPE, HeaderName};
+use tandem_api_base::ApiError;
+use tandem_api_base::keys::KeyLease;
+use tandem_api_base::request::{access_token, actor, header};
+use tandem_catalog::{Actor, AuditedAction};
+use tandem_control_plane::Backup;
+use tokio::task::{JoinHandle, spawn_blocking};
+use tokio_stream::Stream;
+
+use super::state::Http;
+
+const REVISION: HeaderName = HeaderName::from_static("tandem-revision");
+
+/// `GET /v1/backup`.
+///
+/// A truncated file is recognisable: it lacks the checksum at its end.
+pub(crate) async fn backup(State(http): State<Http>, request: Request) -> Response {
+    let caller = http.callers.caller(
+        header(request.headers(), "authorization"),
+        &access_token(request.uri()),
+    );
+    let caller = match caller {
+        Ok(caller) => caller,
+        Err(text) => return (StatusCode::UNAUTHORIZED, text).into_response(),
+    };
+    if let Err(error) = http.commands.check_operator(&caller) {
+        return error.into_response();
+    }
+    let actor = actor(&caller, request.extensions(), request.headers());
+    let lease = http.key_leases.lease(caller.key(), caller.role());
+    audited_file(&http, actor, lease).await.into_response()
+}
+
+async fn audited_file(http: &Http, actor: Actor, lease: KeyLease) -> Result<Response, ApiError> {
+    let backup = http.plane.backup()?;
+    let action = AuditedAction::BackupDownloaded(backup.revision());
+    http.audit.record(actor, action).await?;
+    Ok(file(http.egress.index().backup(), backup, lease))
+}
+
+fn file(recordings: BoxStream<'static, Vec<u8>>, backup: Backup, lease: KeyLease) -> Response {
+    let revision = backup.revision().to_string();
+    let name = format!("attachment; filename=\"tandem-{revision}.backup\"");
+    let headers = [
+        (CONTENT_TYPE, "application/octet-stream".to_owned()),
+        (CONTENT_DISPOSITION, name),
+        (CACHE_CONTROL, "no-store".to_owned()),
+        (REVISION, revision),
+    ];
+    let recordings = recordings.map(|part| Ok(Bytes::from(part)));
+    let parts = recordings.chain(Parts::Ready(Box::new(backup)));
+    (headers, Body::from_stream(lease.bound(parts))).into_response()
+}
+
+/// The parts of a backup, each read when the connection has room for it.
+enum Parts {
+    Ready(Box<Backup>),
+    Reading(JoinHandle<(Box<Backup>, io::Result<Option<Bytes>>)>),
+    Ended,
+}
+
+impl Stream for Parts {
+    type Item = io::Result<Bytes>;
+
+    fn poll_next(mut self: Pin<&mut Self>, waker: &mut Waker<'_>) -> Poll<Option<Self::Item>> {
+        let mut reading = match mem::replace(&mut *self, Self::Ended) {
+            // Reading the journal blocks on the disk.
+            Self::Ready(mut backup) => spawn_blocking(move || {
+                let part = backup.next_part();
+                (backup, part)
+            }),
+            Self::Reading(reading) => reading,
+            Self::Ended => return Poll::Ready(None),
+        };
+        let Poll::Ready(read) = Pin::new(&mut reading).poll(waker) else {
+            *self = Self::Reading(reading);
+            return Poll::Pending;
+        };
+        let part = match read {
+            Ok((backup, Ok(Some(part)))) => {
+                *self = Self::Ready(backup);
+                Ok(part)
+            }
+            Ok((_, Ok(None))) => return Poll::Ready(None),
+            // The status 200 has been sent already. An error aborts the body, which then lacks its checksum.
+            Ok((_, Err(error))) => Err(error),
+            Err(error) => Err(io::Error::other(error)),
+        };
+        if let Err(error) = &part {
+            tracing::warn!(%error, "a backup was interrupted");
+        }
+        Poll::Ready(Some(part))
+    }
+}

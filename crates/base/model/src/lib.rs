@@ -1,0 +1,108 @@
+//! Domain types of Tandem: identifiers, numbers, trunks, dispatch rules, revisions.
+//!
+//! Values are valid by construction, so that no other crate checks them again. `tandem-catalog` decides changes to
+//! trunks and rules; `tandem-dispatch` finds the rule for a call. Read [`InboundTrunk`] and [`DispatchRule`] first.
+
+mod account;
+mod address;
+mod api_key;
+mod asserted;
+mod call_status;
+mod dialtone;
+mod header_rules;
+mod hold;
+mod id;
+mod media;
+mod number;
+mod number_block;
+mod numbering;
+mod options;
+mod other_party;
+mod pattern;
+mod place;
+mod policy;
+mod policy_test;
+mod profile;
+mod reason;
+mod registration;
+mod residency;
+mod revision;
+mod role;
+mod room;
+mod route;
+mod route_set;
+mod rule;
+mod rule_attributes;
+mod secret;
+mod signing_key;
+mod socket_url;
+mod text;
+mod trunk;
+mod usage_limits;
+mod vault_key;
+mod webhook;
+
+pub use account::{Account, AccountOptions, AccountSpec};
+pub use address::{AllowedAddress, InvalidAddress};
+pub use api_key::{ApiKey, ApiKeySpec, KeyLimits, KeyState};
+pub use asserted::AssertedAttribute;
+pub use call_status::{CallStatus, SEND_ONLY_ATTRIBUTE, is_listening};
+pub use dialtone::Dialtone;
+pub use header_rules::{HeaderRules, IncludeHeaders};
+pub use hold::Hold;
+pub use id::{
+    AccountId, ApiKeyId, CallId, DispatchId, DispatchRuleId, EventId, IdSuffix, InvalidId, JobId,
+    JoinTokenId, ParticipantSid, RoomSid, TrackId, TrunkId, WebhookId, WorkerId,
+};
+pub use media::{CodecChoice, MediaConfig, MediaEncryption};
+pub use number::{InvalidNumber, PhoneNumber, international, normalize};
+pub use number_block::{InvalidBlock, NumberBlock, Stem, StemForm, number_keys};
+pub use numbering::ReceivedFormat;
+pub use numbering::{
+    AllowedDestinations, DialledNumber, EmergencyNumbers, InvalidDestination,
+    InvalidEmergencyNumber,
+};
+pub use options::{RuleDirection, RuleOptions, TrunkOptions, international_prefix};
+pub use other_party::{EARLY_MEDIA_ATTRIBUTE, OtherParty};
+pub use pattern::{CallerPattern, InvalidPattern, matches_pattern};
+pub use place::{CountryCode, InvalidPlace, Region};
+pub use policy::{
+    ACCOUNTS_TRUNK, BranchRole, Fallback, HttpMethod, InvalidAttribute, RingPolicy, RingStrategy,
+    RoutingPolicy, StatusEvent, StreamFormat, StreamSides, StreamSpec, VoicePolicy, WaitPolicy,
+    WeightedAgent, is_private_attribute,
+};
+pub use policy_test::{Expectation, PolicyTest};
+pub use profile::{
+    CallOrigin, DigestOffer, DtmfMethod, Evidence, Forwarded, ForwardingReason, ForwardingStyle,
+    IdentityHeader, LocationObject, NumberFormat, Preset, PrivacyStyle, TrunkProfile,
+    UnknownChoice,
+};
+pub use reason::ReasonCode;
+pub use registration::Registration;
+pub use residency::Residency;
+pub use revision::{Revision, Stamps, Timestamp};
+pub use role::{Role, UnknownRole};
+pub use room::{
+    AGENT_DIALLED_ATTRIBUTE, ANNOUNCEMENT_ATTRIBUTE, AgentDispatch, BRIDGE_ATTRIBUTE,
+    BRIDGE_WAIT_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, InvalidRoomName, OUTLASTS_BRIDGE_ATTRIBUTE,
+    RECORDING_ATTRIBUTE, REFERRER_ATTRIBUTE, RESERVED_ATTRIBUTES, RoomConfig, RoomName,
+};
+pub use route::{CountryRoute, CountryRouteSpec, Destination, RoutePolicy};
+pub use route_set::{
+    FailoverPolicy, InvalidFailoverStatus, PrefixRoute, RouteSet, RouteSetSpec, RouteTarget,
+};
+pub use rule::{DispatchRule, DispatchRuleSpec, RoomOptions, RuleKind, RuleScope};
+pub use rule_attributes::RuleAttributes;
+pub use secret::{Pin, PinInput, PinTag, Sealed, SealedPin};
+pub use signing_key::{SigningKey, SigningKeyStore, SigningKeys};
+pub use socket_url::{InvalidSocketUrl, SocketUrl};
+pub use text::{Attributes, Headers};
+pub use trunk::{
+    Auth, CallLimits, InboundTrunk, InboundTrunkSpec, OutboundTrunk, OutboundTrunkSpec,
+    SipTransport,
+};
+pub use usage_limits::{Quota, UsageLimits};
+pub use vault_key::{InvalidVaultKeyId, VaultKeyId};
+pub use webhook::{
+    InvalidUrl, UnknownEvent, Webhook, WebhookEvent, WebhookKey, WebhookSpec, WebhookUrl,
+};

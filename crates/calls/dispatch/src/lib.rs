@@ -1,0 +1,58 @@
+//! Decides which trunk admits an inbound call and which dispatch rule takes it.
+//!
+//! The live path, the dry run and *explain* share one function behind [`Matcher::evaluate`] and [`Matcher::explain`].
+//! The matcher is an index over the catalog: a match looks up hashed keys instead of scanning trunks and rules, and one
+//! event updates the index in place. [`entry`] gives a matched call its room, identity and attributes. [`placement`]
+//! chooses the gateway of an outbound call, [`residency`] finds the regions that a call never leaves, and [`parts`] says
+//! where its other parts would be. `tandem-catalog` validates trunks and rules before they are stored.
+//! [`Routing`] plays calls that are not live, for [`explain`] and [`policy_tests`].
+//! Read [`Attempt`] and [`Decision`] first; `NOTES.md` lists the differences from LiveKit with their reasons.
+
+mod asserted;
+mod attempt;
+mod bucket;
+mod built_in;
+mod candidate;
+mod circuit_breaker;
+mod considered;
+pub mod emergency;
+mod entry;
+pub mod explain;
+mod formats;
+mod headers;
+mod key;
+mod line_groups;
+mod listed_networks;
+mod map;
+mod matcher;
+mod options;
+pub mod parties;
+pub mod parts;
+pub mod placement;
+pub mod policy_tests;
+mod privacy;
+pub mod residency;
+pub mod route_sets;
+mod routing;
+mod rule_set;
+mod rules;
+mod sources;
+mod stem_forms;
+mod trie;
+mod trunk_entry;
+mod trunk_index;
+mod trunkless;
+
+pub use asserted::asserted_attributes;
+pub use attempt::{Attempt, Decision, Match, Refusal, Verdict};
+pub use built_in::BuiltInRule;
+pub use circuit_breaker::{AttemptOutcome, CircuitBreaker};
+pub use considered::{Considered, MAX_CONSIDERED, Outcome};
+pub use entry::{Entry, account_attributes, entry, has_unique_room, merged_media, room_name};
+pub use headers::{header_attributes, header_rules};
+pub use line_groups::LineGroups;
+pub use matcher::{CallNumbers, Matcher};
+pub use privacy::{HiddenParty, PseudonymKey, asks_for_privacy};
+pub use routing::{Routed, Routing};
+pub use tandem_model::PinInput;
+pub use trunkless::CallsWithoutTrunk;

@@ -1,0 +1,501 @@
+//! Matches an inbound call in two steps: first its trunk, then the best dispatch rule.
+//!
+//! Both are looked up by hashes of the caller and the called number, once for each *shape*: each combination of exact
+//! number and wildcard.
+
+mod dial_plan;
+mod reading;
+
+use std::net::IpAddr;
+use std::sync::Arc;
+
+use tandem_catalog::{Catalog, Event};
+use tandem_model::{DispatchRule, InboundTrunk, Revision, RuleScope, TrunkId};
+
+use crate::candidate::Found;
+use crate::considered::Recorder;
+use crate::formats::{Formats, NormalizedNumbers, NumberHeaders};
+use crate::key::{Hasher, Key, Numbers, Shape, Shapes, called_keys};
+use crate::listed_networks::ListedNetworks;
+use crate::map::Map;
+use crate::options::{Caller, takes_calls};
+use crate::rule_set::{RuleSet, RuleSets, best_admitting};
+use crate::rules::Rules;
+use crate::stem_forms::StemForms;
+use crate::trie::Trie;
+use crate::trunk_entry::{EntryBase, TrunkFilter, TrunkMatch};
+use crate::trunk_index::TrunkIndex;
+use crate::trunkless::WithoutTrunk;
+use crate::{
+    Attempt, CallsWithoutTrunk, Considered, Decision, Match, Outcome, PinInput, Refusal, Verdict,
+};
+
+pub use reading::CallNumbers;
+
+/// An indexed view of the catalog. Cloning it is cheap: clones share the index.
+#[derive(Clone)]
+pub struct Matcher {
+    revision: Revision,
+    hasher: Arc<Hasher>,
+    trunks: Trie<Arc<TrunkFilter>>,
+    /// Trunks by called number and caller, or any. The catalog refuses a second trunk for the same pair of numbers.
+    trunk_index: TrunkIndex,
+    trunk_shapes: Shapes,
+    /// The number of trunks that restrict callers by number, for each called number.
+    restricted: Map<u32>,
+    formats: Formats,
+    number_headers: NumberHeaders,
+    stem_forms: StemForms,
+    listed: ListedNetworks,
+    rules: Rules,
+    /// For the accounts, and the countries of their trunks.
+    catalog: Catalog,
+    calls_without_trunk: CallsWithoutTrunk,
+}
+
+impl Default for Matcher {
+    fn default() -> Self {
+        Self::new()
+    }
+}
+
+impl Matcher {
+    /// A matcher for an empty catalog.
+    #[must_use]
+    pub fn new() -> Self {
+        Self {
+            revision: Revision::ZERO,
+            hasher: Arc::new(Hasher::new()),
+            trunks: Trie::default(),
+            trunk_index: TrunkIndex::default(),
+            trunk_shapes: Shapes::default(),
+            restricted: Map::default(),
+            formats: Formats::default(),
+            number_headers: NumberHeaders::default(),
+            stem_forms: StemForms::default(),
+            listed: ListedNetworks::default(),
+            rules: Rules::default(),
+            catalog: Catalog::default(),
+            calls_without_trunk: CallsWithoutTrunk::default(),
+        }
+    }
+
+    /// Sets whether calls without a trunk may enter; by default they are refused.
+    #[must_use]
+    pub fn with_calls_without_trunk(mut self, setting: CallsWithoutTrunk) -> Self {
+        self.calls_without_trunk = setting;
+        self
+    }
+
+    /// Which calls may enter without a trunk.
+    #[must_use]
+    pub fn calls_without_trunk(&self) -> CallsWithoutTrunk {
+        self.calls_without_trunk
+    }
+
+    /// Indexes a whole catalog.
+    #[must_use]
+    pub fn from_catalog(catalog: &Catalog) -> Self {
+        let mut matcher = Self::new();
+        // Rules first: then each trunk's entries are made only once.
+        for rule in catalog.dispatch_rules() {
+            matcher.put_rule(rule);
+        }
+        for trunk in catalog.inbound_trunks() {
+            matcher.put_trunk(trunk);
+        }
+        matcher.share_accounts(catalog);
+        matcher.revision = catalog.revision();
+        matcher
+    }
+
+    /// Updates the index with the events of one envelope, and adopts its revision. [`Self::share_accounts`] must
+    /// follow. An event of the vault needs the catalog: pass the result of [`Catalog::inbound_changes_to`] in its place.
+    pub fn apply(&mut self, revision: Revision, events: &[Event]) {
+        for event in events {
+            match event {
+                Event::InboundTrunkCreated(trunk) | Event::InboundTrunkUpdated(trunk) => {
+                    self.put_trunk(trunk)
+                }
+                Event::InboundTrunkDeleted(id) => self.take_trunk(id),
+                Event::DispatchRuleCreated(rule) | Event::DispatchRuleUpdated(rule) => {
+                    self.put_rule(rule)
+                }
+                Event::DispatchRuleDeleted(id) => self.take_rule(id.as_str()),
+                Event::OutboundTrunkCreated(_)
+                | Event::OutboundTrunkUpdated(_)
+                | Event::OutboundTrunkDeleted(_)
+                | Event::RouteSetCreated(_)
+                | Event::RouteSetUpdated(_)
+                | Event::RouteSetDeleted(_)
+                | Event::CountryRouteSet(_)
+                | Event::CountryRouteDeleted(_)
+                | Event::Trust(_)
+                | Event::WebhookCreated(_)
+                | Event::WebhookUpdated(_)
+                | Event::WebhookDeleted(_)
+                | Event::Joining(_)
+                | Event::Vault(_)
+                | Event::AccountCreated(_)
+                | Event::AccountUpdated(_)
+                | Event::AccountDeleted(_)
+                | Event::Audited(_)
+                | Event::ApiKey(_)
+                | Event::PolicyTestsSet(_)
+                | Event::WebhookKeySet(_) => {}
+            }
+        }
+        self.revision = revision;
+    }
+
+    /// The catalog revision of the index.
+    #[must_use]
+    pub fn revision(&self) -> Revision {
+        self.revision
+    }
+
+    /// The number of inbound trunks and of rules.
+    #[must_use]
+    pub fn len(&self) -> (usize, usize) {
+        (self.trunks.len(), self.rules.len())
+    }
+
+    /// Whether there are neither trunks nor rules.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.len() == (0, 0)
+    }
+
+    /// Whether any trunk has this address in its `allowed_addresses`, other than by a prefix of length 0.
+    #[must_use]
+    pub fn lists_source(&self, source: IpAddr) -> bool {
+        self.listed.contains(source)
+    }
+
+    /// Decides a call.
+    #[must_use]
+    pub fn evaluate(&self, attempt: &Attempt<'_>) -> Match<'_> {
+        self.decide(attempt, &mut ())
+    }
+
+    /// Decides a call, and lists the candidates.
+    #[must_use]
+    pub fn explain(&self, attempt: &Attempt<'_>) -> (Match<'_>, Considered) {
+        let mut considered = Considered::default();
+        let decision = self.decide(attempt, &mut considered);
+        (decision, considered)
+    }
+
+    fn decide<R: Recorder>(&self, attempt: &Attempt<'_>, recorder: &mut R) -> Match<'_> {
+        let numbers = self.compared_numbers(attempt);
+        if let Some(account) = attempt.account {
+            return self.decide_for_account(account, attempt, &numbers, recorder);
+        }
+        let (call, caller) = self.keys(&numbers, attempt.source);
+        let (verdict, trunk) = match self.find_trunk(call, &numbers.called, caller, recorder) {
+            Err(refusal) => (Verdict::Refuse(refusal), None),
+            Ok(Some(trunk)) if trunk.needs_credentials(attempt.authenticated) => {
+                (Verdict::Challenge, Some(trunk))
+            }
+            Ok(None) if !self.calls_without_trunk.admits(attempt.source) => {
+                if let Some(rules) = self.rules.without_trunks().filter(|_| R::IS_RECORDING) {
+                    rules.record(call, None, caller, attempt.pin, &mut WithoutTrunk(recorder));
+                }
+                (Verdict::Refuse(Refusal::NoTrunk), None)
+            }
+            Ok(trunk) => {
+                let rule = self.find_rule(trunk, call, caller, attempt.pin, recorder);
+                let verdict = verdict(rule, trunk.is_some(), attempt.pin);
+                (self.or_direct_inward(verdict, &numbers.called), trunk)
+            }
+        };
+        Decision {
+            verdict,
+            trunk: trunk.map(TrunkMatch::trunk),
+            revision: self.revision,
+        }
+    }
+
+    fn keys<'n>(
+        &self,
+        numbers: &'n NormalizedNumbers<'_>,
+        source: IpAddr,
+    ) -> (Numbers, Caller<'n>) {
+        let NormalizedNumbers { caller, called } = numbers;
+        let number = &**caller;
+        let call = self.hasher.numbers(Some(number), Some(called));
+        (call, Caller { number, source })
+    }
+
+    /// The keys under which the trunks of a call are indexed: those that name the called number, then those with a block
+    /// that has it, the narrowest first, then those for any number. In each group, those that name the caller come first.
+    fn trunk_keys(&self, call: Numbers, called: &str) -> impl Iterator<Item = Key> {
+        let shapes = self.trunk_shapes;
+        let named = self.called_as(call, called).flat_map(move |numbers| {
+            let shapes = shapes.present().filter(|shape| shape.names_called());
+            shapes.map(move |shape| numbers.key(shape))
+        });
+        let others = shapes.present().filter(|shape| !shape.names_called());
+        named.chain(others.map(move |shape| call.key(shape)))
+    }
+
+    /// The numbers of a call, and then the same with each stem that has the called number.
+    fn called_as(&self, call: Numbers, called: &str) -> impl Iterator<Item = Numbers> {
+        let stems = self.stem_forms.keys_of(called);
+        let in_stems = stems.map(move |stem| self.hasher.with_called(call, &stem));
+        std::iter::once(call).chain(in_stems)
+    }
+
+    /// Finds the first trunk of [`Self::trunk_keys`] that admits a call.
+    fn find_trunk<R: Recorder>(
+        &self,
+        call: Numbers,
+        called: &str,
+        caller: Caller<'_>,
+        recorder: &mut R,
+    ) -> Result<Option<TrunkMatch<'_>>, Refusal> {
+        let mut chosen = None;
+        let mut is_source_refused = false;
+        let mut is_caller_refused = false;
+        for key in self.trunk_keys(call, called) {
+            let Some(trunk) = self.trunk_index.get(key) else {
+                continue;
+            };
+            let outcome = match (trunk.rejection(caller), chosen) {
+                (Some(outcome), _) => outcome,
+                (None, None) => Outcome::Chosen,
+                (None, Some(_)) => Outcome::Outranked,
+            };
+            if R::IS_RECORDING {
+                recorder.trunk(&trunk.trunk().id, outcome);
+            }
+            is_source_refused |= outcome == Outcome::SourceNotAllowed;
+            is_caller_refused |= outcome == Outcome::CallerNotAllowed;
+            chosen = chosen.or((outcome == Outcome::Chosen).then_some(trunk));
+            // Only an explanation needs the trunks that are outranked.
+            if chosen.is_some() && !R::IS_RECORDING {
+                return Ok(chosen);
+            }
+        }
+        if chosen.is_none() && is_source_refused {
+            return Err(Refusal::SourceNotAllowed);
+        }
+        // A trunk with `allowed_numbers` is only indexed under these callers, so the search above misses it for others.
+        // Their calls must be refused, and not fall through to rules without trunks.
+        let is_listed =
+            |numbers: Numbers| self.restricted.get(numbers.key(Shape::Called)).is_some();
+        let is_restricted =
+            || self.restricted.len() > 0 && self.called_as(call, called).any(is_listed);
+        if chosen.is_none() && (is_caller_refused || is_restricted()) {
+            Err(Refusal::CallerNotAllowed)
+        } else {
+            Ok(chosen)
+        }
+    }
+
+    /// Finds the best rule: rules of the trunk first, then rules without trunks. If no rule admits the caller, the
+    /// refusal is that of the best rule that matched otherwise.
+    fn find_rule<'m, R: Recorder>(
+        &'m self,
+        trunk: Option<TrunkMatch<'m>>,
+        call: Numbers,
+        caller: Caller<'_>,
+        pin: PinInput,
+        recorder: &mut R,
+    ) -> Result<Option<Found<'m>>, Refusal> {
+        let mut refusal = None;
+        // An unrestricted best rule is taken at once. All candidates are read only if the best one has allow-lists.
+        type Sets<'f, 'm> = &'f dyn Fn() -> RuleSets<'m>;
+        let mut admitted = |first: Option<Found<'m>>, sets: Sets<'_, 'm>| {
+            let best = match first {
+                Some(first) if first.is_restricted => {
+                    best_admitting(sets(), call, caller, pin, &mut refusal)
+                }
+                first => first,
+            };
+            if R::IS_RECORDING {
+                let rule = best.map(|found| &**found.rule());
+                if let Some(rule) = rule {
+                    recorder.rule(&rule.id, Outcome::Chosen);
+                }
+                for set in sets().into_iter().flatten() {
+                    set.record(call, rule, caller, pin, recorder);
+                }
+            }
+            best
+        };
+        if let Some(trunk) = trunk {
+            let sets = || self.rules.of_call(trunk.trunk_key(), call);
+            let best = admitted(self.best_of_trunk(trunk, call, pin), &sets);
+            if best.is_some() {
+                return Ok(best);
+            }
+        }
+        let rules = self.rules.without_trunks();
+        let best = rules.and_then(|rules| rules.best(call, pin));
+        match (admitted(best, &|| [rules, None]), refusal) {
+            (None, Some(refusal)) => Err(refusal),
+            (best, _) => Ok(best),
+        }
+    }
+
+    /// The best rule of a trunk: from its index entry, and from `rules` for the rules that the entry does not have.
+    fn best_of_trunk<'m>(
+        &'m self,
+        entry: TrunkMatch<'m>,
+        call: Numbers,
+        pin: PinInput,
+    ) -> Option<Found<'m>> {
+        let here = entry.best(call, pin);
+        if entry.has_number_rules() && entry.has_trunk_rules() {
+            return here;
+        }
+        let trunk = entry.trunk_key();
+        let of_number = || self.rules.of_number(trunk, call);
+        let of_number = (!entry.has_number_rules()).then(of_number);
+        let of_trunk = || self.rules.of_trunk(trunk);
+        let of_trunk = (!entry.has_trunk_rules()).then(of_trunk);
+        let elsewhere = [of_number, of_trunk].into_iter().flatten().flatten();
+        let elsewhere = elsewhere.filter_map(|rules| rules.best(call, pin));
+        let order = |one: &Found<'_>, other: &Found<'_>| one.candidate.order(other.candidate);
+        here.into_iter().chain(elsewhere).min_by(order)
+    }
+}
+
+fn verdict(
+    rule: Result<Option<Found<'_>>, Refusal>,
+    has_trunk: bool,
+    pin: PinInput,
+) -> Verdict<&Arc<DispatchRule>> {
+    match (rule, pin) {
+        (Err(refusal), _) => Verdict::Refuse(refusal),
+        (Ok(Some(found)), PinInput::NotAsked) if found.has_pin => Verdict::AskPin(found.rule()),
+        (Ok(Some(found)), _) => Verdict::Enter(found.rule()),
+        (Ok(None), PinInput::Skipped | PinInput::Entered(_)) => Verdict::Refuse(Refusal::WrongPin),
+        (Ok(None), PinInput::NotAsked) if has_trunk => Verdict::Refuse(Refusal::NoRule),
+        (Ok(None), PinInput::NotAsked) => Verdict::Refuse(Refusal::NoTrunk),
+    }
+}
+
+/// Maintenance of the index.
+impl Matcher {
+    fn put_trunk(&mut self, trunk: &Arc<InboundTrunk>) {
+        self.take_trunk(&trunk.id);
+        let key = self.hasher.id(trunk.id.as_str());
+        let trunk_filter = Arc::new(TrunkFilter::new(trunk, key));
+        self.index_trunk(&trunk_filter, true);
+        self.trunks.insert(trunk_filter);
+    }
+
+    fn take_trunk(&mut self, id: &TrunkId) {
+        if let Some(old) = self.trunks.remove(self.hasher.id(id.as_str())) {
+            self.index_trunk(&old, false);
+        }
+    }
+
+    /// Adds a trunk under all its keys, or removes it.
+    fn index_trunk(&mut self, trunk_filter: &Arc<TrunkFilter>, is_added: bool) {
+        let trunk = &trunk_filter.trunk;
+        for numbers in served_numbers(&self.hasher, trunk) {
+            if is_added {
+                self.put_entry(trunk_filter, numbers);
+            } else if self.has_entry(trunk_filter, numbers) {
+                // Only the trunk's own entry is removed: two trunks may swap their numbers in one envelope.
+                self.trunk_index.remove(numbers.own_key());
+            }
+            self.trunk_shapes.update_count(numbers.shape(), is_added);
+        }
+        self.formats.update_count(trunk, is_added);
+        self.number_headers.update_count(trunk, is_added);
+        self.stem_forms.update_count(trunk, is_added);
+        self.listed
+            .update_count(&trunk.spec.allowed_addresses, is_added);
+        let spec = &trunk.spec;
+        for called in called_keys(&spec.numbers) {
+            if called.is_some() && !spec.allowed_numbers.is_empty() {
+                let numbers = self.hasher.numbers(None, called.as_deref());
+                self.restricted.alter(numbers.key(Shape::Called), |count| {
+                    let count = count.unwrap_or(0);
+                    let count = if is_added {
+                        count + 1
+                    } else {
+                        count.saturating_sub(1)
+                    };
+                    (count > 0).then_some(count)
+                });
+            }
+        }
+    }
+
+    fn put_rule(&mut self, rule: &Arc<DispatchRule>) {
+        self.replace_rule(rule.id.as_str(), takes_calls(rule).then_some(rule));
+    }
+
+    fn take_rule(&mut self, id: &str) {
+        self.replace_rule(id, None);
+    }
+
+    fn replace_rule(&mut self, id: &str, rule: Option<&Arc<DispatchRule>>) {
+        let old = self.rules.replace(&self.hasher, id, rule);
+        let old = old.as_ref().map(|rule| &rule.spec.scope);
+        let new = rule.map(|rule| &rule.spec.scope);
+        // An unchanged scope is refreshed only once.
+        let old = old.filter(|old| Some(*old) != new);
+        old.into_iter()
+            .chain(new)
+            .for_each(|scope| self.refresh_entries(scope));
+    }
+
+    /// Rebuilds the trunk entries that contain rules with this scope.
+    fn refresh_entries(&mut self, scope: &RuleScope) {
+        for id in &scope.trunk_ids {
+            let Some(trunk_filter) = self.trunks.get(self.hasher.id(id.as_str())).cloned() else {
+                continue;
+            };
+            let trunk = &trunk_filter.trunk.spec;
+            let numbers = if trunk_filter.has_few_entries {
+                served_numbers(&self.hasher, &trunk_filter.trunk)
+            } else if scope.numbers.is_empty() {
+                // The entries of such a trunk do not contain rules without called numbers.
+                Vec::new()
+            } else {
+                self.hasher.pairs(&trunk.allowed_numbers, &scope.numbers)
+            };
+            for numbers in numbers {
+                if self.has_entry(&trunk_filter, numbers) {
+                    self.put_entry(&trunk_filter, numbers);
+                }
+            }
+        }
+    }
+
+    /// Whether the index has this trunk for these numbers.
+    fn has_entry(&self, trunk_filter: &TrunkFilter, numbers: Numbers) -> bool {
+        let entry = self.trunk_index.get(numbers.own_key());
+        entry.is_some_and(|entry| entry.trunk_key() == trunk_filter.key)
+    }
+
+    fn put_entry(&mut self, trunk_filter: &Arc<TrunkFilter>, numbers: Numbers) {
+        let of_number = || self.rules.of_number(trunk_filter.key, numbers);
+        let of_number = (numbers.names_called() && !trunk_filter.has_blocks)
+            .then(of_number)
+            .and_then(RuleSet::few);
+        let of_trunk = || self.rules.of_trunk(trunk_filter.key);
+        let of_trunk = trunk_filter
+            .has_few_entries
+            .then(of_trunk)
+            .and_then(RuleSet::few);
+        let key = numbers.own_key();
+        self.trunk_index
+            .put(EntryBase::new(key, trunk_filter, of_number, of_trunk));
+    }
+}
+
+/// The pairs of numbers that a trunk serves; none for an idle trunk.
+fn served_numbers(hasher: &Hasher, trunk: &InboundTrunk) -> Vec<Numbers> {
+    let spec = &trunk.spec;
+    if spec.options.as_ref().is_some_and(|options| options.is_idle) {
+        return Vec::new();
+    }
+    hasher.pairs(&spec.allowed_numbers, &spec.numbers)
+}

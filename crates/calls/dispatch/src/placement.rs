@@ -1,0 +1,512 @@
+//! Chooses the gateway of an outbound call.
+//!
+//! The catalog's country routes give the allowed regions and their order; heartbeats give the state of each gateway.
+//! The live path, the dry run and *explain* share one function, [`place`].
+
+use std::cmp::Reverse;
+use std::fmt;
+use std::hash::{DefaultHasher, Hash, Hasher};
+
+use tandem_catalog::Catalog;
+use tandem_model::{CountryCode, Destination, ReasonCode, Region, Residency, RoutePolicy};
+
+/// The step for comparing loads, in thousandths: loads in the same step count as equal. Heartbeats are up to a second
+/// old, so with finer steps all calls of that second would go to one gateway.
+const LOAD_STEP: u32 = 50;
+
+/// A gateway, as the deciding node knows it from heartbeats.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct GatewayView {
+    /// The node's number in the cluster.
+    pub node: u64,
+    /// The gateway's region; `None` if it reported no valid name.
+    pub region: Option<Region>,
+    /// The countries that the gateway serves. An empty list serves all countries with a route to its region.
+    pub countries: Vec<CountryCode>,
+    /// Whether the gateway accepts calls.
+    pub state: GatewayState,
+}
+
+/// Whether a gateway accepts calls.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum GatewayState {
+    /// The gateway accepts calls unless it is full.
+    Ready(Load),
+    /// No recent heartbeat arrived, or the gateway did not answer.
+    Away,
+    /// The gateway has not caught up with the log yet.
+    Starting,
+    /// The gateway is shutting down.
+    Draining,
+}
+
+/// The load of a gateway.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub struct Load {
+    /// Current calls.
+    pub calls: u32,
+    /// The limit of concurrent calls.
+    pub most_calls: u32,
+    /// Processor use, in thousandths of the machine's capacity.
+    pub cpu_permille: u32,
+    /// Whether the media threads have no time for another call.
+    pub is_overloaded: bool,
+}
+
+/// The deciding node.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct DecidingNode {
+    /// The node's number in the cluster. Among equal gateways, the deciding node is preferred.
+    pub node: u64,
+    /// The node's region, tried first if no country route restricts the call.
+    pub region: Option<Region>,
+}
+
+/// A call that needs a gateway.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct PlacementRequest<'a> {
+    /// The destination country, from the request or its trunk.
+    pub country: Option<CountryCode>,
+    /// The region that the request prefers: tried first if the country routes allow it, else ignored.
+    pub region: Option<&'a Region>,
+    /// The regions that the call never leaves. A call that continues another one has fewer than its country's route.
+    pub residency: &'a Residency,
+    /// The call's id, which spreads calls over equal gateways.
+    pub call: &'a str,
+}
+
+/// The chosen gateway.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Placement {
+    /// The gateway's number in the cluster.
+    pub node: u64,
+    /// The gateway's region.
+    pub region: Option<Region>,
+    /// Why this region was tried.
+    pub reason: PlacementReason,
+}
+
+/// The reason for trying a region.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum PlacementReason {
+    /// The request prefers the region, and the country routes allow it.
+    Preferred,
+    /// The country's own route names the region.
+    Entry,
+    /// The default route names the region, and the country has no route.
+    DefaultEntry,
+    /// The default route names the region, and no gateway in the country's own regions takes the call.
+    FellBack,
+    /// No route applies: every region may serve, the deciding node's region first.
+    Unrestricted,
+    /// The call is inbound, and its carrier may send it to the region.
+    Inbound,
+}
+
+/// The error if no gateway takes a call.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("{text}")]
+pub struct Unplaced {
+    /// The reason code.
+    pub reason: ReasonCode,
+    /// The regions in the order tried, with the state of their gateways.
+    pub text: String,
+}
+
+/// One region of a decision.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Step {
+    /// The region; `None` stands for all other regions.
+    pub region: Option<Region>,
+    /// Why the region was tried.
+    pub reason: PlacementReason,
+    /// The region's gateways by number, with the result for each. Empty if no gateway is known there.
+    pub gateways: Vec<(u64, Outcome)>,
+}
+
+/// The result for one gateway.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Outcome {
+    /// The gateway gets the call.
+    Chosen,
+    /// The gateway could take the call, but another one is preferred.
+    NotNeeded,
+    /// The gateway serves only other countries.
+    OtherCountries,
+    /// The gateway is outside the regions that the call never leaves.
+    OutsideRegions,
+    /// No recent heartbeat arrived, or the gateway did not answer.
+    Away,
+    /// The gateway has not caught up with the log yet.
+    Starting,
+    /// The gateway is shutting down.
+    Draining,
+    /// The gateway has reached its limit of calls, or of load.
+    Full,
+}
+
+/// A placement decision with its steps.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Placed {
+    /// The gateway, or why there is none.
+    pub outcome: Result<Placement, Unplaced>,
+    /// The regions in the order tried, up to the one with the chosen gateway.
+    pub steps: Vec<Step>,
+}
+
+/// Chooses the least loaded gateway of the first region where a gateway takes the call. Among equally loaded gateways
+/// the deciding node comes first, then the order given by a hash of the call's id.
+///
+/// # Errors
+/// [`Unplaced`] in the outcome if no allowed region has a gateway for the call.
+#[must_use]
+pub fn place(
+    catalog: &Catalog,
+    request: &PlacementRequest<'_>,
+    gateways: &[GatewayView],
+    here: &DecidingNode,
+) -> Placed {
+    let plan = plan(catalog, request.country, request.region, here);
+    choose(plan, request, gateways, here)
+}
+
+/// A gateway that would take an inbound call, for *explain*: a live call goes where its carrier sends it. The region of
+/// the request is the one in which the call arrives. Without it, all gateways count, those near the deciding node first.
+///
+/// # Errors
+/// [`Unplaced`] in the outcome if all these gateways would refuse the call.
+#[must_use]
+pub fn place_inbound(
+    request: &PlacementRequest<'_>,
+    gateways: &[GatewayView],
+    here: &DecidingNode,
+) -> Placed {
+    // Countries reserve a gateway only for outbound calls.
+    let for_all_countries = |gateway: &GatewayView| GatewayView {
+        countries: Vec::new(),
+        ..gateway.clone()
+    };
+    let gateways: Vec<_> = gateways.iter().map(for_all_countries).collect();
+    let mut regions: Vec<&Region> = match request.region {
+        Some(region) => vec![region],
+        None => gateways
+            .iter()
+            .filter_map(|one| one.region.as_ref())
+            .collect(),
+    };
+    regions.sort_by_key(|region| (Some(*region) != here.region.as_ref(), *region));
+    regions.dedup();
+    let step = |region: &Region| {
+        (
+            RegionFilter::Region(region.clone()),
+            PlacementReason::Inbound,
+        )
+    };
+    let plan = regions.into_iter().map(step).collect();
+    choose(plan, request, &gateways, here)
+}
+
+/// Tries the regions of a plan in their order.
+fn choose(
+    plan: Vec<(RegionFilter, PlacementReason)>,
+    request: &PlacementRequest<'_>,
+    gateways: &[GatewayView],
+    here: &DecidingNode,
+) -> Placed {
+    let mut steps = Vec::new();
+    for (within, reason) in plan {
+        let there: Vec<&GatewayView> = gateways.iter().filter(|one| within.has(one)).collect();
+        let chosen = best(&there, request, here);
+        let outcome = |one: &&GatewayView| {
+            if chosen.is_some_and(|best| best.node == one.node) {
+                return (one.node, Outcome::Chosen);
+            }
+            (one.node, request.judge(one))
+        };
+        let mut outcomes: Vec<_> = there.iter().map(outcome).collect();
+        outcomes.sort_unstable();
+        steps.push(Step {
+            region: within.region(),
+            reason,
+            gateways: outcomes,
+        });
+        if let Some(best) = chosen {
+            let placement = Placement {
+                node: best.node,
+                region: best.region.clone(),
+                reason,
+            };
+            return Placed {
+                outcome: Ok(placement),
+                steps,
+            };
+        }
+    }
+    Placed {
+        outcome: Err(unplaced(request.country, &steps)),
+        steps,
+    }
+}
+
+/// The gateway that registers an outbound trunk with its provider: a running one of the first region that has any.
+/// Nodes with the same view of the cluster choose the same gateway, and the choice changes only if that gateway goes
+/// away or a better region comes back.
+#[must_use]
+pub fn registrar_of(
+    catalog: &Catalog,
+    country: Option<CountryCode>,
+    trunk: &str,
+    gateways: &[GatewayView],
+) -> Option<u64> {
+    plan(catalog, country, None, &DecidingNode::ANY)
+        .iter()
+        .find_map(|(within, _)| {
+            let there = gateways.iter().filter(|one| within.has(one));
+            // A full gateway still answers inbound requests.
+            let runs = |one: &&GatewayView| {
+                matches!(judge(one, country), Outcome::NotNeeded | Outcome::Full)
+            };
+            let best = there.filter(runs);
+            let best = best.max_by_key(|one| (weight(trunk, one.node), one.node));
+            best.map(|one| one.node)
+        })
+}
+
+/// Whether calls to a country may leave from a gateway, regardless of its state.
+#[must_use]
+pub fn may_serve(catalog: &Catalog, country: Option<CountryCode>, gateway: &GatewayView) -> bool {
+    let parts = plan(catalog, country, None, &DecidingNode::ANY);
+    judge(gateway, country) != Outcome::OtherCountries
+        && parts.iter().any(|(within, _)| within.has(gateway))
+}
+
+impl PlacementRequest<'_> {
+    /// Whether a gateway can take this call: [`Outcome::NotNeeded`] if it can.
+    fn judge(&self, gateway: &GatewayView) -> Outcome {
+        if !self.residency.allows(gateway.region.as_ref()) {
+            return Outcome::OutsideRegions;
+        }
+        judge(gateway, self.country)
+    }
+}
+
+impl DecidingNode {
+    /// For decisions that must not depend on the deciding node: no region is preferred.
+    const ANY: Self = Self {
+        node: 0,
+        region: None,
+    };
+}
+
+/// A subset of the gateways.
+enum RegionFilter {
+    Region(Region),
+    /// All gateways outside these regions.
+    Elsewhere(Vec<Region>),
+}
+
+impl RegionFilter {
+    fn has(&self, gateway: &GatewayView) -> bool {
+        match self {
+            Self::Region(region) => gateway.region.as_ref() == Some(region),
+            Self::Elsewhere(excluded) => {
+                let region = gateway.region.as_ref();
+                region.is_none_or(|region| !excluded.contains(region))
+            }
+        }
+    }
+
+    fn region(self) -> Option<Region> {
+        match self {
+            Self::Region(region) => Some(region),
+            Self::Elsewhere(_) => None,
+        }
+    }
+}
+
+/// The regions to try for a country, in order and without duplicates.
+fn plan(
+    catalog: &Catalog,
+    country: Option<CountryCode>,
+    preferred: Option<&Region>,
+    here: &DecidingNode,
+) -> Vec<(RegionFilter, PlacementReason)> {
+    let own = country.and_then(|country| catalog.country_route(Destination::Country(country)));
+    let default = catalog.country_route(Destination::Default);
+    let (first, reason) = match (own, default) {
+        (Some(own), _) => (own, PlacementReason::Entry),
+        (None, Some(default)) => (default, PlacementReason::DefaultEntry),
+        (None, None) => {
+            let near = here.region.iter().filter(|near| Some(*near) != preferred);
+            let near = near.map(|region| (region, PlacementReason::Unrestricted));
+            let named = preferred.map(|region| (region, PlacementReason::Preferred));
+            let named: Vec<(&Region, PlacementReason)> = named.into_iter().chain(near).collect();
+            let excluded = named.iter().map(|(region, _)| (*region).clone()).collect();
+            let named = named
+                .into_iter()
+                .map(|(region, reason)| (RegionFilter::Region(region.clone()), reason));
+            return named
+                .chain([(
+                    RegionFilter::Elsewhere(excluded),
+                    PlacementReason::Unrestricted,
+                )])
+                .collect();
+        }
+    };
+    let fallback = default
+        .filter(|_| reason == PlacementReason::Entry && first.spec.policy == RoutePolicy::FallBack);
+    let fallback = fallback
+        .into_iter()
+        .flat_map(|default| &default.spec.regions);
+    let fallback = fallback.filter(|region| !first.spec.regions.contains(region));
+    let first = first.spec.regions.iter().map(|region| (region, reason));
+    let all = first.chain(fallback.map(|region| (region, PlacementReason::FellBack)));
+    let mut all: Vec<(&Region, PlacementReason)> = all.collect();
+    if let Some(at) = all
+        .iter()
+        .position(|(region, _)| Some(*region) == preferred)
+    {
+        let (region, _) = all.remove(at);
+        all.insert(0, (region, PlacementReason::Preferred));
+    }
+    all.into_iter()
+        .map(|(region, reason)| (RegionFilter::Region(region.clone()), reason))
+        .collect()
+}
+
+/// Whether a gateway can take a call: [`Outcome::NotNeeded`] if it can.
+fn judge(gateway: &GatewayView, country: Option<CountryCode>) -> Outcome {
+    let serves = |country: CountryCode| gateway.countries.contains(&country);
+    if !gateway.countries.is_empty() && !country.is_some_and(serves) {
+        return Outcome::OtherCountries;
+    }
+    match gateway.state {
+        GatewayState::Away => Outcome::Away,
+        GatewayState::Starting => Outcome::Starting,
+        GatewayState::Draining => Outcome::Draining,
+        GatewayState::Ready(load) if load.is_full() => Outcome::Full,
+        GatewayState::Ready(_) => Outcome::NotNeeded,
+    }
+}
+
+fn best<'a>(
+    gateways: &[&'a GatewayView],
+    request: &PlacementRequest<'_>,
+    here: &DecidingNode,
+) -> Option<&'a GatewayView> {
+    let takes = gateways
+        .iter()
+        .filter(|one| request.judge(one) == Outcome::NotNeeded);
+    let rank = |one: &&&GatewayView| {
+        (
+            one.state.load_step(),
+            one.node != here.node,
+            Reverse(weight(request.call, one.node)),
+            one.node,
+        )
+    };
+    takes.min_by_key(rank).copied()
+}
+
+impl GatewayState {
+    fn load_step(self) -> u32 {
+        match self {
+            Self::Ready(load) => load.permille() / LOAD_STEP,
+            Self::Away | Self::Starting | Self::Draining => u32::MAX,
+        }
+    }
+}
+
+impl Load {
+    /// Whether the gateway has reached its limit of calls, or of load.
+    #[must_use]
+    pub fn is_full(self) -> bool {
+        self.calls >= self.most_calls || self.is_overloaded
+    }
+
+    /// The share of calls or of the processor in use, whichever is higher, in thousandths.
+    #[must_use]
+    pub fn permille(self) -> u32 {
+        let most = u64::from(self.most_calls.max(1));
+        let calls = u64::from(self.calls) * 1_000 / most;
+        let calls = u32::try_from(calls).unwrap_or(u32::MAX);
+        calls.max(self.cpu_permille)
+    }
+}
+
+/// Rendezvous hashing: a gateway that joins or leaves moves no call between the others.
+fn weight(call: &str, node: u64) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    (call, node).hash(&mut hasher);
+    hasher.finish()
+}
+
+fn unplaced(country: Option<CountryCode>, steps: &[Step]) -> Unplaced {
+    let outcomes = steps.iter().flat_map(|step| &step.gateways);
+    // The outcomes are ordered by how soon they pass: report the one that passes soonest.
+    let reason = match outcomes.map(|(_, outcome)| *outcome).max() {
+        Some(Outcome::Full) => ReasonCode::GatewaysFull,
+        Some(Outcome::Draining) => ReasonCode::GatewaysDraining,
+        Some(Outcome::Away | Outcome::Starting) => ReasonCode::GatewaysAway,
+        Some(Outcome::OutsideRegions) => ReasonCode::OutsideRegions,
+        Some(Outcome::Chosen | Outcome::NotNeeded | Outcome::OtherCountries) | None => {
+            ReasonCode::NoGateway
+        }
+    };
+    let call = country.map_or_else(
+        || "the call".to_owned(),
+        |country| format!("the call to {country}"),
+    );
+    let steps: Vec<String> = steps.iter().map(ToString::to_string).collect();
+    Unplaced {
+        reason,
+        text: format!("no gateway is available for {call}: {}", steps.join("; ")),
+    }
+}
+
+impl fmt::Display for Step {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.region {
+            Some(region) => write!(formatter, "{region}: ")?,
+            None => formatter.write_str("elsewhere: ")?,
+        }
+        if self.gateways.is_empty() {
+            return formatter.write_str("none is known");
+        }
+        let mut outcomes: Vec<Outcome> = self.gateways.iter().map(|(_, one)| *one).collect();
+        outcomes.sort_unstable();
+        for (at, equal) in outcomes.chunk_by(PartialEq::eq).enumerate() {
+            let comma = if at > 0 { ", " } else { "" };
+            write!(formatter, "{comma}{} {}", equal.len(), equal[0])?;
+        }
+        Ok(())
+    }
+}
+
+impl fmt::Display for Outcome {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(match self {
+            Self::Chosen => "chosen",
+            Self::NotNeeded => "not needed",
+            Self::OtherCountries => "for other countries only",
+            Self::OutsideRegions => "outside the call's regions",
+            Self::Away => "not responding",
+            Self::Starting => "starting",
+            Self::Draining => "draining",
+            Self::Full => "full",
+        })
+    }
+}
+
+impl fmt::Display for PlacementReason {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(match self {
+            Self::Preferred => "preferred by the request",
+            Self::Entry => "entry",
+            Self::DefaultEntry => "default entry",
+            Self::FellBack => "fall-back to the default entry",
+            Self::Unrestricted => "no entry restricts it",
+            Self::Inbound => "the carrier chooses",
+        })
+    }
+}

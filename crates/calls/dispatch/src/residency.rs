@@ -1,0 +1,54 @@
+//! Finds the regions that a call never leaves.
+
+use tandem_catalog::Catalog;
+use tandem_model::{Account, CountryCode, Destination, DispatchRule, InboundTrunk, Residency};
+
+use crate::{BuiltInRule, Decision, Verdict, route_sets};
+
+/// The regions of an outbound call: those of its country's route, if that has the policy `never_leave`.
+#[must_use]
+pub fn of_outbound(catalog: &Catalog, country: Option<CountryCode>) -> Residency {
+    let route = country.and_then(|country| catalog.country_route(Destination::Country(country)));
+    route.map_or(Residency::ANYWHERE, |route| route.spec.residency())
+}
+
+/// The regions of an inbound call: those that both its trunk and its rule allow. `None` if they have none in common, so
+/// that no gateway may take the call.
+#[must_use]
+pub fn of_inbound(trunk: Option<&InboundTrunk>, rule: Option<&DispatchRule>) -> Option<Residency> {
+    let of_trunk = trunk.map_or(Residency::ANYWHERE, InboundTrunk::residency);
+    let of_rule = rule.map_or(Residency::ANYWHERE, DispatchRule::residency);
+    of_trunk.intersection(&of_rule)
+}
+
+/// Like [`of_inbound`], as far as a decision knows the trunk and the rule. `account` is that of a calling phone.
+#[must_use]
+pub fn of_decision(
+    decision: &Decision,
+    account: Option<&Account>,
+    catalog: &Catalog,
+) -> Option<Residency> {
+    let rule = match &decision.verdict {
+        Verdict::Enter(rule) | Verdict::AskPin(rule) => Some(&**rule),
+        Verdict::Challenge | Verdict::Refuse(_) => None,
+    };
+    if let Some(account) = account
+        && matches!(
+            rule.and_then(|rule| BuiltInRule::of(rule.id.as_str())),
+            Some(BuiltInRule::DialOut | BuiltInRule::Emergency)
+        )
+    {
+        return Some(of_dial_out(account, catalog));
+    }
+    of_inbound(decision.trunk.as_deref(), rule)
+}
+
+/// A phone's call to an outside number has the same number and audio as the outbound call that continues it.
+fn of_dial_out(account: &Account, catalog: &Catalog) -> Residency {
+    let id = account.spec.options().outbound_trunk.as_ref();
+    let trunk = id.and_then(|id| route_sets::first_trunk(catalog, id));
+    of_outbound(
+        catalog,
+        trunk.and_then(|trunk| trunk.spec.destination_country),
+    )
+}

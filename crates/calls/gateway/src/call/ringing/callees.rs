@@ -1,0 +1,399 @@
+//! Builds the outbound calls that ring for a caller.
+
+use std::collections::HashSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use tandem_catalog::Catalog;
+use tandem_coordination::outbound::{
+    Dial, NamedTrunk, OutboundRequest, OwnAddresses, RingStep, RingSteps,
+};
+use tandem_coordination::usage::CallOwner;
+use tandem_dispatch::parties::escaped;
+use tandem_dispatch::{BuiltInRule, emergency};
+use tandem_model::{
+    Account, CallOrigin, Fallback, ForwardingReason, OutboundTrunkSpec, PhoneNumber, RingPolicy,
+    RingStrategy, RoomName, TrunkId, international, international_prefix,
+};
+use tandem_twiml as twiml;
+
+use crate::call::node::LocalNode;
+use crate::call::options::CallProfile;
+use crate::call::outbound::placing::request_into_room;
+use crate::call::{Side, origin};
+
+/// The longest display name that is passed on, in characters. The INVITE should fit into one datagram.
+const MAX_NAME: usize = 64;
+
+/// Builds calls on behalf of one call.
+pub(super) struct Callees<'a> {
+    node: LocalNode<'a>,
+    call: CallProfile<'a>,
+    pub(super) catalog: Arc<Catalog>,
+    /// The identity of the call's participant.
+    identity: Box<str>,
+    /// The codec of the call; `None` while its offer has no answer.
+    codec: Option<&'static str>,
+    /// The room and the bridge of the callees; those of the call by default.
+    pub(super) room: RoomName,
+    pub(super) bridge: Option<Box<str>>,
+    /// How long each callee rings; the gateway's ringing timeout by default.
+    pub(super) timeout: Option<Duration>,
+}
+
+impl<'a> Callees<'a> {
+    /// `None` unless the call is in a room.
+    pub(super) fn of(call: CallProfile<'a>, node: LocalNode<'a>) -> Option<Self> {
+        let record = node.services.plane.calls().get(call.id)?;
+        Some(Self {
+            node,
+            call,
+            catalog: node.services.plane.catalog(),
+            identity: record.identity?,
+            codec: record.codec,
+            room: record.room?,
+            bridge: call.facts.bridge.clone(),
+            timeout: None,
+        })
+    }
+}
+
+impl Callees<'_> {
+    /// The callees of the call's rule. `None` if the dialled account or the caller's trunk no longer exists.
+    pub(super) fn of_rule(self) -> Option<RingSteps> {
+        let called = &self.call.facts.called;
+        let mut request = match self.call.built_in_rule() {
+            Some(BuiltInRule::Account) => {
+                let accounts = self.catalog.accounts();
+                let spelled = international(called, international_prefix(self.call.options()));
+                self.account(
+                    accounts
+                        .dialled(called)
+                        .or_else(|| accounts.by_number(&spelled))?,
+                )
+            }
+            Some(BuiltInRule::DialOut) => self.outside(called)?,
+            Some(BuiltInRule::Emergency) => self.emergency(called)?,
+            None => {
+                return self.call.ring_policy().map(|policy| self.of_policy(policy));
+            }
+        };
+        request.passes_early_media = self.hears_early_media();
+        // The caller may have dialled one phone by its GRUU.
+        Some(vec![match self.call.facts.instance.as_deref() {
+            Some(instance) => RingStep::Instance(Box::new(request), instance.into()),
+            None => RingStep::All(vec![request]),
+        }])
+    }
+
+    fn of_policy(mut self, policy: &RingPolicy) -> RingSteps {
+        let mut fallback = match &policy.fallback {
+            Some(Fallback::Account(name)) => self.named(name),
+            Some(Fallback::Number(number, trunk)) => self.fallback_number(number, trunk, policy),
+            Some(Fallback::Agent(_) | Fallback::Room(_)) | None => None,
+        };
+        if let Some(fallback) = &mut fallback {
+            fallback.passes_early_media = self.hears_early_media();
+        }
+        self.timeout = Some(policy.timeout.unwrap_or(RingPolicy::DEFAULT_TIMEOUT));
+        // A member that calls its own group does not ring.
+        let mut seen: HashSet<_> = self.call.facts.account_id().into_iter().collect();
+        let accounts = policy
+            .accounts
+            .iter()
+            .filter_map(|name| self.catalog.accounts().named(name));
+        let accounts = accounts.filter(|account| seen.insert(&account.id));
+        let calls = accounts.map(|account| self.account(account));
+        let alone = |call| RingStep::All(vec![call]);
+        let mut steps: RingSteps = match policy.strategy {
+            RingStrategy::All => vec![RingStep::All(calls.collect())],
+            RingStrategy::InOrder => calls.map(alone).collect(),
+            RingStrategy::One => vec![RingStep::One(calls.collect())],
+        };
+        steps.extend(fallback.map(alone));
+        steps
+    }
+
+    fn fallback_number(
+        &self,
+        number: &PhoneNumber,
+        trunk: &TrunkId,
+        policy: &RingPolicy,
+    ) -> Option<OutboundRequest> {
+        let reason = if policy.accounts.is_empty() {
+            ForwardingReason::Unconditional
+        } else {
+            ForwardingReason::NoAnswer
+        };
+        let mut request = self.number(number, trunk)?;
+        request.dial.origin = origin::forwarded(self.call, reason);
+        Some(request)
+    }
+
+    /// Whether the caller is the phone of an account, and has nothing to hear but its own ringback.
+    fn hears_early_media(&self) -> bool {
+        self.call.facts.account.is_some() && !self.call.is_answered
+    }
+
+    /// The callee of a `<Dial>`. `None` if the account is unknown, or if there is no trunk.
+    pub(super) fn dialled(
+        mut self,
+        dial: &twiml::Dial,
+        owner: CallOwner,
+    ) -> Option<OutboundRequest> {
+        self.timeout = Some(dial.timeout);
+        let mut request = match &dial.callee {
+            twiml::Callee::Account(name) => self.named(name)?,
+            twiml::Callee::Number(number) => {
+                self.dialled_number(number, dial.caller_id.as_ref())?
+            }
+        };
+        request.owner = CallOwner {
+            account: request.owner.account.or(owner.account),
+            ..owner
+        };
+        Some(request)
+    }
+
+    fn dialled_number(
+        &self,
+        number: &PhoneNumber,
+        caller_id: Option<&PhoneNumber>,
+    ) -> Option<OutboundRequest> {
+        let own = PhoneNumber::new(match self.call.side {
+            Side::Inbound(_) => &self.call.facts.called,
+            Side::Outbound(_) => &self.call.facts.caller,
+        });
+        let mut request = self.number(number, &self.dial_trunk(&own)?)?;
+        // An application may show only numbers that the operator has given the trunk.
+        let mut wanted = caller_id.into_iter().chain([&own]);
+        if let Some(shown) = wanted.find(|number| self.has_number(&request.dial, number)) {
+            request.dial.from_number = shown.clone();
+            if let Some(route) = &mut request.dial.route {
+                route.trunk_number = None;
+            }
+        }
+        // An application that has chosen the number to show does not want the caller shown.
+        if caller_id != Some(&request.dial.from_number) {
+            request.dial.origin = origin::forwarded(self.call, ForwardingReason::Unconditional);
+        }
+        Some(request)
+    }
+
+    /// Whether the trunk of a call, or another one that its route set offers, has this number.
+    fn has_number(&self, dial: &Dial, number: &PhoneNumber) -> bool {
+        let others = dial.route.iter().flat_map(|route| &route.untried);
+        let mut others = others.filter_map(|id| self.catalog.outbound_trunk(id));
+        dial.trunk.numbers.contains(number)
+            || others.any(|trunk| trunk.spec.numbers.contains(number))
+    }
+
+    /// The trunk of `tandem.voice.trunk`, of the call itself, of its transfers, or of its own number.
+    fn dial_trunk(&self, own: &PhoneNumber) -> Option<TrunkId> {
+        if let Some(trunk) = self.call.voice_policy().and_then(|policy| policy.trunk) {
+            return Some(trunk);
+        }
+        let of_call = match self.call.side {
+            Side::Inbound(inbound) => match inbound.rule.spec.attributes.routing_policy() {
+                // The server of a callback may have chosen the TwiML, and gets no trunk that its rule does not name.
+                Some(policy) if policy.url.is_some() => return policy.trunk.clone(),
+                Some(_) | None => None,
+            },
+            Side::Outbound(outbound) => {
+                let dial = &outbound.request().dial;
+                let set = dial.route.as_ref().map(|route| &route.set);
+                set.or(dial.trunk_id.as_ref()).cloned()
+            }
+        };
+        let of_transfers = || self.call.options()?.refer_trunk.clone();
+        let of_number = || {
+            Some(
+                self.catalog
+                    .outbound_trunks_of_number(own)
+                    .next()?
+                    .id
+                    .clone(),
+            )
+        };
+        of_call.or_else(of_transfers).or_else(of_number)
+    }
+
+    /// The call to the number or user that the peer's phone has dialled.
+    pub(super) fn dialled_by_phone(&self, dialled: &str) -> Option<OutboundRequest> {
+        let account = || Some(self.account(self.catalog.accounts().dialled(dialled)?));
+        self.emergency(dialled)
+            .or_else(account)
+            .or_else(|| self.outside(dialled))
+    }
+
+    /// The call to the account with this id, user or number.
+    pub(super) fn named(&self, name: &str) -> Option<OutboundRequest> {
+        Some(self.account(self.catalog.accounts().named(name)?))
+    }
+
+    pub(super) fn account(&self, account: &Account) -> OutboundRequest {
+        let request = self.request(PhoneNumber::new(account.spec.caller_id()));
+        self.with_own_identity(request.to_account(account, false))
+    }
+
+    /// The call to a number over the trunk of the peer's account, within the account's destinations and quota.
+    fn outside(&self, dialled: &str) -> Option<OutboundRequest> {
+        let account = &self.call.facts.account.as_ref()?.id;
+        let account = self.catalog.accounts().by_id(account.as_str())?;
+        let options = Some(account.spec.options()).filter(|options| !options.is_disabled)?;
+        let number = PhoneNumber::new(dialled);
+        number.check().ok()?;
+        let mut request = self.number(&number, options.outbound_trunk.as_ref()?)?;
+        request.owner.narrowed = options.allowed_destinations.clone();
+        if !self.call.hides_number() {
+            request.dial.show_number_of(account);
+        }
+        Some(request)
+    }
+
+    /// The call to an emergency number of the peer's account; `None` for other numbers.
+    fn emergency(&self, dialled: &str) -> Option<OutboundRequest> {
+        let account = self.call.facts.account_id()?;
+        let account = self.catalog.accounts().by_id(account.as_str())?;
+        let number = PhoneNumber::new(emergency::number(&self.catalog, account, dialled)?);
+        let home = emergency::homes(&self.catalog, account).first().copied();
+        let trunk = account.spec.options().outbound_trunk.as_ref()?;
+        let router = self.node.services.coordination.outbound().router();
+        let mut request =
+            self.over(router.resolve_emergency(&self.catalog, trunk, &number, home)?)?;
+        request.is_emergency = true;
+        // The emergency service finds the caller's address by this number, and calls it back, so it is never withheld.
+        request.dial.show_number_of(account);
+        request.dial.origin = CallOrigin {
+            evidence: self
+                .call
+                .facts
+                .emergency
+                .as_deref()
+                .cloned()
+                .unwrap_or_default(),
+            ..CallOrigin::default()
+        };
+        request.dial.display_name = Some(account.spec.name.clone()).filter(|name| !name.is_empty());
+        Some(request)
+    }
+
+    /// The call to a number over a trunk. The peer's account pays for it, also if a rule has chosen the number.
+    fn number(&self, number: &PhoneNumber, trunk: &TrunkId) -> Option<OutboundRequest> {
+        let router = self.node.services.coordination.outbound().router();
+        self.over(router.resolve(&self.catalog, trunk, number)?)
+    }
+
+    fn over(&self, trunk: NamedTrunk) -> Option<OutboundRequest> {
+        let mut request = self.request(trunk.number.clone());
+        request.dial.use_trunk(trunk.with_first_number())?;
+        request.owner.account = self.call.facts.account_id().cloned();
+        request.dial.origin = origin::dialled_by(self.call);
+        Some(self.with_own_identity(request))
+    }
+
+    /// A call without a destination, which shows the peer as the caller.
+    pub(super) fn request(&self, number: PhoneNumber) -> OutboundRequest {
+        let (from_number, display_name) = caller_id(self.call);
+        let dial = Dial {
+            trunk_id: None,
+            route: None,
+            trunk: OutboundTrunkSpec::default(),
+            number,
+            own: OwnAddresses::default(),
+            from_number: PhoneNumber::new(from_number),
+            display_name: display_name.filter(|name| !name.is_empty()),
+            // A phone that rings may forward the call.
+            origin: CallOrigin {
+                evidence: origin::evidence_of(self.call),
+                ..CallOrigin::default()
+            },
+            dtmf: "".into(),
+            phones: None,
+        };
+        let id = self.node.new_call_id();
+        let mut request = request_into_room(
+            self.call,
+            id,
+            dial,
+            self.room.clone(),
+            None,
+            self.catalog.revision(),
+        );
+        request.limits.ringing_timeout = self.timeout;
+        request.limits.max_forwards = self.call.facts.hops_left;
+        request.ends_with_asker = true;
+        request.participant.caller_codec = self.codec.map(Box::from);
+        request.participant.dialtone = None;
+        if let Some(bridge) = &self.bridge {
+            let attributes = super::bridge::attributes_of_callee(bridge, self.call.id);
+            request.participant.attributes.extend(attributes);
+        }
+        request
+    }
+
+    /// Shows a phone the party that is transferred to it, in place of the phone that transfers. That must be the caller of
+    /// the phone, or an account that it has called. Any other dialled number is the phone's own choice, so the phone's
+    /// account is shown then.
+    pub(super) fn show_other_party(&self, dial: &mut Dial) {
+        if self.call.facts.account.is_none() {
+            return;
+        }
+        if dial.phones.is_none() {
+            if let Side::Outbound(outbound) = self.call.side {
+                let to_phone = &outbound.request().dial;
+                dial.origin.forwarded = Some(origin::deflected(to_phone, &dial.from_number));
+                dial.display_name.clone_from(&to_phone.display_name);
+            }
+            return;
+        }
+        if let Side::Outbound(outbound) = self.call.side {
+            dial.from_number = outbound.request().dial.from_number.clone();
+            dial.display_name
+                .clone_from(&outbound.request().dial.display_name);
+        } else if self.call.built_in_rule() == Some(BuiltInRule::Account)
+            && let Some(called) = self.catalog.accounts().dialled(&self.call.facts.called)
+        {
+            dial.from_number = PhoneNumber::new(called.spec.caller_id());
+            dial.display_name = Some(called.spec.name.clone()).filter(|name| !name.is_empty());
+        }
+    }
+
+    /// The Referred-By of a transfer by the peer (RFC 3892). Phones display it, so that of an account names the account.
+    pub(super) fn referred_by(&self, written: &[u8]) -> Vec<u8> {
+        if self.call.facts.account.is_none() {
+            return written.to_vec();
+        }
+        let (number, _) = caller_id(self.call);
+        format!("<sip:{}@{}>", escaped(number), self.call.flow.advertised).into_bytes()
+    }
+
+    /// Changes the identity of a callee if it equals the caller's, because it would replace the caller in the room.
+    pub(super) fn with_own_identity(&self, mut request: OutboundRequest) -> OutboundRequest {
+        if request.participant.identity == self.identity {
+            request.participant.identity = format!("{}_{}", self.identity, request.call).into();
+        }
+        request
+    }
+}
+
+/// The number and the display name of a call's peer.
+fn caller_id(call: CallProfile<'_>) -> (&str, Option<Box<str>>) {
+    if call.hides_number() || call.facts.caller.is_empty() {
+        return (origin::ANONYMOUS, Some("Anonymous".into()));
+    }
+    match (&call.facts.account, call.side) {
+        (Some(account), _) => (account.spec.caller_id(), Some(account.spec.name.clone())),
+        (None, Side::Outbound(_)) => (&call.facts.called, None),
+        (None, Side::Inbound(inbound)) => {
+            let name = inbound.dialog.remote_address().map(|from| {
+                let name = from.display_text();
+                name.chars()
+                    .filter(|letter| !letter.is_control())
+                    .take(MAX_NAME)
+                    .collect()
+            });
+            (&call.facts.caller, name)
+        }
+    }
+}

@@ -1,0 +1,84 @@
+//! Ends the calls of accounts that were disabled or deleted. Each SIP thread of each node does so for its own calls.
+
+use std::time::{Duration, Instant};
+
+use tandem_catalog::Catalog;
+use tandem_dispatch::BuiltInRule;
+use tandem_model::{AccountId, ReasonCode, Revision};
+
+use crate::call::options::CallProfile;
+use crate::call::{CallContext, Side};
+
+/// How often a thread with calls looks for a new catalog. This also bounds the cost of a burst of changes.
+const CHECK_INTERVAL: Duration = Duration::from_millis(250);
+
+/// Tells when the calls of a thread must be compared with the catalog.
+pub(crate) struct Revocations {
+    due_at: Instant,
+    checked: Revision,
+}
+
+impl Revocations {
+    pub(crate) fn new(now: Instant) -> Self {
+        Self {
+            due_at: now,
+            checked: Revision::ZERO,
+        }
+    }
+
+    pub(crate) fn due_at(&self) -> Instant {
+        self.due_at
+    }
+
+    /// Has all calls checked again, because one was admitted by another process.
+    pub(crate) fn reset(&mut self) {
+        self.checked = Revision::ZERO;
+    }
+
+    /// Whether a check is due with the catalog of this revision.
+    fn take_due(&mut self, revision: Revision, now: Instant) -> bool {
+        if now < self.due_at {
+            return false;
+        }
+        self.due_at = now + CHECK_INTERVAL;
+        std::mem::replace(&mut self.checked, revision) != revision
+    }
+}
+
+/// Whether the peer's account, or the account that pays, may no longer call. The latter covers a call that a phone has
+/// transferred and left. An emergency call goes on.
+fn is_revoked(call: CallProfile<'_>, catalog: &Catalog) -> bool {
+    let quota_owner = match call.side {
+        Side::Inbound(_) if call.built_in_rule() == Some(BuiltInRule::Emergency) => return false,
+        Side::Outbound(outbound) if outbound.request().is_emergency => return false,
+        Side::Inbound(_) => None,
+        Side::Outbound(outbound) => outbound.request().owner.account.as_ref(),
+    };
+    let is_blocked = |id: &AccountId| {
+        let account = catalog.accounts().by_id(id.as_str());
+        account.is_none_or(|account| account.spec.options().is_disabled)
+    };
+    call.facts
+        .account_id()
+        .into_iter()
+        .chain(quota_owner)
+        .any(is_blocked)
+}
+
+/// Compares the calls with the catalog, if that is due and the catalog has changed.
+pub(crate) fn end_revoked(cx: &mut CallContext<'_>) {
+    if !cx
+        .revocations
+        .take_due(cx.services.plane.revision(), cx.now)
+    {
+        return;
+    }
+    let catalog = cx.services.plane.catalog();
+    let revoked = cx
+        .calls
+        .iter()
+        .filter(|call| call.closing.is_none() && is_revoked(call.profile(), &catalog));
+    for slot in revoked.map(|call| call.slot).collect::<Vec<_>>() {
+        cx.with_call(slot, |call, cx| call.end(ReasonCode::AccountDisabled, cx));
+    }
+}

@@ -1,0 +1,471 @@
+//! REFER from a peer (RFC 3515): calls the transfer target and adds it to the peer's room. The call uses the outbound
+//! trunk that is set as `refer_trunk` in the peer's trunk.
+
+use std::time::{Duration, Instant};
+
+use tandem_call::{Input, Referral, ReferralStep};
+use tandem_call_log::TransferStep;
+use tandem_catalog::Catalog;
+use tandem_coordination::outbound::{Dial, NamedTrunk, OutboundRequest, OwnAddresses};
+use tandem_dispatch::route_sets::first_trunk;
+use tandem_model::{BRIDGE_ATTRIBUTE, BranchRole, CallId, CallOrigin, PhoneNumber, ReasonCode};
+use tandem_sip_io::{LookupError, Resolver};
+use tandem_sip_proto::locate::Destination;
+use tandem_sip_proto::{
+    DialogRequest, Endpoint, Flow, Message, Method, ReferRequest, RefusedNetworks, Replaces, Reply,
+    Uri, reason_phrase,
+};
+use tracing::Span;
+
+use super::pending::{self, TransferredParty};
+use crate::call::authority::{live_record, owns_both};
+use crate::call::node::LocalNode;
+use crate::call::options::CallProfile;
+use crate::call::outbound::placing;
+use crate::call::outbound::placing::request_into_room;
+use crate::call::{CallContext, authority, ringing};
+use crate::command::GatewayCommand;
+use crate::command::orders::{CallOrder, ReferTarget, Referred, Requester};
+use crate::config::RedirectPolicy;
+use crate::services::Services;
+use crate::sip::headers;
+use crate::sip::next_hop::{MAX_TARGETS, destination, next_hop};
+use crate::sip::request::{IncomingRequest, Refused};
+use crate::toll;
+
+/// Maximum duration of a subscription, in seconds: longer than a call may ring.
+const SUBSCRIBED_FOR_S: u32 = 3600;
+/// The most transfers in a row. Each call has its own maximum duration, so callees could otherwise run up a bill for ever.
+const MAX_TRANSFERS: u8 = 10;
+/// A BYE within this time after a failed transfer is the phone's own, which hangs up once its REFER is accepted.
+const UNNOTICED_FAILURE: Duration = Duration::from_secs(1);
+const SIPFRAG: &str = "message/sipfrag;version=2.0";
+
+/// The last REFER of a call's peer, pending or finished. Without one, all events are ignored.
+#[derive(Default)]
+pub(crate) struct IncomingTransfer {
+    /// Boxed, because most peers never send a REFER.
+    last: Option<Box<Subscription>>,
+}
+
+/// The subscription that a REFER implies.
+struct Subscription {
+    state_machine: Referral,
+    /// The `id` in its NOTIFYs. Absent for the first REFER of a dialog (RFC 3515 §2.4.6).
+    id: Option<u32>,
+    /// The other party of the peer, and the time at which the target has failed.
+    party: Option<(TransferredParty, Instant)>,
+}
+
+/// The next work of a call whose peer has sent a REFER.
+pub(super) enum ReferrerStep {
+    /// Send this NOTIFY. One that cannot be sent counts as unanswered.
+    Notify(DialogRequest),
+    /// Pass this input to the state machine: the target has taken the peer's place.
+    End(Input),
+}
+
+impl IncomingTransfer {
+    /// Whether a REFER has no outcome yet.
+    pub(crate) fn is_pending(&self) -> bool {
+        self.last
+            .as_ref()
+            .is_some_and(|last| !last.state_machine.is_over())
+    }
+
+    /// Keeps the other party of a failed transfer, in case the peer's BYE is already on its way.
+    pub(super) fn keep_party(&mut self, party: Option<TransferredParty>, now: Instant) {
+        if let Some(last) = &mut self.last {
+            last.party = party.map(|party| (party, now));
+        }
+    }
+
+    /// The other party of a peer that hangs up just after its transfer has failed.
+    pub(crate) fn take_stranded_party(&mut self, now: Instant) -> Option<TransferredParty> {
+        let (party, failed_at) = self.last.as_mut()?.party.take()?;
+        (now < failed_at + UNNOTICED_FAILURE).then_some(party)
+    }
+
+    /// Responds to a REFER with 202, and begins its subscription.
+    pub(super) fn accept(
+        &mut self,
+        refer: IncomingRequest<'_>,
+        wants_notify: bool,
+        contact: &str,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        let mut reply = Reply::new(202);
+        if !wants_notify {
+            // Confirms that there is no subscription (RFC 4488 §4).
+            reply = reply.header("Refer-Sub", "false");
+        }
+        endpoint.respond(refer.tx, &reply.header("Contact", contact), now);
+        let sequence = refer.message.cseq().map(|cseq| cseq.sequence).ok();
+        self.last = Some(Box::new(Subscription {
+            state_machine: Referral::new(wants_notify),
+            id: sequence.filter(|_| self.last.is_some()),
+            party: None,
+        }));
+    }
+
+    /// Takes a status of the call that the peer has requested.
+    pub(super) fn handle_status(
+        &mut self,
+        call: &CallId,
+        status: u16,
+        services: &Services,
+    ) -> Option<ReferrerStep> {
+        let last = self.last.as_mut()?;
+        // Before the state machine, which has no step for a failure that the peer does not want to hear of.
+        if status >= 200 && !last.state_machine.is_over() {
+            services.record_transfer_end(call, status);
+        }
+        let step = last.state_machine.handle_status(status)?;
+        if (200..300).contains(&status) {
+            services.report_transfer(call, TransferStep::Completed);
+        }
+        Some(last.work_for(call, step))
+    }
+
+    /// Takes the response status of our NOTIFY; `None` if no response came.
+    pub(super) fn handle_notify_response(
+        &mut self,
+        call: &CallId,
+        status: Option<u16>,
+    ) -> Option<ReferrerStep> {
+        let last = self.last.as_mut()?;
+        let step = last.state_machine.handle_notify_response(status)?;
+        Some(last.work_for(call, step))
+    }
+}
+
+impl Subscription {
+    fn work_for(&self, call: &CallId, step: ReferralStep) -> ReferrerStep {
+        tracing::debug!(%call, ?step, "a REFER of the peer takes a step");
+        match step {
+            ReferralStep::Release => ReferrerStep::End(Input::Transferred),
+            ReferralStep::Notify { status, is_last } => {
+                ReferrerStep::Notify(notify(status, is_last, self.id))
+            }
+        }
+    }
+}
+
+/// The call that a REFER requests, already counted for its quota. `own` knows the listeners of this node.
+pub(super) fn referred_request(
+    call: CallProfile<'_>,
+    refer: &Message,
+    last: &IncomingTransfer,
+    own: &RefusedNetworks,
+    node: LocalNode<'_>,
+) -> Result<(ReferRequest, OutboundRequest, Resolver), Refused> {
+    let refused = || Refused::new(603, ReasonCode::ReferRefused);
+    let catalog = node.services.plane.catalog();
+    let trunk = call
+        .options()
+        .and_then(|options| options.refer_trunk.as_ref());
+    let trunk = trunk.filter(|id| first_trunk(&catalog, id).is_some());
+    if !call.is_answered
+        || pending::transfers(call) >= MAX_TRANSFERS
+        || (trunk.is_none() && call.facts.account.is_none())
+    {
+        return Err(refused());
+    }
+    let resolver = node.resolver.cloned().ok_or_else(refused)?;
+    if last.is_pending() {
+        return Err(Refused::new(491, ReasonCode::RequestPending));
+    }
+    if node.is_draining {
+        return Err(Refused::new(503, ReasonCode::Draining));
+    }
+    let refer_request =
+        ReferRequest::of(refer).map_err(|_| Refused::new(400, ReasonCode::BadRequest))?;
+    if !may_name_replaced(call, &refer_request, node.services) {
+        tracing::debug!(call = %call.id, "a REFER names the call of somebody else");
+        return Err(Refused::new(403, ReasonCode::ForeignRequest));
+    }
+    if let Some(request) = ringing::transfer::referred_by_phone(call, &refer_request, own, node) {
+        return Ok((refer_request, request, resolver));
+    }
+    // An account's transfers stay within its own trunk and destinations.
+    let trunk = trunk
+        .filter(|_| call.facts.account.is_none())
+        .ok_or(Refused::new(404, ReasonCode::NoRule))?;
+    let number =
+        referred_number(&refer_request).ok_or(Refused::new(400, ReasonCode::BadRequest))?;
+    let trunk = node
+        .services
+        .trunk_for(&catalog, trunk, &number)
+        .ok_or(Refused::new(603, ReasonCode::NoGateway))?;
+    let room = node
+        .services
+        .plane
+        .calls()
+        .get(call.id)
+        .and_then(|record| record.room)
+        .ok_or_else(refused)?;
+    let hides_number = call.hides_number();
+    let owner = call.call_owner();
+    let here = own_uri_if_replacing(call.flow, &refer_request, own, node.services);
+    let dial = dial(&refer_request, trunk, here, &node.config.redirects)
+        .ok_or(Refused::new(400, ReasonCode::BadRequest))?;
+    let mut request = request_into_room(
+        call,
+        node.new_call_id(),
+        dial,
+        room,
+        hides_number
+            .then(|| node.services.plane.vault().pseudonym_key())
+            .as_ref(),
+        catalog.revision(),
+    );
+    let bridge = call
+        .facts
+        .bridge
+        .clone()
+        .map(|bridge| (BRIDGE_ATTRIBUTE.into(), bridge));
+    request.participant.attributes.extend(bridge);
+    let request = OutboundRequest { owner, ..request };
+    // Refused here and not when the call begins, so that the referrer learns the reason.
+    if node.location().admit_outbound(&request).is_err() {
+        return Err(Refused::new(603, ReasonCode::OutsideRegions));
+    }
+    let replaces_own_call = authority::replaced_call(&refer_request, node.services).is_some();
+    if !replaces_own_call && node.services.needs_placement(&request) {
+        // A route set checks each trunk when it chooses.
+        if request.dial.route.is_none() {
+            toll::check_destination(&node.services.plane, &request)
+                .map_err(|denied| Refused::new(toll::status_of(&denied), denied.reason))?;
+        }
+        let branch = as_branch(request, &refer_request, &catalog);
+        return Ok((refer_request, branch, resolver));
+    }
+    toll::admit_outbound(node.services, &request, replaces_own_call)
+        .map_err(|denied| Refused::new(toll::status_of(&denied), denied.reason))?;
+    Ok((refer_request, request, resolver))
+}
+
+/// Makes a call complete without its REFER, so that any gateway can place it. That gateway counts it for its quota.
+fn as_branch(
+    mut request: OutboundRequest,
+    refer: &ReferRequest,
+    catalog: &Catalog,
+) -> OutboundRequest {
+    request.role = Some(BranchRole::Lead);
+    let dial = &mut request.dial;
+    for (name, value) in &refer.to.headers {
+        // The trunk's own fields take precedence.
+        if !is_field_of_a_trunk(name, dial, catalog) {
+            dial.set_header(name, &headers::text(value));
+        }
+    }
+    let replaces = refer.to.replaces.as_ref().map(Replaces::value);
+    let by = refer.referred_by.clone();
+    for (name, value) in [("Replaces", replaces), ("Referred-By", by)] {
+        if let Some(value) = value {
+            dial.set_header(name, &headers::text(&value));
+        }
+    }
+    request
+}
+
+/// Whether the call's trunk, or another one of its route set, sets this header field.
+fn is_field_of_a_trunk(name: &str, dial: &Dial, catalog: &Catalog) -> bool {
+    let untried = dial.route.iter().flat_map(|route| &route.untried);
+    let others = untried.filter_map(|id| Some(&catalog.outbound_trunk(id)?.spec));
+    let mut fields = others
+        .chain([&dial.trunk])
+        .flat_map(|trunk| trunk.headers.literal.keys());
+    fields.any(|own| own.eq_ignore_ascii_case(name))
+}
+
+/// The URI of this node, if a REFER is to replace a call of this node (RFC 5589 §7).
+fn own_uri_if_replacing(
+    flow: Flow,
+    refer_request: &ReferRequest,
+    own: &RefusedNetworks,
+    services: &Services,
+) -> Option<Box<str>> {
+    authority::replaced_call(refer_request, services)?;
+    // This node opens no WebSockets, so it calls itself at another listener.
+    let (transport, address) = if flow.transport.is_websocket() {
+        own.own_listener(flow.local.ip())?
+    } else {
+        (flow.transport, flow.local)
+    };
+    let transport = transport.as_str().to_ascii_lowercase();
+    Some(format!("sip:{address};transport={transport}").into())
+}
+
+/// Whether a REFER replaces no call of this node, or one of the referrer's own. The new INVITE comes from this node,
+/// so its source says nothing about the referrer.
+fn may_name_replaced(
+    referrer: CallProfile<'_>,
+    refer_request: &ReferRequest,
+    services: &Services,
+) -> bool {
+    let Some(replaces) = &refer_request.to.replaces else {
+        return true;
+    };
+    live_record(services, &replaces.to_tag).is_none_or(|replaced| {
+        services.tags().has_secret(&replaces.to_tag) && owns_both(services, referrer, &replaced)
+    })
+}
+
+pub(super) fn look_up_referred(
+    referral: ReferTarget,
+    request: OutboundRequest,
+    resolver: Resolver,
+    node: LocalNode<'_>,
+) {
+    // In an attended transfer, the call to replace may be on this node, too.
+    let lookups = if authority::replaced_call(&referral.refer_request, node.services).is_some() {
+        resolver.reaching_own()
+    } else {
+        resolver.clone()
+    };
+    let command_sender = node.command_sender.clone();
+    let referred = move |request, resolver, found| {
+        let referred = Referred {
+            referral,
+            request,
+            resolver,
+            found,
+        };
+        command_sender.reply(GatewayCommand::Referred(Box::new(referred)));
+    };
+    let mut request = Box::new(request);
+    let Ok(hop) = next_hop(&request) else {
+        return referred(request, resolver, Ok(Vec::new()));
+    };
+    lookups.look_up(hop, move |found| {
+        let over_trunk = match found {
+            Err(LookupError::Own) => number_at_trunk(&mut request),
+            Ok(_) | Err(_) => None,
+        };
+        match over_trunk {
+            Some(hop) => resolver
+                .clone()
+                .look_up(hop, move |found| referred(request, resolver, found)),
+            None => referred(request, resolver, found),
+        }
+    });
+}
+
+/// Places the call, even if the referrer has hung up meanwhile.
+pub(crate) fn begin_referred(referred: Referred, cx: &mut CallContext<'_>) {
+    let mut targets = referred.found.unwrap_or_default();
+    targets.truncate(MAX_TARGETS);
+    let id = referred.request.call.clone();
+    let referrer = referred.referral.referrer;
+    let span = cx
+        .calls
+        .get(referrer)
+        .map_or_else(Span::none, |call| call.spans.call().clone());
+    let order = CallOrder {
+        request: *referred.request,
+        targets,
+        resolver: referred.resolver,
+        requester: Requester::none(span),
+        contacts: Vec::new(),
+        unresolved: Vec::new(),
+        referral: Some(referred.referral),
+    };
+    placing::begin(order, cx);
+    // The call could not begin, so it will not free its quota itself.
+    if cx.calls.slot_of(id.as_str()).is_none() {
+        // It has been counted since the REFER, so that a limit could refuse the REFER itself.
+        cx.services.coordination.usage().cancel(&id);
+    }
+}
+
+/// Sends a call to its number over the trunk in place of the peer's URI. Phones put this node's host behind the numbers
+/// that they refer to, as if this node were their provider.
+fn number_at_trunk(request: &mut OutboundRequest) -> Option<Destination> {
+    let uri = request.dial.own.request_uri.take()?;
+    let has_user = Uri::parse(uri.as_bytes()).is_ok_and(|uri| !uri.user().is_empty());
+    next_hop(request).ok().filter(|_| has_user)
+}
+
+/// The NOTIFY with a status (RFC 3515 §2.4.4).
+fn notify(status: u16, is_last: bool, id: Option<u32>) -> DialogRequest {
+    let event = id.map_or_else(|| "refer".to_owned(), |id| format!("refer;id={id}"));
+    let state = if is_last {
+        "terminated;reason=noresource".to_owned()
+    } else {
+        format!("active;expires={SUBSCRIBED_FOR_S}")
+    };
+    let headers = [("Event", event), ("Subscription-State", state)];
+    let headers = headers.map(|(name, value)| (name.to_owned(), value));
+    let line = format!("SIP/2.0 {status} {}\r\n", reason_phrase(status));
+    DialogRequest {
+        method: Method::Notify,
+        headers: headers.into(),
+        body: Some((SIPFRAG, line.into())),
+    }
+}
+
+/// The user part of a REFER's target, or else its host: the Contact of a call to be replaced often has no user.
+fn referred_number(refer_request: &ReferRequest) -> Option<PhoneNumber> {
+    let uri = Uri::parse(&refer_request.to.uri).ok()?;
+    let host = String::from_utf8_lossy(uri.host());
+    let user = uri.user_decoded();
+    Some(PhoneNumber::new(if user.is_empty() {
+        &host
+    } else {
+        &user
+    }))
+}
+
+/// The destination of the call: the URI itself if calls over the trunk may be redirected to its host, else its user
+/// part over the trunk. `None` if the URI has no user part then.
+///
+/// `here` is this node's own URI if the call to be replaced is here: no provider knows that call.
+fn dial(
+    refer_request: &ReferRequest,
+    mut named: NamedTrunk,
+    here: Option<Box<str>>,
+    policy: &RedirectPolicy,
+) -> Option<Dial> {
+    let uri = Uri::parse(&refer_request.to.uri).ok()?;
+    let host = String::from_utf8_lossy(uri.host());
+    let trunk = &named.trunk;
+    let user = uri.user_decoded();
+    // A number at the trunk's own host is written as the carrier wants it, and not as the peer has.
+    let needs_format = trunk.spec.profile().changes_called_number()
+        && !user.is_empty()
+        && refer_request.to.replaces.is_none()
+        && destination(&trunk.spec).host.eq_ignore_ascii_case(&host);
+    let is_allowed = uri.is_sip() && policy.allows(&host, &trunk.spec);
+    let goes_there = here.is_some() || (is_allowed && !needs_format);
+    let mut spec = trunk.spec.clone();
+    if let Some(options) = spec.options.as_mut().filter(|_| here.is_some()) {
+        // This node calls itself, and must not do that through the carrier's proxy.
+        options.profile = None;
+    }
+    if user.is_empty() && !goes_there {
+        return None;
+    }
+    // Another trunk would be sent the same URI, which names the host of this one.
+    if goes_there && let Some(route) = &mut named.route {
+        route.untried.truncate(1);
+    }
+    Some(Dial {
+        trunk_id: Some(named.trunk.id.clone()),
+        route: named.route,
+        number: named.number,
+        own: OwnAddresses {
+            // Enough to find the server; `ReferTarget::complete` writes the exact octets.
+            request_uri: goes_there
+                .then(|| here.unwrap_or_else(|| headers::text(&refer_request.to.uri))),
+            ..OwnAddresses::default()
+        },
+        from_number: named.from_number?,
+        display_name: None,
+        origin: CallOrigin::default(),
+        dtmf: "".into(),
+        phones: None,
+        trunk: spec,
+    })
+}

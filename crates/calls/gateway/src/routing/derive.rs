@@ -1,0 +1,146 @@
+//! Makes the rule of one call, so that all later steps need to know nothing of callbacks and weights.
+//!
+//! The copy keeps the id, the regions, the media settings and `hide_phone_number` of its rule.
+
+use std::sync::Arc;
+
+use ring::digest::{SHA256, digest};
+use tandem_catalog::Catalog;
+use tandem_dispatch::route_sets::first_trunk;
+use tandem_model::{
+    AgentDispatch, Attributes, CallId, DispatchRule, Fallback, RuleAttributes, RuleKind,
+};
+
+use super::answer::{Answer, BadAnswer, FORWARD, wrong};
+
+const AGENTS: &str = "tandem.route.agents";
+const REFUSE: &str = "tandem.route.refuse";
+const RING_ACCOUNTS: &str = "tandem.ring.accounts";
+const STREAM: &str = "tandem.stream.";
+const STREAM_URL: &str = "tandem.stream.url";
+const STREAM_LISTEN: &str = "tandem.stream.listen";
+const VOICE_URL: &str = "tandem.voice.url";
+const VOICE_TWIML: &str = "tandem.voice.twiml";
+const VOICE_METHOD: &str = "tandem.voice.method";
+
+/// The rule with the changes of an answer.
+pub(crate) fn with_answer(
+    rule: &Arc<DispatchRule>,
+    answer: &Answer,
+) -> Result<Arc<DispatchRule>, BadAnswer> {
+    if *answer == Answer::default() {
+        return Ok(Arc::clone(rule));
+    }
+    let mut rule = DispatchRule::clone(rule);
+    let spec = &mut rule.spec;
+    spec.attributes = attributes(&spec.attributes, answer);
+    spec.attributes
+        .check()
+        .map_err(|fault| BadAnswer(fault.without_value()))?;
+    if let Some(policy) = spec.attributes.voice_policy() {
+        tandem_twiml::check_inline(policy).map_err(BadAnswer)?;
+    }
+    if let Some(room_name) = answer.room.clone() {
+        spec.kind = RuleKind::Direct { room_name };
+    }
+    if let Some(metadata) = &answer.metadata {
+        spec.metadata.clone_from(metadata);
+    }
+    if let Some(config) = spec.room.config.as_mut().filter(|_| names_party(answer)) {
+        config.agents.clear();
+    }
+    if let Some(agent) = answer.agent.clone() {
+        spec.room.config.get_or_insert_default().agents.push(agent);
+    }
+    Ok(Arc::new(rule))
+}
+
+/// Checks that the target of an answer's `forward` can be called. `rule` has the answer's changes.
+pub(crate) fn check_target(
+    rule: &DispatchRule,
+    answer: &Answer,
+    catalog: &Catalog,
+) -> Result<(), BadAnswer> {
+    let policy = rule.spec.attributes.routing_policy();
+    let target = policy.and_then(|policy| policy.forward.as_ref());
+    match target.filter(|_| has(&answer.attributes, FORWARD)) {
+        Some(Fallback::Account(name)) if catalog.accounts().named(name).is_none() => {
+            Err(wrong("forward", "write an account that exists"))
+        }
+        Some(Fallback::Number(_, trunk)) if first_trunk(catalog, trunk).is_none() => Err(wrong(
+            "forward",
+            "set tandem.route.trunk to an outbound trunk",
+        )),
+        Some(_) | None => Ok(()),
+    }
+}
+
+/// The rule with the one of its weighted agents that this call gets. Agents without a weight stay.
+pub(crate) fn with_chosen_agent(rule: Arc<DispatchRule>, call: &CallId) -> Arc<DispatchRule> {
+    let Some(policy) = rule.spec.attributes.routing_policy() else {
+        return rule;
+    };
+    let Some(name) = policy.choose_agent(random_of(call)) else {
+        return rule;
+    };
+    let mut changed = DispatchRule::clone(&rule);
+    let agents = &mut changed.spec.room.config.get_or_insert_default().agents;
+    let listed = agents.iter().find(|agent| &*agent.agent_name == name);
+    let chosen = listed.cloned().unwrap_or_else(|| AgentDispatch {
+        agent_name: name.into(),
+        ..AgentDispatch::default()
+    });
+    agents.retain(|agent| policy.agents.iter().all(|one| one.name != agent.agent_name));
+    agents.insert(0, chosen);
+    Arc::new(changed)
+}
+
+/// Depends only on the id, so that a gateway which takes the call over chooses the same agent.
+fn random_of(call: &CallId) -> u64 {
+    let hash = digest(&SHA256, call.as_str().as_bytes());
+    let first = hash.as_ref().first_chunk().expect("a hash has 32 octets");
+    u64::from_le_bytes(*first)
+}
+
+fn attributes(of_rule: &Attributes, answer: &Answer) -> RuleAttributes {
+    let mut attributes = of_rule.clone();
+    attributes.remove(REFUSE);
+    // The parameters of the rule's stream may have tokens for another server.
+    if answer.attributes.contains_key(STREAM_URL) {
+        attributes.retain(|name, _| !name.starts_with(STREAM));
+    }
+    if names_party(answer) {
+        remove_parties(&mut attributes, has(&answer.attributes, RING_ACCOUNTS));
+    }
+    for (name, value) in &answer.attributes {
+        if value.is_empty() {
+            attributes.remove(name);
+        } else {
+            attributes.insert(name.clone(), value.clone());
+        }
+    }
+    attributes.into()
+}
+
+/// Whether the answer names the caller's other party. The rule's choice is only the fallback, and must not talk as well.
+fn names_party(answer: &Answer) -> bool {
+    let attributes = &answer.attributes;
+    let talks = has(attributes, STREAM_URL) && !has(attributes, STREAM_LISTEN);
+    let others = [FORWARD, RING_ACCOUNTS, VOICE_URL, VOICE_TWIML];
+    answer.agent.is_some() || talks || others.iter().any(|name| has(attributes, name))
+}
+
+/// A stream that only listens stays. So do the other settings of ringing, if the answer rings accounts.
+fn remove_parties(attributes: &mut Attributes, rings_accounts: bool) {
+    let talks = !has(attributes, STREAM_LISTEN);
+    attributes.retain(|name, _| {
+        let is_party = [AGENTS, FORWARD, VOICE_URL, VOICE_METHOD, VOICE_TWIML].contains(&&**name)
+            || (talks && name.starts_with(STREAM))
+            || (!rings_accounts && name.starts_with("tandem.ring."));
+        !is_party
+    });
+}
+
+fn has(attributes: &Attributes, name: &str) -> bool {
+    attributes.get(name).is_some_and(|value| !value.is_empty())
+}

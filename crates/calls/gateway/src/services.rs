@@ -1,0 +1,123 @@
+//! The handles of other crates that a gateway works with.
+
+use std::net::IpAddr;
+
+use tandem_call_log::{CallEvent, TransferStep};
+use tandem_catalog::Catalog;
+use tandem_control_plane::ControlPlane;
+use tandem_coordination::Coordination;
+use tandem_coordination::nodes::Capacity;
+use tandem_coordination::outbound::{NamedTrunk, OutboundRequest};
+use tandem_dispatch::placement::may_serve;
+use tandem_model::{CallId, OutboundTrunk, PhoneNumber, ReasonCode, TrunkId};
+use tandem_rooms::Rooms;
+use tandem_rtp_io::Media;
+use tandem_sip_proto::{Flow, Message, RefusedNetworks};
+use tandem_sip_trace::Capture;
+use tandem_streams::Streams;
+
+use crate::callbacks::Callbacks;
+use crate::record::{repair, steps};
+use crate::sip::dialog_tags::DialogTags;
+
+/// The services that a gateway uses.
+#[derive(Clone)]
+pub struct Services {
+    /// Catalog, matcher, secrets and call records.
+    pub plane: ControlPlane,
+    /// Nodes, quotas, phones, ringing and the copies of calls.
+    pub coordination: Coordination,
+    /// Rooms.
+    pub rooms: Rooms,
+    /// Media.
+    pub media: Media,
+    /// Requests to the servers of applications.
+    pub callbacks: Callbacks,
+    /// Media streams to bots.
+    pub streams: Streams,
+    /// Traces of calls.
+    pub capture: Capture,
+    /// Networks that a peer cannot make this node send to.
+    pub refused: RefusedNetworks,
+}
+
+impl Services {
+    pub(crate) fn capacity(&self) -> &Capacity {
+        self.coordination.nodes().capacity()
+    }
+
+    /// Adds a notice to the record of a live call.
+    pub(crate) fn notice(&self, call: &CallId, reason: ReasonCode) {
+        tracing::debug!(%call, %reason, "the record of a call gets a notice");
+        self.plane
+            .calls()
+            .update(call, |record| record.notice(reason));
+    }
+
+    /// Whether media may be sent to `ip`. The host of the peer's SIP is always allowed.
+    pub(crate) fn may_send(&self, ip: IpAddr, flow: Flow) -> bool {
+        ip.is_unspecified() || ip == flow.peer.ip() || !self.refused.contains(ip)
+    }
+
+    /// Adds a transfer to the record of a live call. `status` is that of a REFER that is refused at once.
+    pub(crate) fn record_transfer(&self, call: &CallId, refer_to: &[u8], status: Option<u16>) {
+        let calls = self.plane.calls();
+        calls.update(call, |record| steps::add_transfer(record, refer_to, status));
+    }
+
+    /// Records the final status of a call's pending transfer.
+    pub(crate) fn record_transfer_end(&self, call: &CallId, status: u16) {
+        let calls = self.plane.calls();
+        calls.update(call, |record| steps::end_transfer(record, status));
+    }
+
+    /// Reports a step of a call's transfer to webhooks.
+    pub(crate) fn report_transfer(&self, call: &CallId, step: TransferStep) {
+        tracing::debug!(%call, ?step, "a transfer takes a step");
+        self.plane.calls().tell(call, CallEvent::Transfer(step));
+    }
+
+    /// Records that a message of the peer had a grammar error in a part that the call does not need.
+    pub(crate) fn note_repair(&self, call: &CallId, message: &Message) {
+        if let Some(reason) = repair(call, message) {
+            let calls = self.plane.calls();
+            calls.update(call, |record| record.notice(reason));
+        }
+    }
+
+    pub(crate) fn tags(&self) -> DialogTags<'_> {
+        DialogTags::new(self.plane.vault())
+    }
+
+    /// Whether a call must wait for the rate of its trunk or the choice of its route set, or leave from the gateway that
+    /// has registered the trunk. A SIP thread can do none of this, so the call rings as a branch.
+    pub(crate) fn needs_placement(&self, request: &OutboundRequest) -> bool {
+        let trunk = request.dial.trunk_id.as_ref();
+        request.rate().is_some()
+            || request.dial.route.is_some()
+            || trunk.is_some_and(|trunk| !self.coordination.lines().may_call_here(trunk))
+    }
+
+    /// The trunk for a call that a peer or a rule requests. `None` if there is none, or if it cannot be called from here.
+    pub(crate) fn trunk_for(
+        &self,
+        catalog: &Catalog,
+        id: &TrunkId,
+        number: &PhoneNumber,
+    ) -> Option<NamedTrunk> {
+        let router = self.coordination.outbound().router();
+        let named = router.resolve(catalog, id, number)?;
+        // The call of a route set is placed by any gateway.
+        (named.route.is_some() || self.may_call(catalog, &named.trunk)).then_some(named)
+    }
+
+    /// Whether calls over a trunk may leave from this gateway. Calls that a peer requests cannot leave from another
+    /// one.
+    pub(crate) fn may_call(&self, catalog: &Catalog, trunk: &OutboundTrunk) -> bool {
+        let gateways = self.coordination.nodes().gateways();
+        let own = self.plane.node_id();
+        let here = gateways.iter().find(|gateway| gateway.node == own);
+        let country = trunk.spec.destination_country;
+        here.is_none_or(|here| may_serve(catalog, country, here))
+    }
+}

@@ -1,0 +1,224 @@
+//! The destinations and quotas that apply to one call.
+
+use std::sync::Arc;
+
+use tandem_catalog::Catalog;
+use tandem_coordination::outbound::OutboundRequest;
+use tandem_coordination::usage::{Budget, CallOwner, Denied};
+use tandem_model::{
+    Account, AllowedDestinations, CountryCode, DialledNumber, InboundTrunk, PhoneNumber,
+    ReasonCode, TrunkId, TrunkOptions, international, international_prefix,
+};
+use tandem_sip_proto::NameAddr;
+
+/// The limits of a trunk and an owner together.
+pub(crate) struct TollPolicy<'a> {
+    /// `None` for a trunk inside the request, and for a call without a trunk.
+    pub(super) trunk: Option<&'a TrunkId>,
+    /// The route set that has chosen the trunk.
+    pub(super) route_set: Option<&'a TrunkId>,
+    pub(super) options: Option<&'a TrunkOptions>,
+    pub(super) owner: &'a CallOwner,
+    /// The owner's account, as it is now.
+    pub(super) account: Option<Arc<Account>>,
+    /// The country of national numbers.
+    pub(super) home: Option<CountryCode>,
+    /// The country of the calling number. Some providers read national numbers by it.
+    pub(super) caller_country: Option<CountryCode>,
+    /// No list and no quota applies.
+    pub(super) is_emergency: bool,
+}
+
+impl<'a> TollPolicy<'a> {
+    pub(crate) fn of_request(request: &'a OutboundRequest, catalog: &Catalog) -> Self {
+        let dial = &request.dial;
+        let home = request.home_country(catalog);
+        let caller_country = dial.from_number.country();
+        Self {
+            trunk: dial.trunk_id.as_ref(),
+            route_set: dial.route.as_ref().map(|route| &route.set),
+            options: dial.trunk.options.as_deref(),
+            owner: &request.owner,
+            account: request
+                .owner
+                .account
+                .as_ref()
+                .and_then(|id| catalog.accounts().by_id(id.as_str()).cloned()),
+            home: home.or(caller_country),
+            caller_country,
+            is_emergency: request.is_emergency,
+        }
+    }
+
+    pub(crate) fn budgets(&self) -> Vec<Budget> {
+        if self.is_emergency {
+            return Vec::new();
+        }
+        let of_trunk = self.trunk.and_then(|id| Budget::of_trunk(id, self.options));
+        of_trunk
+            .into_iter()
+            .chain(Budget::of_key(self.owner))
+            .chain(self.account.as_deref().map(Budget::of_account))
+            .collect()
+    }
+
+    /// Checks that the owner may use the trunk. A disabled or deleted account may use none.
+    pub(super) fn check_trunk(&self) -> Result<(), Denied> {
+        if let Some(id) = &self.owner.account
+            && self
+                .account
+                .as_ref()
+                .is_none_or(|account| account.spec.options().is_disabled)
+        {
+            return Err(Denied {
+                reason: ReasonCode::AccountDisabled,
+                text: format!("account {id} is disabled or deleted"),
+            });
+        }
+        // An owner that may use a route set may use the trunks that the set chooses.
+        check_trunk(self.owner, self.route_set.map(TrunkId::as_str))
+            .or_else(|_| check_trunk(self.owner, self.trunk.map(TrunkId::as_str)))
+    }
+
+    /// Checks a number against every list, and returns its destination if it has one.
+    pub(super) fn check_number(&self, number: &str) -> Result<Option<String>, Denied> {
+        let number = international(number, international_prefix(self.options));
+        let dialled = DialledNumber::new(&number, self.home);
+        self.check_lists(&dialled)?;
+        // The provider may read a national number by the caller's country, where it may be a premium-rate number.
+        if self
+            .caller_country
+            .is_some_and(|country| Some(country) != self.home)
+            && let Err(denied) = self.check_lists(&DialledNumber::new(&number, self.caller_country))
+            && denied.reason == ReasonCode::PremiumDestination
+        {
+            return Err(denied);
+        }
+        Ok(dialled.destination())
+    }
+
+    /// Like [`Self::check_number`], for a URI or the value of a header such as To.
+    pub(super) fn check_address(&self, address: &[u8]) -> Result<Option<String>, Denied> {
+        let named = NameAddr::parse(address)
+            .ok()
+            .filter(|_| address.contains(&b'<'));
+        let uri = String::from_utf8_lossy(named.map_or(address, |named| named.uri().raw()));
+        number_of(&uri).map_or(Ok(None), |number| self.check_number(number))
+    }
+
+    fn check_lists(&self, dialled: &DialledNumber) -> Result<(), Denied> {
+        if self.is_emergency {
+            return Ok(());
+        }
+        let default = AllowedDestinations::default();
+        let of_key = &self.owner.limits.destinations;
+        let of_trunk = self
+            .options
+            .map_or(&default, |options| &options.limits.destinations);
+        let lists = [
+            // Without a stored trunk, only the key can allow premium-rate numbers.
+            ("trunk", of_trunk, self.trunk.is_some()),
+            ("API key", of_key, self.trunk.is_none()),
+            ("token or caller", &self.owner.narrowed, false),
+            ("forwarded call", &self.owner.inherited, false),
+        ];
+        for (owner, list, applies_if_empty) in lists {
+            if (applies_if_empty || !list.is_empty())
+                && let Err(reason) = list.check(dialled)
+            {
+                let destination = dialled
+                    .destination()
+                    .unwrap_or_else(|| "extensions".to_owned());
+                let text = format!(
+                    "the allowed destinations of the {owner} do not include this number ({destination})"
+                );
+                return Err(Denied { reason, text });
+            }
+        }
+        Ok(())
+    }
+
+    /// The policy for a transfer of a caller that has dialled `called` over this trunk.
+    pub(crate) fn of_inbound(
+        trunk: Option<&'a InboundTrunk>,
+        called: &str,
+        owner: &'a CallOwner,
+    ) -> Self {
+        Self {
+            trunk: trunk.map(|trunk| &trunk.id),
+            route_set: None,
+            options: trunk.and_then(|trunk| trunk.spec.options.as_deref()),
+            owner,
+            account: None,
+            home: PhoneNumber::new(called).country(),
+            caller_country: None,
+            is_emergency: false,
+        }
+    }
+
+    /// The same policy with the limits of another owner, for a further call. That is no emergency call.
+    pub(crate) fn with_owner(self, owner: &'a CallOwner) -> Self {
+        Self {
+            owner,
+            is_emergency: false,
+            ..self
+        }
+    }
+}
+
+/// Checks that an owner may use the trunk with this id.
+pub(crate) fn check_trunk(owner: &CallOwner, id: Option<&str>) -> Result<(), Denied> {
+    let allowed = &owner.trunks;
+    if allowed.is_empty() || allowed.iter().any(|one| Some(one.as_str()) == id) {
+        return Ok(());
+    }
+    Err(Denied {
+        reason: ReasonCode::TrunkNotAllowed,
+        text: format!(
+            "the API key or token may only use the trunks {}",
+            allowed.join(", ")
+        ),
+    })
+}
+
+/// The part of a URI that a peer may dial, with its parameters; `None` if the URI only names a host.
+fn number_of(uri: &str) -> Option<&str> {
+    let (scheme, rest) = uri.split_once(':').unwrap_or(("", uri));
+    if let Some((user, _)) = rest.rsplit_once('@') {
+        return Some(user);
+    }
+    if !["sip", "sips"]
+        .iter()
+        .any(|sip| scheme.eq_ignore_ascii_case(sip))
+    {
+        return Some(rest);
+    }
+    // Some exchanges dial a host that consists of digits.
+    let host = rest
+        .split([';', ':', '?'])
+        .next()
+        .filter(|host| !host.starts_with('['))?;
+    PhoneNumber::new(host)
+        .normalized()
+        .starts_with('+')
+        .then_some(host)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn numbers_in_uris() {
+        for (uri, number) in [
+            ("sip:+1555;npdi@host;user=phone", Some("+1555;npdi")),
+            ("tel:555;phone-context=+1", Some("555;phone-context=+1")),
+            ("SIP:15550100;user=phone", Some("15550100")),
+            ("sip:192.0.2.1:5060", None),
+            ("sip:[2001:db8::1]", None),
+            ("sips:example.com", None),
+        ] {
+            assert_eq!(number_of(uri), number, "{uri}");
+        }
+    }
+}

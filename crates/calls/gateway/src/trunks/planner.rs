@@ -1,0 +1,297 @@
+//! Follows the catalog: selects the outbound trunks that this gateway monitors or registers, and looks up their
+//! providers.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use futures::StreamExt as _;
+use tandem_catalog::Catalog;
+use tandem_coordination::Coordination;
+use tandem_coordination::lines::LineDuty;
+use tandem_dispatch::placement::{GatewayView, may_serve};
+use tandem_model::{OutboundTrunk, Revision, TrunkId};
+use tandem_sip_io::{CommandSender, LookupError, LookupResult, Resolver};
+use tandem_sip_proto::Flow;
+use tandem_sip_proto::locate::Destination;
+use tokio::sync::{oneshot, watch};
+use tokio::task::JoinHandle;
+
+use super::binding::registrar_at;
+use super::monitor::is_same;
+use crate::command::{GatewayCommand, TrunkPlan};
+use crate::sip::next_hop::first_hop;
+
+/// How often the catalog and the other gateways are checked. A registered trunk needs two checks to change its gateway.
+const CHECK_INTERVAL: Duration = Duration::from_millis(250);
+/// How long a DNS result is kept. Records with a shorter lifetime are looked up by each call anyway.
+const LOOKUP_LIFETIME: Duration = Duration::from_secs(60);
+/// How long a failed look-up is kept.
+const FAILURE_LIFETIME: Duration = Duration::from_secs(5);
+/// Maximum number of concurrent look-ups.
+const MAX_LOOKUPS: usize = 16;
+/// Maximum number of trunks, in the order of their ids. Further ones are neither monitored nor registered.
+const MAX_TRUNKS: usize = 4096;
+
+/// The time between the OPTIONS to a silent trunk of a route set, unless it has a `health_interval`.
+const SILENT_INTERVAL: Duration = Duration::from_secs(2);
+
+/// Owns the task that follows the catalog.
+pub struct TrunkPlanner {
+    stop: watch::Sender<bool>,
+    task: JoinHandle<()>,
+}
+
+impl TrunkPlanner {
+    /// Starts the task, which sends its plans to the gateway behind the mailbox.
+    #[must_use]
+    pub fn start(
+        coordination: Coordination,
+        resolver: Resolver,
+        command_sender: CommandSender<GatewayCommand>,
+    ) -> Self {
+        let (stop, mut stopped) = watch::channel(false);
+        let planner = PlannerTask {
+            coordination,
+            resolver,
+            command_sender,
+            revision: None,
+            trunks: Vec::new(),
+            silent: Vec::new(),
+            addresses: BTreeMap::new(),
+            sent: Vec::new(),
+        };
+        let task = tokio::spawn(async move {
+            tokio::select! {
+                () = planner.run() => {}
+                _ = stopped.wait_for(|stopped| *stopped) => {}
+            }
+        });
+        Self { stop, task }
+    }
+
+    /// Ends the task and waits for it.
+    pub async fn shutdown(self) {
+        self.stop.send_replace(true);
+        if self.task.await.is_err() {
+            tracing::error!("the task that monitors trunks panicked");
+        }
+    }
+}
+
+struct PlannerTask {
+    coordination: Coordination,
+    resolver: Resolver,
+    command_sender: CommandSender<GatewayCommand>,
+    /// The catalog revision of `trunks`.
+    revision: Option<Revision>,
+    /// The trunks that need OPTIONS or a registration.
+    trunks: Vec<Arc<OutboundTrunk>>,
+    /// The trunks that route sets skip because of their silence.
+    silent: Vec<TrunkId>,
+    addresses: BTreeMap<(TrunkId, AddressKind), Lookup>,
+    /// The last plans that were sent to the gateway.
+    sent: Vec<TrunkPlan>,
+}
+
+/// The address of a trunk to look up.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum AddressKind {
+    Trunk,
+    Registrar,
+}
+
+struct Lookup {
+    destination: Destination,
+    found: LookupResult,
+    at: Instant,
+}
+
+/// The part of this gateway in monitoring a trunk.
+struct TrunkTasks {
+    trunk: Arc<OutboundTrunk>,
+    probes: bool,
+    duty: LineDuty,
+}
+
+impl PlannerTask {
+    async fn run(mut self) {
+        let mut ticks = tokio::time::interval(CHECK_INTERVAL);
+        ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        loop {
+            ticks.tick().await;
+            let catalog = self.coordination.plane().catalog();
+            self.update_trunks(&catalog);
+            if self.trunks.is_empty() && self.sent.is_empty() {
+                continue;
+            }
+            let gateways = self.coordination.nodes().gateways();
+            let own = self.coordination.plane().node_id();
+            let mut duties = self.coordination.lines().duties(&self.trunks);
+            let tasks = |trunk: Arc<OutboundTrunk>| TrunkTasks {
+                probes: probes(&catalog, &trunk, &gateways, own),
+                duty: duties.remove(&trunk.id).unwrap_or(LineDuty::None),
+                trunk,
+            };
+            let all_tasks: Vec<TrunkTasks> = self.trunks.iter().cloned().map(tasks).collect();
+            self.look_up(&all_tasks).await;
+            self.send_plans(&all_tasks);
+        }
+    }
+
+    fn update_trunks(&mut self, catalog: &Catalog) {
+        let health = self.coordination.trunk_chooser().health();
+        let silent = health.follow_probes(catalog);
+        let is_known = self.revision.replace(catalog.revision()) == Some(catalog.revision());
+        if is_known && silent == self.silent {
+            return;
+        }
+        self.silent = silent;
+        let needs_tasks = |trunk: &Arc<OutboundTrunk>| {
+            let options = trunk.spec.options.as_ref();
+            options.is_some_and(|options| {
+                options.health_interval.is_some() || options.registration.is_some()
+            })
+        };
+        let trunks = catalog.outbound_trunks();
+        let trunks = trunks.map(|trunk| with_probes(trunk, &self.silent));
+        let monitored = trunks.filter(needs_tasks);
+        // One more than the limit, to notice that it is exceeded.
+        self.trunks = monitored.take(MAX_TRUNKS + 1).collect();
+        if self.trunks.len() > MAX_TRUNKS {
+            tracing::warn!(
+                MAX_TRUNKS,
+                "too many trunks need monitoring; the last ones are ignored"
+            );
+            self.trunks.truncate(MAX_TRUNKS);
+        }
+    }
+
+    /// Looks up missing and expired addresses.
+    async fn look_up(&mut self, all_tasks: &[TrunkTasks]) {
+        let mut needed = BTreeMap::new();
+        for tasks in all_tasks {
+            let id = &tasks.trunk.id;
+            if tasks.probes {
+                needed.insert(
+                    (id.clone(), AddressKind::Trunk),
+                    first_hop(&tasks.trunk.spec),
+                );
+            }
+            let registers = matches!(tasks.duty, LineDuty::Register(_));
+            let registrar = registrar_at(&tasks.trunk.spec).filter(|_| registers);
+            if let Some(registrar) = registrar {
+                needed.insert((id.clone(), AddressKind::Registrar), registrar);
+            }
+        }
+        self.addresses.retain(|key, _| needed.contains_key(key));
+        let is_stale = |key: &(TrunkId, AddressKind), destination: &Destination| {
+            let known = self.addresses.get(key);
+            known.is_none_or(|known| known.destination != *destination || known.is_expired())
+        };
+        needed.retain(|key, destination| is_stale(key, destination));
+        let resolver = &self.resolver;
+        let found = futures::stream::iter(needed).map(|(key, destination)| async move {
+            let (reply, found) = oneshot::channel();
+            resolver.look_up(destination.clone(), |targets| {
+                // The task may have ended.
+                let _ = reply.send(targets);
+            });
+            let found = found.await.unwrap_or(Err(LookupError::Busy));
+            let at = Instant::now();
+            let lookup = Lookup {
+                destination,
+                found,
+                at,
+            };
+            (key, lookup)
+        });
+        let found: Vec<_> = found.buffer_unordered(MAX_LOOKUPS).collect().await;
+        self.addresses.extend(found);
+    }
+
+    /// Sends the plans to the gateway if they have changed.
+    fn send_plans(&mut self, all_tasks: &[TrunkTasks]) {
+        let found = |tasks: &TrunkTasks, kind| {
+            let lookup = self.addresses.get(&(tasks.trunk.id.clone(), kind));
+            lookup.map(|lookup| lookup.found.clone())
+        };
+        let plan = |tasks: &TrunkTasks| TrunkPlan {
+            trunk: Arc::clone(&tasks.trunk),
+            targets: found(tasks, AddressKind::Trunk),
+            registrars: found(tasks, AddressKind::Registrar),
+            duty: tasks.duty.clone(),
+        };
+        let is_any = |tasks: &&TrunkTasks| tasks.probes || tasks.duty != LineDuty::None;
+        let plans: Vec<TrunkPlan> = all_tasks.iter().filter(is_any).map(plan).collect();
+        let is_known = plans.len() == self.sent.len()
+            && plans
+                .iter()
+                .zip(&self.sent)
+                .all(|(one, other)| one.is_same_as(other));
+        // If the queue is full, `sent` stays as it is, and the next tick tries again.
+        if !is_known
+            && self
+                .command_sender
+                .post(GatewayCommand::Trunks(plans.clone()))
+                .is_ok()
+        {
+            self.sent = plans;
+        }
+    }
+}
+
+impl Lookup {
+    fn is_expired(&self) -> bool {
+        let lasts = match &self.found {
+            Ok(_) => LOOKUP_LIFETIME,
+            Err(_) => FAILURE_LIFETIME,
+        };
+        self.at.elapsed() >= lasts
+    }
+}
+
+impl TrunkPlan {
+    /// Whether two plans are the same. The order of targets is ignored: targets of one rank come in another order each
+    /// time.
+    fn is_same_as(&self, other: &Self) -> bool {
+        Arc::ptr_eq(&self.trunk, &other.trunk)
+            && self.duty == other.duty
+            && are_same(self.targets.as_ref(), other.targets.as_ref())
+            && are_same(self.registrars.as_ref(), other.registrars.as_ref())
+    }
+}
+
+/// Gives a silent trunk a `health_interval`, so that its return is noticed without a caller who waits.
+fn with_probes(trunk: &Arc<OutboundTrunk>, silent: &[TrunkId]) -> Arc<OutboundTrunk> {
+    let mut trunk = Arc::clone(trunk);
+    if silent.contains(&trunk.id) {
+        let options = Arc::make_mut(&mut trunk)
+            .spec
+            .options
+            .get_or_insert_default();
+        options.health_interval.get_or_insert(SILENT_INTERVAL);
+    }
+    trunk
+}
+
+fn are_same(one: Option<&LookupResult>, other: Option<&LookupResult>) -> bool {
+    let has = |flows: &[Flow], flow: &Flow| flows.iter().any(|one| is_same(one, flow));
+    match (one, other) {
+        (Some(Ok(one)), Some(Ok(other))) => {
+            one.len() == other.len() && one.iter().all(|flow| has(other, flow))
+        }
+        (one, other) => one == other,
+    }
+}
+
+/// Every gateway that may call over a trunk probes it, because one may reach what another cannot.
+fn probes(catalog: &Catalog, trunk: &OutboundTrunk, gateways: &[GatewayView], own: u64) -> bool {
+    let spec = &trunk.spec;
+    let has_interval = spec
+        .options
+        .as_ref()
+        .is_some_and(|options| options.health_interval.is_some());
+    let here = gateways.iter().find(|gateway| gateway.node == own);
+    has_interval && here.is_some_and(|here| may_serve(catalog, spec.destination_country, here))
+}

@@ -1,0 +1,100 @@
+//! Encodes and decodes the events of API keys.
+
+use std::sync::Arc;
+
+use tandem_catalog::KeyEvent;
+use tandem_model::{ApiKey, ApiKeyId, ApiKeySpec, KeyLimits, Sealed, Stamps, Timestamp};
+
+use super::{DecodeError, usage_limits};
+use crate::generated::events::{self as wire, api_key_event::Kind};
+
+pub(super) fn encode(event: &KeyEvent) -> wire::ApiKeyEvent {
+    let kind = match event {
+        KeyEvent::Created(key) => Kind::Created(encode_key(key)),
+        KeyEvent::Updated { key, before } => Kind::Updated(wire::ApiKeyUpdate {
+            key: Some(encode_key(key)),
+            before: Some(encode_spec(before)),
+        }),
+        KeyEvent::Revoked(key) => Kind::Revoked(encode_key(key)),
+    };
+    wire::ApiKeyEvent { kind: Some(kind) }
+}
+
+pub(super) fn decode(event: wire::ApiKeyEvent) -> Result<KeyEvent, DecodeError> {
+    Ok(match event.kind.ok_or(invalid("api_key.kind"))? {
+        Kind::Created(key) => KeyEvent::Created(decode_key(key)?),
+        Kind::Updated(update) => KeyEvent::Updated {
+            key: decode_key(update.key.ok_or(invalid("api_key.key"))?)?,
+            before: Box::new(decode_spec(update.before)?),
+        },
+        Kind::Revoked(key) => KeyEvent::Revoked(decode_key(key)?),
+    })
+}
+
+fn encode_key(key: &ApiKey) -> wire::ApiKey {
+    wire::ApiKey {
+        id: key.id.to_string(),
+        stamps: Some(wire::Stamps {
+            created_at_unix_nanos: key.stamps.created_at.unix_nanos,
+            updated_at_unix_nanos: key.stamps.updated_at.unix_nanos,
+        }),
+        spec: Some(encode_spec(&key.spec)),
+        sealed_secret: key.secret.as_ref().map(|sealed| sealed.0.to_vec().into()),
+    }
+}
+
+fn decode_key(key: wire::ApiKey) -> Result<Arc<ApiKey>, DecodeError> {
+    let stamps = key.stamps.ok_or(invalid("api_key.stamps"))?;
+    Ok(Arc::new(ApiKey {
+        id: ApiKeyId::try_new(key.id).map_err(|_| invalid("api_key.id"))?,
+        stamps: Stamps {
+            created_at: timestamp(stamps.created_at_unix_nanos),
+            updated_at: timestamp(stamps.updated_at_unix_nanos),
+        },
+        spec: decode_spec(key.spec)?,
+        secret: key.sealed_secret.map(Sealed::new),
+    }))
+}
+
+fn encode_spec(spec: &ApiKeySpec) -> wire::ApiKeySpec {
+    let limits = &spec.limits;
+    wire::ApiKeySpec {
+        description: spec.description.to_string(),
+        role: spec.role.to_string(),
+        expires_at_unix_nanos: spec.expires_at.map(|at| at.unix_nanos),
+        signs: spec.signs,
+        usage: Some(usage_limits::encode(&limits.usage)),
+        allowed_trunks: limits.trunks.clone(),
+        deny_changes: limits.denies_changes,
+        requests_per_second: limits.requests_per_second,
+        connections: limits.connections,
+    }
+}
+
+fn decode_spec(spec: Option<wire::ApiKeySpec>) -> Result<ApiKeySpec, DecodeError> {
+    let spec = spec.ok_or(invalid("api_key.spec"))?;
+    let usage = spec
+        .usage
+        .and_then(|usage| usage_limits::decode(&usage).ok());
+    Ok(ApiKeySpec {
+        description: spec.description.into(),
+        role: spec.role.parse().map_err(|_| invalid("api_key.role"))?,
+        expires_at: spec.expires_at_unix_nanos.map(timestamp),
+        signs: spec.signs,
+        limits: KeyLimits {
+            usage: usage.ok_or(invalid("api_key.usage"))?,
+            trunks: spec.allowed_trunks,
+            denies_changes: spec.deny_changes,
+            requests_per_second: spec.requests_per_second,
+            connections: spec.connections,
+        },
+    })
+}
+
+fn timestamp(unix_nanos: u64) -> Timestamp {
+    Timestamp { unix_nanos }
+}
+
+fn invalid(field: &'static str) -> DecodeError {
+    DecodeError::Invalid { field }
+}

@@ -1,0 +1,129 @@
+//! Encodes and decodes join tokens and enrolments.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use tandem_catalog::joining::{
+    Enrolment, JoinEvent, JoinRole, JoinToken, SecretHash, Standing, TokenSpec,
+};
+use tandem_model::{JoinTokenId, Timestamp};
+
+use super::DecodeError;
+use crate::generated::events as wire;
+use crate::generated::events::join_event::Kind;
+
+pub(super) fn to_wire(event: &JoinEvent) -> wire::JoinEvent {
+    let kind = match event {
+        JoinEvent::TokenCreated(token) => Kind::TokenCreated(token_to_wire(token)),
+        JoinEvent::TokenUpdated(token) => Kind::TokenUpdated(token_to_wire(token)),
+        JoinEvent::TokenDeleted(id) => Kind::TokenDeleted(id.to_string()),
+        JoinEvent::EnrolmentSet(one) => Kind::EnrolmentSet(enrolment_to_wire(one)),
+        JoinEvent::EnrolmentDeleted(node) => Kind::EnrolmentDeleted(*node),
+        JoinEvent::NodeIdsTaken(last) => Kind::NodeIdsTaken(*last),
+    };
+    wire::JoinEvent { kind: Some(kind) }
+}
+
+pub(super) fn from_wire(event: wire::JoinEvent) -> Result<JoinEvent, DecodeError> {
+    Ok(match event.kind.ok_or(invalid("joining"))? {
+        Kind::TokenCreated(one) => JoinEvent::TokenCreated(token(one)?),
+        Kind::TokenUpdated(one) => JoinEvent::TokenUpdated(token(one)?),
+        Kind::TokenDeleted(id) => JoinEvent::TokenDeleted(token_id(&id)?),
+        Kind::EnrolmentSet(one) => JoinEvent::EnrolmentSet(enrolment(&one)?),
+        Kind::EnrolmentDeleted(node) => JoinEvent::EnrolmentDeleted(node),
+        Kind::NodeIdsTaken(last) => JoinEvent::NodeIdsTaken(last),
+    })
+}
+
+fn token_to_wire(token: &JoinToken) -> wire::JoinToken {
+    let spec = &token.spec;
+    wire::JoinToken {
+        id: token.id.to_string(),
+        secret_hash: Bytes::copy_from_slice(&spec.secret.0),
+        authority: Bytes::copy_from_slice(&spec.authority),
+        allows_vote: spec.role == JoinRole::Voter,
+        created_at_unix_nanos: token.created_at.unix_nanos,
+        ttl_nanos: u64::try_from(spec.ttl.as_nanos()).unwrap_or(u64::MAX),
+        uses: spec.uses,
+        used: token.used,
+        is_revoked: token.is_revoked,
+        description: spec.description.to_string(),
+    }
+}
+
+fn token(token: wire::JoinToken) -> Result<Arc<JoinToken>, DecodeError> {
+    Ok(Arc::new(JoinToken {
+        id: token_id(&token.id)?,
+        spec: TokenSpec {
+            role: role(token.allows_vote),
+            ttl: Duration::from_nanos(token.ttl_nanos),
+            uses: token.uses,
+            description: token.description.into(),
+            secret: SecretHash(hash("secret_hash", &token.secret_hash)?),
+            authority: hash("authority", &token.authority)?,
+        },
+        created_at: Timestamp {
+            unix_nanos: token.created_at_unix_nanos,
+        },
+        used: token.used,
+        is_revoked: token.is_revoked,
+    }))
+}
+
+fn enrolment_to_wire(enrolment: &Enrolment) -> wire::Enrolment {
+    let standing = match enrolment.standing {
+        Standing::Admitted => wire::Standing::Admitted,
+        Standing::AwaitsVote => wire::Standing::AwaitsVote,
+        Standing::Joined => wire::Standing::Joined,
+        Standing::Absent => wire::Standing::Absent,
+    };
+    let token = enrolment.token.as_ref();
+    wire::Enrolment {
+        node: enrolment.node,
+        secret_hash: Bytes::copy_from_slice(&enrolment.secret.0),
+        token_id: token.map(ToString::to_string).unwrap_or_default(),
+        allows_vote: enrolment.role == JoinRole::Voter,
+        standing: standing.into(),
+        schema_level: enrolment.schema_level,
+    }
+}
+
+fn enrolment(enrolment: &wire::Enrolment) -> Result<Arc<Enrolment>, DecodeError> {
+    let standing = match enrolment.standing() {
+        wire::Standing::Admitted => Standing::Admitted,
+        wire::Standing::AwaitsVote => Standing::AwaitsVote,
+        wire::Standing::Joined => Standing::Joined,
+        wire::Standing::Absent => Standing::Absent,
+        wire::Standing::Unspecified => return Err(invalid("standing")),
+    };
+    let token = Some(enrolment.token_id.as_str()).filter(|id| !id.is_empty());
+    Ok(Arc::new(Enrolment {
+        node: enrolment.node,
+        secret: SecretHash(hash("secret_hash", &enrolment.secret_hash)?),
+        token: token.map(token_id).transpose()?,
+        role: role(enrolment.allows_vote),
+        standing,
+        schema_level: enrolment.schema_level,
+    }))
+}
+
+fn role(allows_vote: bool) -> JoinRole {
+    if allows_vote {
+        JoinRole::Voter
+    } else {
+        JoinRole::Gateway
+    }
+}
+
+fn token_id(text: &str) -> Result<JoinTokenId, DecodeError> {
+    JoinTokenId::try_new(text).map_err(|_| invalid("token_id"))
+}
+
+fn hash(field: &'static str, bytes: &[u8]) -> Result<[u8; 32], DecodeError> {
+    bytes.try_into().map_err(|_| invalid(field))
+}
+
+fn invalid(field: &'static str) -> DecodeError {
+    DecodeError::Invalid { field }
+}

@@ -1,0 +1,121 @@
+//! Encodes envelopes as `tandem.events.v1`, which every later release must read.
+
+mod api_keys;
+mod audit;
+mod from_wire;
+mod joining;
+mod outline;
+mod policy_tests;
+mod profile;
+mod to_wire;
+mod trust;
+mod usage_limits;
+mod vault;
+
+use bytes::Bytes;
+use prost::Message;
+use tandem_catalog::{Envelope, Event};
+use tandem_model::OutboundTrunkSpec;
+
+pub(crate) use self::outline::{Outline, take_field};
+use crate::generated::events as wire;
+
+/// The version of the schema that this release writes, and the highest that it reads.
+const VERSION: u32 = 1;
+
+/// Why a record of the log cannot be decoded. The node must stop: if it skipped the event, its catalog would differ
+/// from the other nodes'.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum DecodeError {
+    /// The bytes are not a message of the schema: the disk or the writer is faulty.
+    #[error("the envelope is malformed: {0}")]
+    Malformed(#[from] prost::DecodeError),
+    /// A newer release wrote the envelope; run that release on this node.
+    #[error(
+        "the envelope has schema version {found}, and this release reads versions up to {known}: upgrade this node"
+    )]
+    Version {
+        /// The version of the envelope.
+        found: u32,
+        /// The highest version that this release reads.
+        known: u32,
+    },
+    /// A field has a value that this release does not know.
+    #[error("the envelope's field {field} has an invalid value")]
+    Invalid {
+        /// The name of the field.
+        field: &'static str,
+    },
+    /// The message has fields that this release does not know; run the release that wrote it.
+    #[error("the envelope has fields that this release does not know: upgrade this node")]
+    UnknownFields,
+}
+
+/// Encodes an envelope; equal envelopes have equal bytes.
+#[must_use]
+pub fn encode(envelope: &Envelope) -> Bytes {
+    to_wire::envelope(envelope).encode_to_vec().into()
+}
+
+/// Decodes the output of [`encode`].
+///
+/// # Errors
+/// [`DecodeError`] when anything in the bytes is unknown to this release.
+pub fn decode(bytes: Bytes) -> Result<Envelope, DecodeError> {
+    let length = bytes.len();
+    let message = wire::Envelope::decode(bytes)?;
+    // prost drops unknown fields silently, so they show only as a difference in length.
+    if message.encoded_len() != length {
+        return Err(DecodeError::UnknownFields);
+    }
+    from_wire::envelope(message)
+}
+
+/// Encodes a trunk's specification for another node.
+#[must_use]
+pub fn encode_trunk(spec: &OutboundTrunkSpec) -> Bytes {
+    to_wire::outbound_spec(spec).encode_to_vec().into()
+}
+
+/// Decodes the output of [`encode_trunk`].
+///
+/// # Errors
+/// [`DecodeError`] when anything in the bytes is unknown to this release.
+pub fn decode_trunk(bytes: Bytes) -> Result<OutboundTrunkSpec, DecodeError> {
+    let length = bytes.len();
+    let message = wire::OutboundTrunk::decode(bytes)?;
+    if message.encoded_len() != length {
+        return Err(DecodeError::UnknownFields);
+    }
+    from_wire::outbound_spec(message)
+}
+
+/// An envelope for tests.
+#[cfg(test)]
+pub(crate) fn sample() -> Envelope {
+    Envelope {
+        event_id: tandem_model::EventId::from_random(1),
+        actor: tandem_catalog::Actor::new("test"),
+        recorded_at: tandem_model::Timestamp { unix_nanos: 1 },
+        comment: "".into(),
+        expected_revision: None,
+        events: Vec::new(),
+    }
+}
+
+/// Encodes an object of a snapshot as the event that would create it.
+pub(crate) fn encode_object(object: &Event, buffer: &mut Vec<u8>) {
+    buffer.clear();
+    to_wire::event(object)
+        .encode(buffer)
+        .expect("a vector grows as far as it must");
+}
+
+/// Decodes the output of [`encode_object`].
+pub(crate) fn decode_object(bytes: &[u8]) -> Result<Event, DecodeError> {
+    let message = wire::Event::decode(bytes)?;
+    if message.encoded_len() != bytes.len() {
+        return Err(DecodeError::UnknownFields);
+    }
+    from_wire::event(message)
+}

@@ -1,0 +1,113 @@
+//! Finds the events of an encoded envelope and their objects, without decoding them.
+//!
+//! The field numbers are those of `tandem.events.v1`, which never change.
+
+use std::ops::Range;
+
+use prost::{Message as _, decode_length_delimiter};
+use tandem_catalog::Envelope;
+
+use super::{DecodeError, from_wire};
+use crate::generated::events as wire;
+use crate::object_kind::ObjectKind;
+
+const RECORDED_AT: usize = 4;
+const EVENTS: usize = 7;
+/// The first field of every object.
+const ID: usize = 1;
+
+const MALFORMED: DecodeError = DecodeError::Invalid { field: "events" };
+
+/// The parts of an envelope.
+pub(crate) struct Outline<'a> {
+    /// The fields before the events.
+    head: &'a [u8],
+    /// Unix time in nanoseconds.
+    pub(crate) recorded_at: u64,
+    pub(crate) events: Vec<EventOutline<'a>>,
+}
+
+pub(crate) struct EventOutline<'a> {
+    /// The position of the event in the envelope.
+    pub(crate) bytes: Range<usize>,
+    /// Kind and id; `None` for settings of the whole cluster.
+    pub(crate) object: Option<(ObjectKind, &'a [u8])>,
+    pub(crate) is_deletion: bool,
+}
+
+impl<'a> Outline<'a> {
+    pub(crate) fn of(envelope: &'a [u8]) -> Result<Self, DecodeError> {
+        let mut outline = Self {
+            head: &[],
+            recorded_at: 0,
+            events: Vec::new(),
+        };
+        let mut rest = envelope;
+        while !rest.is_empty() {
+            let (number, value) = take_field(&mut rest)?;
+            let end = envelope.len() - rest.len();
+            match number {
+                EVENTS => outline.events.push(event(value, end)?),
+                _ => outline.head = &envelope[..end],
+            }
+            if number == RECORDED_AT {
+                outline.recorded_at = u64::from_le_bytes(value.try_into().or(Err(MALFORMED))?);
+            }
+        }
+        Ok(outline)
+    }
+
+    /// Decodes the envelope without its events.
+    pub(crate) fn head(&self) -> Result<Envelope, DecodeError> {
+        from_wire::envelope(wire::Envelope::decode(self.head)?)
+    }
+}
+
+fn event(mut event: &[u8], end: usize) -> Result<EventOutline<'_>, DecodeError> {
+    let bytes = end - event.len()..end;
+    let (number, mut value) = take_field(&mut event)?;
+    // The numbers are the fields of `Event`. The last one of each kind is its deletion.
+    let (kind, is_deletion) = match number {
+        1..=3 => (Some(ObjectKind::InboundTrunk), number == 3),
+        4..=6 => (Some(ObjectKind::OutboundTrunk), number == 6),
+        7..=9 => (Some(ObjectKind::DispatchRule), number == 9),
+        10..=11 => (Some(ObjectKind::CountryRoute), number == 11),
+        12..=14 => (Some(ObjectKind::Webhook), number == 14),
+        17..=19 => (Some(ObjectKind::Account), number == 19),
+        90..=92 => (Some(ObjectKind::RouteSet), number == 92),
+        _ => (None, false),
+    };
+    let object = match kind {
+        None => None,
+        // A deletion contains only the id. Any other event contains the whole object.
+        Some(kind) if is_deletion => Some((kind, value)),
+        Some(kind) => match take_field(&mut value)? {
+            (ID, id) => Some((kind, id)),
+            _ => return Err(MALFORMED),
+        },
+    };
+    Ok(EventOutline {
+        bytes,
+        object,
+        is_deletion,
+    })
+}
+
+/// Removes the first field of a message, and returns its number and its encoded value.
+pub(crate) fn take_field<'a>(message: &mut &'a [u8]) -> Result<(usize, &'a [u8]), DecodeError> {
+    // The wire types of protobuf.
+    const VARINT: usize = 0;
+    const I64: usize = 1;
+    const LEN: usize = 2;
+    const I32: usize = 5;
+    let tag = decode_length_delimiter(&mut *message)?;
+    let length = match tag & 0b111 {
+        // Each byte of a varint but the last has its highest bit set.
+        VARINT => 1 + message.iter().take_while(|byte| **byte >= 0x80).count(),
+        I64 => 8,
+        I32 => 4,
+        LEN => decode_length_delimiter(&mut *message)?,
+        _ => return Err(MALFORMED),
+    };
+    Ok((tag >> 3, message.split_off(..length).ok_or(MALFORMED)?))
+}

@@ -1,0 +1,99 @@
+//! The schema levels of the other members, which decide what the leader may record.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use tandem_catalog::joining::Joining;
+use tokio::sync::watch;
+
+use super::{LEDGER, SchemaLevel};
+use crate::store::blocking;
+use crate::{NodeId, NotApplied};
+
+/// The pause after the levels could not be stored.
+const RETRY_INTERVAL: Duration = Duration::from_secs(5);
+
+/// The level that each other member reported last. Every node stores its own copy, so that a member that is down still
+/// counts as upgraded after restarts and changes of the leader.
+pub(crate) struct MemberLevels {
+    own: NodeId,
+    /// Has a line with id and level for each member.
+    path: PathBuf,
+    levels: watch::Sender<BTreeMap<NodeId, SchemaLevel>>,
+}
+
+impl MemberLevels {
+    /// Without a readable file, all members count as old until they report.
+    pub(crate) fn open(dir: &Path, own: NodeId) -> Self {
+        let path = dir.join("schema-levels");
+        let text = fs::read_to_string(&path).unwrap_or_default();
+        let levels = text.lines().filter_map(|line| {
+            let (node, level) = line.split_once(' ')?;
+            Some((node.parse().ok()?, SchemaLevel::new(level.parse().ok()?)))
+        });
+        Self {
+            own,
+            path,
+            levels: watch::Sender::new(levels.collect()),
+        }
+    }
+
+    pub(crate) fn set(&self, node: NodeId, level: SchemaLevel) {
+        self.levels
+            .send_if_modified(|levels| levels.insert(node, level) != Some(level));
+    }
+
+    fn of(&self, node: NodeId, joining: &Joining) -> SchemaLevel {
+        if node == self.own {
+            return SchemaLevel::own();
+        }
+        let reported = self.levels.borrow().get(&node).copied();
+        // A node may vanish between its admission and its first report, and must not block changes until it is removed.
+        let enrolled = || Some(SchemaLevel::new(joining.enrolment(node)?.schema_level));
+        reported.or_else(enrolled).unwrap_or(SchemaLevel::FIRST)
+    }
+
+    /// Fails if one of the members cannot read an encoded envelope.
+    pub(crate) fn check(
+        &self,
+        members: impl Iterator<Item = NodeId>,
+        joining: &Joining,
+        envelope: &[u8],
+    ) -> Result<(), NotApplied> {
+        match members.map(|node| (self.of(node, joining), node)).min() {
+            // Envelopes are parsed only during an upgrade, while some member knows less than this node.
+            Some((level, node)) if level < SchemaLevel::own() => LEDGER
+                .check("Envelope", envelope, level)
+                .map_err(|field| NotApplied::UpgradeNeeded { node, field }),
+            Some(_) | None => Ok(()),
+        }
+    }
+
+    /// Writes the file after each change, until it is aborted.
+    pub(crate) async fn store_changes(self: Arc<Self>) {
+        let mut changes = self.levels.subscribe();
+        // A member may have reported before this task began.
+        if !changes.borrow().is_empty() {
+            changes.mark_changed();
+        }
+        while changes.changed().await.is_ok() {
+            let levels = Arc::clone(&self);
+            if let Err(error) = blocking(move || levels.store()).await {
+                tracing::warn!(%error, "the schema levels of the members could not be stored");
+                tokio::time::sleep(RETRY_INTERVAL).await;
+                changes.mark_changed();
+            }
+        }
+    }
+
+    fn store(&self) -> std::io::Result<()> {
+        let levels = self.levels.borrow().clone();
+        let lines = levels
+            .iter()
+            .map(|(node, level)| format!("{node} {}\n", level.number()));
+        tandem_disk::replace(&self.path, lines.collect::<String>().as_bytes())
+    }
+}

@@ -1,0 +1,463 @@
+//! Snapshots: the catalog at one log id, in a file with a checksum.
+//!
+//! ```text
+//! "TNDMSNP1"  record(SnapshotHead)  record(Event)…  0xFFFFFFFF  SHA-256 of all bytes before it
+//! record = length (u32, little-endian), bytes
+//! ```
+
+use std::fs::{self, File};
+use std::io::{self, BufReader, BufWriter, Read, Write};
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use prost::Message;
+use sha2::{Digest, Sha256};
+use tandem_catalog::{Catalog, Event, KeyEvent};
+use tandem_model::{EventId, Revision};
+
+use crate::codec;
+use crate::generated::raft as wire;
+use crate::store::{entry, sync_dir};
+use crate::types::{LogId, SnapshotMeta, StoredMembership};
+
+const MAGIC: &[u8; 8] = b"TNDMSNP1";
+
+/// Replaces the length after the last record.
+const END: u32 = u32::MAX;
+
+/// The maximum length of a record, far above the size of any object.
+const MAX_RECORD_BYTES: u32 = 64 << 20;
+
+/// The extension of a snapshot that is still being received.
+const PARTIAL: &str = "part";
+
+const BUFFER_BYTES: usize = 1 << 20;
+
+/// A snapshot file. Clones refer to the same file.
+#[derive(Clone, Debug)]
+pub(crate) struct SnapshotFile {
+    path: Arc<Path>,
+}
+
+/// The directory of this node's own snapshot.
+#[derive(Clone)]
+pub(crate) struct SnapshotDir {
+    dir: Arc<Path>,
+    /// Number of snapshots received from other nodes since the start, used for file names.
+    incoming: Arc<AtomicU64>,
+    /// Held while the current snapshot is replaced.
+    adopting: Arc<Mutex<()>>,
+}
+
+impl SnapshotDir {
+    /// Opens the directory and removes incomplete files, which a crash may have left.
+    pub(crate) fn open(dir: PathBuf) -> io::Result<Self> {
+        fs::create_dir_all(&dir)?;
+        let opened = Self {
+            dir: dir.into(),
+            incoming: Arc::default(),
+            adopting: Arc::default(),
+        };
+        for entry in fs::read_dir(&opened.dir)? {
+            let path = entry?.path();
+            if path.extension().is_some_and(|extension| extension == "new") {
+                fs::remove_file(path)?;
+            }
+        }
+        sync_dir(&opened.dir)?;
+        opened.dir.parent().map_or(Ok(()), sync_dir)?;
+        Ok(opened)
+    }
+
+    /// The last complete snapshot, with the metadata from its head.
+    pub(crate) fn current(&self) -> io::Result<Option<(SnapshotMeta, SnapshotFile)>> {
+        let file = self.file();
+        let mut reader = match Reader::open(&file.path) {
+            Ok(reader) => reader,
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
+            Err(error) => return Err(error),
+        };
+        let meta = meta_from_wire(&reader.head()?)?;
+        Ok(Some((meta, file)))
+    }
+
+    /// Verifies the checksum of the current snapshot. Returns its last entry and its revision, both empty without one.
+    pub(crate) fn verify(&self) -> io::Result<(Option<LogId>, Revision)> {
+        let file = self.file();
+        if !file.path.try_exists()? {
+            return Ok((None, Revision::ZERO));
+        }
+        file.verify()?;
+        let head = Reader::open(&file.path)?.head()?;
+        let last = head.last_log_id.map(entry::log_id_from_wire);
+        Ok((last, Revision(head.revision)))
+    }
+
+    /// Writes the catalog as the current snapshot. The file is durable when this returns.
+    pub(crate) fn write(
+        &self,
+        meta: &SnapshotMeta,
+        catalog: &Catalog,
+        event_ids: Vec<String>,
+    ) -> io::Result<SnapshotFile> {
+        let next = self.next_path();
+        let mut writer = Writer::create(&next)?;
+        writer.record(&head_to_wire(meta, catalog, event_ids).encode_to_vec())?;
+        let mut buffer = Vec::new();
+        for object in objects(catalog) {
+            codec::encode_object(&object, &mut buffer);
+            writer.record(&buffer)?;
+        }
+        writer.finish()?;
+        self.adopt(&next)
+    }
+
+    /// Makes another node's snapshot, a synced file, the current one. The change is durable when this returns. A file
+    /// in this directory is moved, any other is copied.
+    pub(crate) fn install(&self, file: &SnapshotFile) -> io::Result<SnapshotFile> {
+        if self.is_current(file) {
+            return Ok(file.clone());
+        }
+        if file.path.parent() == Some(&*self.dir) {
+            return self.adopt(&file.path);
+        }
+        let next = self.next_path();
+        fs::copy(&file.path, &next)?;
+        File::open(&next)?.sync_all()?;
+        self.adopt(&next)
+    }
+
+    /// Frees the space of a snapshot that could not be written.
+    pub(crate) fn remove_incomplete(&self) {
+        // The file may not exist. Otherwise the next snapshot replaces it.
+        let _ = fs::remove_file(self.next_path());
+    }
+
+    /// Whether the file is this node's current snapshot.
+    pub(crate) fn is_current(&self, file: &SnapshotFile) -> bool {
+        *file.path == *self.file().path
+    }
+
+    /// The file that collects the snapshot with this checksum from other nodes. It outlasts connections and restarts.
+    pub(crate) fn partial(&self, checksum: &[u8]) -> PathBuf {
+        let name = crc32fast::hash(checksum);
+        self.dir.join(format!("{name:08x}.{PARTIAL}"))
+    }
+
+    /// Removes the parts of all snapshots, except for one file.
+    pub(crate) fn remove_other_partials(&self, kept: &Path) -> io::Result<()> {
+        for entry in fs::read_dir(&self.dir)? {
+            let path = entry?.path();
+            if path != kept && path.extension().is_some_and(|end| end == PARTIAL) {
+                fs::remove_file(path)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// A new path for a complete snapshot from another node.
+    pub(crate) fn incoming(&self) -> PathBuf {
+        let number = self.incoming.fetch_add(1, Ordering::Relaxed);
+        self.dir.join(format!("incoming-{number}.new"))
+    }
+
+    /// Makes a file the current snapshot, unless that is newer. A snapshot of the leader may have been installed while
+    /// this node wrote its own, and the log is purged up to the newer one.
+    fn adopt(&self, next: &Path) -> io::Result<SnapshotFile> {
+        // Poisoning can be ignored: the lock guards no data.
+        let _adopting = self.adopting.lock().unwrap_or_else(PoisonError::into_inner);
+        let file = self.file();
+        let offered = SnapshotFile::at(next.to_owned()).meta()?.last_log_id;
+        if self
+            .current()?
+            .is_some_and(|(current, _)| current.last_log_id > offered)
+        {
+            fs::remove_file(next)?;
+            return Ok(file);
+        }
+        fs::rename(next, &file.path)?;
+        sync_dir(&self.dir)?;
+        Ok(file)
+    }
+
+    fn file(&self) -> SnapshotFile {
+        SnapshotFile {
+            path: self.dir.join("catalog").into(),
+        }
+    }
+
+    fn next_path(&self) -> PathBuf {
+        self.dir.join("catalog.new")
+    }
+}
+
+/// The content of a snapshot.
+pub(crate) struct Content {
+    pub(crate) meta: SnapshotMeta,
+    pub(crate) catalog: Catalog,
+    /// The ids of the newest envelopes, oldest first.
+    pub(crate) event_ids: Vec<EventId>,
+}
+
+impl SnapshotFile {
+    pub(crate) fn at(path: PathBuf) -> Self {
+        Self { path: path.into() }
+    }
+
+    pub(crate) fn open(&self) -> io::Result<File> {
+        File::open(&self.path)
+    }
+
+    /// Reads the metadata from the head.
+    pub(crate) fn meta(&self) -> io::Result<SnapshotMeta> {
+        meta_from_wire(&Reader::open(&self.path)?.head()?)
+    }
+
+    /// Verifies the checksum of the whole file.
+    pub(crate) fn verify(&self) -> io::Result<()> {
+        let mut reader = Reader::open(&self.path)?;
+        while reader.next_record()? {}
+        reader.verify_checksum()
+    }
+
+    /// Reads the whole file and verifies its checksum.
+    pub(crate) fn read(&self) -> io::Result<Content> {
+        let mut reader = Reader::open(&self.path)?;
+        let head = reader.head()?;
+        // The catalog is built while the file is read. Its iterator cannot return errors, so they are kept aside.
+        let mut failure = None;
+        let objects = std::iter::from_fn(|| {
+            reader.object().unwrap_or_else(|error| {
+                failure = Some(error);
+                None
+            })
+        });
+        let catalog = Catalog::restored(Revision(head.revision), objects)
+            .with_revisions_since_change(head.revisions_since_change);
+        if let Some(error) = failure {
+            return Err(error);
+        }
+        reader.verify_checksum()?;
+        let event_ids = head.event_ids.iter().map(EventId::try_new);
+        let event_ids = event_ids.collect::<Result<_, _>>();
+        Ok(Content {
+            meta: meta_from_wire(&head)?,
+            catalog,
+            event_ids: event_ids
+                .map_err(|_| corrupt("an event id in the snapshot is malformed"))?,
+        })
+    }
+}
+
+/// Converts each object of the catalog to the event that would create it.
+fn objects(catalog: &Catalog) -> impl Iterator<Item = Event> {
+    let inbound = catalog.inbound_trunks().cloned();
+    let outbound = catalog.outbound_trunks().cloned();
+    let rules = catalog.dispatch_rules().cloned();
+    let routes = catalog.country_routes().cloned();
+    let key = catalog.webhook_key().cloned().into_iter();
+    let webhooks = catalog.webhooks().cloned();
+    let rotations = catalog.rotations().events().map(Box::new);
+    let tests = Some(catalog.policy_tests()).filter(|tests| !tests.is_empty());
+    let api_keys = catalog.api_keys().iter().cloned().map(KeyEvent::Created);
+    inbound
+        .map(Event::InboundTrunkCreated)
+        .chain(outbound.map(Event::OutboundTrunkCreated))
+        .chain(catalog.route_sets().cloned().map(Event::RouteSetCreated))
+        .chain(rules.map(Event::DispatchRuleCreated))
+        .chain(routes.map(Event::CountryRouteSet))
+        .chain(catalog.trust().events().map(Event::Trust))
+        .chain(key.map(Event::WebhookKeySet))
+        .chain(rotations.map(Event::Vault))
+        .chain(webhooks.map(Event::WebhookCreated))
+        .chain(catalog.joining().events().map(Event::Joining))
+        .chain(api_keys.map(Event::ApiKey))
+        .chain(
+            catalog
+                .accounts()
+                .iter()
+                .cloned()
+                .map(Event::AccountCreated),
+        )
+        .chain(tests.cloned().map(Event::PolicyTestsSet))
+}
+
+fn head_to_wire(
+    meta: &SnapshotMeta,
+    catalog: &Catalog,
+    event_ids: Vec<String>,
+) -> wire::SnapshotHead {
+    let membership = &meta.last_membership;
+    wire::SnapshotHead {
+        last_log_id: meta.last_log_id.as_ref().map(entry::log_id_to_wire),
+        membership_log_id: membership.log_id().as_ref().map(entry::log_id_to_wire),
+        membership: Some(entry::membership_to_wire(membership.membership())),
+        revision: catalog.revision().0,
+        revisions_since_change: catalog.revisions_since_change(),
+        event_ids,
+    }
+}
+
+fn meta_from_wire(head: &wire::SnapshotHead) -> io::Result<SnapshotMeta> {
+    let membership = head.membership.clone().unwrap_or_default();
+    let membership_log_id = head.membership_log_id.map(entry::log_id_from_wire);
+    Ok(SnapshotMeta {
+        last_log_id: head.last_log_id.map(entry::log_id_from_wire),
+        last_membership: StoredMembership::new(
+            membership_log_id,
+            entry::membership_from_wire(membership)?,
+        ),
+    })
+}
+
+struct Writer {
+    file: BufWriter<File>,
+    hash: Sha256,
+}
+
+impl Writer {
+    fn create(path: &Path) -> io::Result<Self> {
+        let file = BufWriter::with_capacity(BUFFER_BYTES, File::create(path)?);
+        let mut writer = Self {
+            file,
+            hash: Sha256::new(),
+        };
+        writer.write(MAGIC)?;
+        Ok(writer)
+    }
+
+    fn record(&mut self, bytes: &[u8]) -> io::Result<()> {
+        let length = u32::try_from(bytes.len()).ok();
+        let length = length.filter(|length| *length <= MAX_RECORD_BYTES);
+        let length = length.ok_or_else(|| corrupt("an object is too large for a snapshot"))?;
+        self.write(&length.to_le_bytes())?;
+        self.write(bytes)
+    }
+
+    fn finish(mut self) -> io::Result<()> {
+        self.write(&END.to_le_bytes())?;
+        let checksum = self.hash.finalize();
+        self.file.write_all(&checksum)?;
+        let file = self
+            .file
+            .into_inner()
+            .map_err(io::IntoInnerError::into_error)?;
+        file.sync_all()
+    }
+
+    fn write(&mut self, bytes: &[u8]) -> io::Result<()> {
+        self.hash.update(bytes);
+        self.file.write_all(bytes)
+    }
+}
+
+struct Reader {
+    file: BufReader<File>,
+    hash: Sha256,
+    record: Vec<u8>,
+}
+
+impl Reader {
+    fn open(path: &Path) -> io::Result<Self> {
+        let mut reader = Self {
+            file: BufReader::with_capacity(BUFFER_BYTES, File::open(path)?),
+            hash: Sha256::new(),
+            record: Vec::new(),
+        };
+        let mut magic = [0; MAGIC.len()];
+        reader.read(&mut magic)?;
+        if magic != *MAGIC {
+            return Err(corrupt("the file is not a snapshot of this release"));
+        }
+        Ok(reader)
+    }
+
+    fn head(&mut self) -> io::Result<wire::SnapshotHead> {
+        if !self.next_record()? {
+            return Err(corrupt("the snapshot has no header"));
+        }
+        let head = wire::SnapshotHead::decode(&*self.record);
+        head.map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
+    }
+
+    fn object(&mut self) -> io::Result<Option<Event>> {
+        if !self.next_record()? {
+            return Ok(None);
+        }
+        let object = codec::decode_object(&self.record);
+        let object = object.map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))?;
+        Ok(Some(object))
+    }
+
+    fn next_record(&mut self) -> io::Result<bool> {
+        let mut length = [0; 4];
+        self.read(&mut length)?;
+        let length = u32::from_le_bytes(length);
+        if length == END {
+            return Ok(false);
+        }
+        // The checksum comes last, so a corrupt length must be caught before memory is allocated for it.
+        if length > MAX_RECORD_BYTES {
+            return Err(corrupt("a record of the snapshot is too long"));
+        }
+        let mut record = std::mem::take(&mut self.record);
+        record.resize(length as usize, 0);
+        self.read(&mut record)?;
+        self.record = record;
+        Ok(true)
+    }
+
+    fn verify_checksum(mut self) -> io::Result<()> {
+        let mut stored = [0; 32];
+        self.file.read_exact(&mut stored)?;
+        let computed: [u8; 32] = self.hash.finalize().into();
+        // Bytes after the checksum are not covered by it, so the file must end here.
+        if stored != computed || self.file.read(&mut [0])? != 0 {
+            return Err(corrupt(
+                "the snapshot's checksum does not match its content",
+            ));
+        }
+        Ok(())
+    }
+
+    fn read(&mut self, bytes: &mut [u8]) -> io::Result<()> {
+        let filled = self.file.read_exact(bytes);
+        filled.map_err(|error| {
+            let early = error.kind() == io::ErrorKind::UnexpectedEof;
+            if early {
+                corrupt("the snapshot is incomplete")
+            } else {
+                error
+            }
+        })?;
+        self.hash.update(&*bytes);
+        Ok(())
+    }
+}
+
+fn corrupt(what: &'static str) -> io::Error {
+    io::Error::new(io::ErrorKind::InvalidData, what)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::types::log_id;
+
+    #[test]
+    fn older_snapshot_does_not_replace_newer() {
+        let dir = tempfile::tempdir().expect("a directory");
+        let snapshots = SnapshotDir::open(dir.path().to_owned()).expect("opens");
+        for index in [9, 5] {
+            let meta = SnapshotMeta {
+                last_log_id: Some(log_id(1, index)),
+                ..SnapshotMeta::default()
+            };
+            snapshots
+                .write(&meta, &Catalog::default(), Vec::new())
+                .expect("written");
+        }
+        assert_eq!(snapshots.verify().expect("whole").0, Some(log_id(1, 9)));
+    }
+}

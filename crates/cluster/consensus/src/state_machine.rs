@@ -1,0 +1,492 @@
+//! The state machine: applies committed envelopes to the catalog.
+
+use std::io;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use arc_swap::ArcSwap;
+use bytes::Bytes;
+use futures::future::BoxFuture;
+use futures::{Stream, StreamExt};
+use openraft::storage::{ApplyResponder, EntryResponder, RaftStateMachine};
+use openraft::{EntryPayload, OptionalSend, RaftSnapshotBuilder, Snapshot};
+use tandem_catalog::{Catalog, Envelope, Event};
+use tandem_model::{EventId, Revision, VaultKeyId};
+use tokio::sync::watch;
+
+use crate::codec;
+use crate::recent::{EVENT_IDS, Envelopes, EventIds};
+use crate::snapshot::{Content, SnapshotDir, SnapshotFile};
+use crate::store::{DiskSpace, Journal, SimulatedDisk, Watermark, blocking};
+use crate::types::{
+    Applied, Entry, Group, LogId, NodeId, RaftId, Record, SnapshotMeta, StoredMembership,
+    TypeConfig,
+};
+
+/// openraft with the types and the state machine of this crate.
+pub(crate) type Raft = openraft::Raft<TypeConfig, StateMachine>;
+
+/// Receives every change of the catalog, in order, before the submitter gets its answer.
+///
+/// Runs on the log's own task: do long work elsewhere.
+pub trait Observer: Send + Sync + 'static {
+    /// Called after envelopes were applied, in this order; `catalog` is the result of the last one.
+    fn applied(&self, envelopes: &[(Revision, Arc<Envelope>)], catalog: &Arc<Catalog>);
+
+    /// Called when the whole catalog was replaced: at start, and by a snapshot from another node.
+    fn installed(&self, catalog: &Arc<Catalog>);
+
+    /// The vault key that this node seals with. A leader admits no node with a key that the cluster has never used.
+    fn vault_key(&self) -> VaultKeyId {
+        VaultKeyId(0)
+    }
+
+    /// Awaited before a rotation to this key is applied, so that the node opens its secrets at all times. Must end
+    /// even if the key never arrives.
+    fn wait_for_key(&self, _key: VaultKeyId) -> BoxFuture<'_, ()> {
+        Box::pin(async {})
+    }
+}
+
+/// State that the state machine shares with the rest of the crate.
+pub(crate) struct Published {
+    pub(crate) catalog: ArcSwap<Catalog>,
+    /// Whether the observer is notified. False while a restart replays the log.
+    pub(crate) live: AtomicBool,
+    /// Whether to write the next snapshot regardless of the log's growth.
+    pub(crate) snapshot_wanted: AtomicBool,
+    /// The applied revision.
+    pub(crate) revision: watch::Sender<Revision>,
+    recent: Mutex<Recent>,
+    own: RaftId,
+    is_member: AtomicBool,
+}
+
+/// The newest recorded event ids and envelopes.
+#[derive(Default)]
+struct Recent {
+    event_ids: EventIds,
+    envelopes: Envelopes,
+}
+
+impl Published {
+    /// An empty catalog; the observer is not notified yet.
+    pub(crate) fn new(own: RaftId) -> Self {
+        Self {
+            catalog: ArcSwap::default(),
+            live: AtomicBool::new(false),
+            snapshot_wanted: AtomicBool::new(false),
+            revision: watch::Sender::new(Revision::default()),
+            recent: Mutex::default(),
+            own,
+            is_member: AtomicBool::new(false),
+        }
+    }
+
+    /// Whether the applied membership contains this node with its present disk. The catalog then has every change
+    /// from before the node was added.
+    pub(crate) fn is_member(&self) -> bool {
+        self.is_member.load(Ordering::Acquire)
+    }
+
+    fn set_membership(&self, membership: &StoredMembership) {
+        let is_member = membership.membership().get_node(&self.own).is_some();
+        self.is_member.store(is_member, Ordering::Release);
+    }
+
+    /// The revision of a recorded event, if it is among the newest.
+    pub(crate) fn recorded(&self, event_id: &EventId) -> Option<Revision> {
+        self.recent().event_ids.revision(event_id)
+    }
+
+    /// At most `limit` envelopes from a revision on; `None` if the first is no longer in memory.
+    pub(crate) fn envelopes(&self, from: Revision, limit: usize) -> Option<Vec<Arc<Envelope>>> {
+        self.recent().envelopes.from(from, limit)
+    }
+
+    fn recent(&self) -> MutexGuard<'_, Recent> {
+        // Poisoning can be ignored: a node whose state machine panicked stops.
+        self.recent.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// A snapshot is due when the envelopes after the last one exceed a quarter of the catalog's objects. This bounds the
+/// bytes written for snapshots per envelope, and the part of the log that a restart replays.
+const SNAPSHOT_AFTER_SHARE: usize = 4;
+
+/// Number of different snapshot intervals. Writing a snapshot takes processor and disk time, so that voters should not
+/// do it at the same revision.
+const SNAPSHOT_INTERVALS: u64 = 8;
+
+/// Maximum number of log entries that are applied, published and written to the journal together.
+const MAX_APPLIED_TOGETHER: usize = 64;
+
+/// The directory of snapshots, and when the next one is due.
+#[derive(Clone)]
+pub(crate) struct Snapshots {
+    pub(crate) dir: SnapshotDir,
+    pub(crate) space: Arc<DiskSpace>,
+    /// Minimum number of envelopes between two snapshots, for small catalogs.
+    pub(crate) after: u64,
+    /// This node's id, which selects its snapshot interval.
+    pub(crate) node: NodeId,
+    /// Timing of the simulated disk, if there is one.
+    pub(crate) simulated_disk: Option<Arc<dyn SimulatedDisk>>,
+}
+
+impl Snapshots {
+    /// Number of envelopes between two snapshots for a catalog of this size. Differs between nodes by less than a
+    /// factor of two.
+    fn due(&self, objects: usize) -> u64 {
+        let due = self.after.max((objects / SNAPSHOT_AFTER_SHARE) as u64);
+        due + due * (self.node % SNAPSHOT_INTERVALS) / SNAPSHOT_INTERVALS
+    }
+
+    /// Runs a closure that writes a snapshot, again while the disk is full.
+    async fn write<T: Send + 'static>(
+        &self,
+        work: impl Fn(&SnapshotDir) -> io::Result<T> + Send + 'static,
+    ) -> io::Result<T> {
+        if let Some(simulated_disk) = &self.simulated_disk {
+            simulated_disk.begin().await?;
+        }
+        let dir = self.dir.clone();
+        let space = Arc::clone(&self.space);
+        let attempt = move || work(&dir).inspect_err(|_| dir.remove_incomplete());
+        let written = blocking(move || space.retry(attempt)).await?;
+        if let Some(simulated_disk) = &self.simulated_disk {
+            simulated_disk.end().await?;
+        }
+        Ok(written)
+    }
+}
+
+/// The catalog at the last applied entry.
+pub(crate) struct StateMachine {
+    catalog: Catalog,
+    applied: Option<LogId>,
+    membership: StoredMembership,
+    snapshots: Snapshots,
+    /// The revision of the last snapshot, written here or received from another node.
+    snapshot_revision: Revision,
+    journal: Arc<Journal>,
+    published: Arc<Published>,
+    observer: Arc<dyn Observer>,
+    /// If set, entries are applied only when it has them as committed.
+    watermark: Option<Arc<Watermark>>,
+}
+
+impl StateMachine {
+    pub(crate) fn new(
+        journal: Arc<Journal>,
+        published: Arc<Published>,
+        observer: Arc<dyn Observer>,
+        snapshots: Snapshots,
+    ) -> Self {
+        Self {
+            catalog: Catalog::default(),
+            applied: None,
+            membership: StoredMembership::default(),
+            snapshots,
+            snapshot_revision: Revision::ZERO,
+            journal,
+            published,
+            observer,
+            watermark: None,
+        }
+    }
+
+    /// Applies no change that a restart without a leader would take back.
+    pub(crate) fn behind(mut self, watermark: Option<Arc<Watermark>>) -> Self {
+        self.watermark = watermark;
+        self
+    }
+
+    /// Writes envelopes to the journal, applies and publishes them, notifies the observer and sends the answers.
+    fn apply_and_answer(
+        &mut self,
+        groups: Vec<(Group, Option<ApplyResponder<TypeConfig>>)>,
+    ) -> io::Result<()> {
+        let records = || groups.iter().flat_map(|(group, _)| group.records());
+        let before = self.catalog.revision();
+        let bytes: Vec<Bytes> = records().map(|record| record.bytes.clone()).collect();
+        // The journal comes first, so that every published revision can be read from it.
+        self.journal.append(before.next(), &bytes)?;
+        let mut applied = Vec::with_capacity(bytes.len());
+        for (group, _) in &groups {
+            self.apply_group(group, &mut applied);
+        }
+        self.remember(before, records());
+        let catalog = self.publish();
+        if self.published.live.load(Ordering::Acquire) {
+            self.observer.applied(&applied, &catalog);
+        }
+        // After the observer, so that a task that waits for this revision also finds the observer up to date.
+        self.published.revision.send_replace(catalog.revision());
+        let mut revision = before;
+        for (group, responder) in groups {
+            revision.0 += group.records().len() as u64;
+            answer(responder, revision);
+        }
+        Ok(())
+    }
+
+    fn apply_group(&mut self, group: &Group, applied: &mut Vec<(Revision, Arc<Envelope>)>) {
+        let mut revision = self.catalog.revision();
+        match group.take_catalog(revision) {
+            Some(catalog) => self.catalog = catalog,
+            None => {
+                let envelopes = group.records().iter().map(|record| &record.envelope);
+                envelopes.for_each(|envelope| self.catalog.apply(envelope));
+            }
+        }
+        for record in group.records() {
+            revision = revision.next();
+            applied.push((revision, Arc::clone(&record.envelope)));
+        }
+    }
+
+    fn remember<'a>(&self, before: Revision, records: impl Iterator<Item = &'a Record>) {
+        let mut recent = self.published.recent();
+        let mut revision = before;
+        for record in records {
+            revision = revision.next();
+            recent.event_ids.push(record.envelope.event_id.clone());
+            let envelope = Arc::clone(&record.envelope);
+            recent
+                .envelopes
+                .push(revision, envelope, record.bytes.len());
+        }
+    }
+
+    fn publish(&self) -> Arc<Catalog> {
+        let catalog = Arc::new(self.catalog.clone());
+        self.published.catalog.store(Arc::clone(&catalog));
+        catalog
+    }
+
+    /// Marks the entry as applied and stores its membership, if any. Returns its envelopes for the caller to apply.
+    fn advance_to(&mut self, entry: Entry) -> Option<Group> {
+        let id = entry.log_id;
+        self.applied = Some(id);
+        match entry.payload {
+            EntryPayload::Blank => None,
+            EntryPayload::Membership(membership) => {
+                self.membership = StoredMembership::new(Some(id), membership);
+                None
+            }
+            EntryPayload::Normal(group) => Some(group),
+        }
+    }
+}
+
+/// The key of the last rotation in these entries. It opens those of the earlier ones.
+fn last_rotation<'a>(groups: impl Iterator<Item = &'a Group>) -> Option<VaultKeyId> {
+    let records = groups.flat_map(Group::records);
+    let events = records.flat_map(|record| &record.envelope.events);
+    Some(events.filter_map(Event::rotation).last()?.key)
+}
+
+fn answer(responder: Option<ApplyResponder<TypeConfig>>, revision: Revision) {
+    if let Some(responder) = responder {
+        responder.send(Applied { revision });
+    }
+}
+
+impl RaftStateMachine<TypeConfig> for StateMachine {
+    type SnapshotData = SnapshotFile;
+    type SnapshotBuilder = Builder;
+
+    async fn applied_state(&mut self) -> io::Result<(Option<LogId>, StoredMembership)> {
+        Ok((self.applied, self.membership.clone()))
+    }
+
+    async fn apply<S>(&mut self, entries: S) -> io::Result<()>
+    where
+        S: Stream<Item = io::Result<EntryResponder<TypeConfig>>> + Unpin + OptionalSend,
+    {
+        let mut chunks = entries.ready_chunks(MAX_APPLIED_TOGETHER);
+        while let Some(chunk) = chunks.next().await {
+            let mut groups = Vec::with_capacity(chunk.len());
+            for item in chunk {
+                let (entry, responder) = item?;
+                match self.advance_to(entry) {
+                    Some(group) => groups.push((group, responder)),
+                    None => answer(responder, self.catalog.revision()),
+                }
+            }
+            if let (Some(watermark), Some(applied)) = (&self.watermark, self.applied) {
+                // Otherwise a gateway could restart with an older catalog than the one it has routed calls by.
+                watermark.await_committed(applied).await?;
+            }
+            if let Some(key) = last_rotation(groups.iter().map(|(group, _)| group)) {
+                self.observer.wait_for_key(key).await;
+            }
+            if !groups.is_empty() {
+                self.apply_and_answer(groups)?;
+            }
+            // Last, because `is_member` promises that the catalog has all earlier changes.
+            self.published.set_membership(&self.membership);
+        }
+        Ok(())
+    }
+
+    async fn try_create_snapshot_builder(&mut self, force: bool) -> Option<Builder> {
+        let revision = self.catalog.revision();
+        let behind = revision.0 - self.snapshot_revision.0;
+        let due = self.snapshots.due(self.catalog.object_count());
+        let wanted = self.published.snapshot_wanted.swap(false, Ordering::AcqRel);
+        // openraft asks by the number of entries, but an entry may hold one envelope or hundreds.
+        if !force && !wanted && behind < due {
+            return None;
+        }
+        self.snapshot_revision = revision;
+        Some(self.get_snapshot_builder().await)
+    }
+
+    async fn get_snapshot_builder(&mut self) -> Builder {
+        Builder {
+            meta: SnapshotMeta {
+                last_log_id: self.applied,
+                last_membership: self.membership.clone(),
+            },
+            catalog: self.catalog.clone(),
+            event_ids: self.published.recent().event_ids.to_wire(),
+            snapshots: self.snapshots.clone(),
+            journal: Arc::clone(&self.journal),
+        }
+    }
+
+    async fn install_snapshot(
+        &mut self,
+        meta: &SnapshotMeta,
+        file: SnapshotFile,
+    ) -> io::Result<()> {
+        let journal = Arc::clone(&self.journal);
+        let installed = move |dir: &SnapshotDir| install(&file, dir, &journal);
+        let content = self.snapshots.write(installed).await?;
+        let Content {
+            meta: stored,
+            catalog,
+            event_ids,
+        } = content;
+        if stored != *meta {
+            let text = format!("the snapshot is of {stored}, not of {meta}");
+            return Err(io::Error::new(io::ErrorKind::InvalidData, text));
+        }
+        if let Some(key) = catalog.rotations().key() {
+            self.observer.wait_for_key(key).await;
+        }
+        self.catalog = catalog;
+        self.applied = stored.last_log_id;
+        self.membership = stored.last_membership;
+        let revision = self.catalog.revision();
+        self.snapshot_revision = revision;
+        self.published.recent().event_ids = EventIds::restored(revision, event_ids);
+        let catalog = self.publish();
+        self.published.revision.send_replace(revision);
+        if self.published.live.load(Ordering::Acquire) {
+            self.observer.installed(&catalog);
+        }
+        self.published.set_membership(&self.membership);
+        Ok(())
+    }
+
+    async fn get_current_snapshot(
+        &mut self,
+    ) -> io::Result<Option<openraft::alias::SnapshotOf<TypeConfig, SnapshotFile>>> {
+        let current = self.snapshots.dir.current()?;
+        Ok(current.map(|(meta, snapshot)| Snapshot { meta, snapshot }))
+    }
+}
+
+/// Writes a snapshot of one log position while later entries are applied.
+pub(crate) struct Builder {
+    meta: SnapshotMeta,
+    catalog: Catalog,
+    event_ids: Vec<String>,
+    snapshots: Snapshots,
+    journal: Arc<Journal>,
+}
+
+impl RaftSnapshotBuilder<TypeConfig> for Builder {
+    type SnapshotData = SnapshotFile;
+
+    async fn build_snapshot(
+        &mut self,
+    ) -> io::Result<openraft::alias::SnapshotOf<TypeConfig, SnapshotFile>> {
+        let meta = self.meta.clone();
+        let catalog = self.catalog.clone();
+        let event_ids = std::mem::take(&mut self.event_ids);
+        let journal = Arc::clone(&self.journal);
+        let written = move |dir: &SnapshotDir| {
+            // Raft purges the log after a snapshot, so that the journal must be durable before.
+            journal.sync()?;
+            dir.write(&meta, &catalog, event_ids.clone())
+        };
+        let snapshot = self.snapshots.write(written).await?;
+        Ok(Snapshot {
+            meta: self.meta.clone(),
+            snapshot,
+        })
+    }
+}
+
+/// Reads a snapshot. If it comes from another node, it becomes this node's current snapshot.
+fn install(file: &SnapshotFile, snapshots: &SnapshotDir, journal: &Journal) -> io::Result<Content> {
+    let mut content = file.read()?;
+    let revision = content.catalog.revision();
+    if !snapshots.is_current(file) {
+        // The journal may lack revisions before the snapshot, but these gaps must be recorded first.
+        journal.begin_after(revision)?;
+        snapshots.install(file)?;
+    }
+    if content.event_ids.is_empty() {
+        // Written by a release whose snapshots had no event ids.
+        content.event_ids = event_ids(journal, revision)?;
+    }
+    Ok(content)
+}
+
+/// The event ids of the newest envelopes up to a revision, as far as the journal has them.
+fn event_ids(journal: &Journal, last: Revision) -> io::Result<Vec<EventId>> {
+    let first = (last.0 + 1).saturating_sub(EVENT_IDS as u64);
+    let envelopes = journal.read(Revision(first), EVENT_IDS)?.into_iter();
+    let envelopes = envelopes.take_while(|(revision, _)| *revision <= last);
+    let ids = envelopes.map(|(_, bytes)| {
+        let envelope = codec::decode(bytes);
+        let envelope = envelope.map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error));
+        envelope.map(|envelope| envelope.event_id)
+    });
+    ids.collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use tempfile::tempdir;
+
+    use super::*;
+
+    #[test]
+    fn snapshot_intervals_differ_between_voters() {
+        let dir = tempdir().expect("a directory");
+        let due = |node, objects| {
+            let snapshots = Snapshots {
+                dir: SnapshotDir::open(dir.path().to_owned()).expect("a directory"),
+                space: Arc::new(DiskSpace::new(dir.path())),
+                after: 10_000,
+                node,
+                simulated_disk: None,
+            };
+            snapshots.due(objects)
+        };
+        for (objects, expected) in [
+            (0, [11_250, 12_500, 13_750]),
+            (40_000, [11_250, 12_500, 13_750]),
+            (800_000, [225_000, 250_000, 275_000]),
+        ] {
+            assert_eq!([1, 2, 3].map(|node| due(node, objects)), expected);
+        }
+        assert_eq!(due(8, 0), 10_000);
+    }
+}

@@ -1,0 +1,462 @@
+//! The journal: all envelopes by revision, never deleted. Used for history and audits.
+//!
+//! ```text
+//! <first revision, 20 digits>.journal = record…
+//! record = length of the envelope (u32), CRC-32 of the rest (u32), revision (u64), envelope; little-endian
+//! ```
+//!
+//! Plain files, which are only appended to: a power cut can only damage the end of the last file, and the Raft log
+//! restores that part. A sled database may fail to open after a power cut between two syncs.
+
+mod cursor;
+
+use std::fs::{self, File, OpenOptions};
+use std::io::{self, BufReader, Read, Seek, SeekFrom, Write};
+use std::mem;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use bytes::Bytes;
+use tandem_model::Revision;
+use tokio::sync::{Notify, watch};
+
+use super::gaps::{Gap, Gaps};
+use super::space::lacks_room;
+use super::{OpenGuard, SimulatedDisk, sync_dir};
+
+pub(crate) use cursor::Cursor;
+
+/// Size at which a new file is started. Reading from a revision scans at most one file.
+const FILE_BYTES: u64 = 8 << 20;
+
+const HEAD_BYTES: usize = 4 + 4 + 8;
+
+/// Longer records are rejected as corrupt.
+const MAX_ENVELOPE_BYTES: u32 = 64 << 20;
+
+const EXTENSION: &str = "journal";
+
+/// Bytes of records that may be buffered; an append that exceeds the limit writes them.
+const PENDING_BYTES: usize = 1 << 20;
+
+/// Stores the bytes of every recorded envelope.
+///
+/// Appends are buffered in memory, because writing may block: a file system that syncs the log's file delays writes to
+/// other files. The log's writer and readers call [`Journal::flush`] soon afterwards. [`Journal::sync`] makes the
+/// envelopes durable, and must run before the Raft log is purged. Until then, a restart restores lost envelopes from
+/// the Raft log.
+pub(crate) struct Journal {
+    dir: PathBuf,
+    /// Always locked before `pending`.
+    current: Mutex<CurrentFile>,
+    pending: Mutex<Pending>,
+    /// The last appended revision.
+    last: AtomicU64,
+    /// Set when a write has failed, as the content of the file is then unknown.
+    is_broken: AtomicBool,
+    /// Revisions that are still to be fetched.
+    gaps: watch::Sender<Gaps>,
+    file_finished: Notify,
+    simulated_disk: Option<Arc<dyn SimulatedDisk>>,
+    /// Dropped last, to signal that the journal is closed.
+    _open: OpenGuard,
+}
+
+/// The file that receives new envelopes.
+struct CurrentFile {
+    file: File,
+    bytes: u64,
+    /// The last written revision.
+    last: u64,
+}
+
+/// Buffered records.
+#[derive(Default)]
+struct Pending {
+    bytes: Vec<u8>,
+    /// The revision of the last record.
+    last: u64,
+}
+
+/// The end of the journal's last complete record.
+struct End {
+    /// The first revision of the last file.
+    first: u64,
+    last: u64,
+    /// The bytes of that file up to the end.
+    whole: u64,
+}
+
+impl End {
+    fn find(dir: &Path) -> io::Result<Self> {
+        let first = files_of(dir)?.pop().unwrap_or(1);
+        let mut end = Self {
+            first,
+            last: first.saturating_sub(1),
+            whole: 0,
+        };
+        if path_of(dir, first).exists() {
+            let mut records = Records::open(dir, first)?;
+            // An error is expected here: a power cut may have left an incomplete last record.
+            while let Ok(Some((revision, _))) = records.next()
+                && revision == end.last + 1
+            {
+                end.last = revision;
+                end.whole = records.offset;
+            }
+        }
+        Ok(end)
+    }
+}
+
+impl Journal {
+    /// Fails unless the journal in `dir` reaches the revision of the snapshot, up to which it was synced. Changes no
+    /// file, whereas [`Self::open`] would remove everything after a corrupt record.
+    pub(crate) fn check(dir: &Path, snapshot: Revision) -> io::Result<()> {
+        fs::create_dir_all(dir)?;
+        let last = End::find(dir)?.last;
+        if last >= snapshot.0 {
+            return Ok(());
+        }
+        let text =
+            format!("it ends at revision {last}, but the snapshot is at revision {snapshot}");
+        Err(io::Error::new(io::ErrorKind::InvalidData, text))
+    }
+
+    /// Opens or creates the journal, and removes an incomplete record at its end.
+    pub(crate) fn open(dir: &Path, open: OpenGuard) -> io::Result<Self> {
+        fs::create_dir_all(dir)?;
+        dir.parent().map_or(Ok(()), sync_dir)?;
+        let End { first, last, whole } = End::find(dir)?;
+        let current = CurrentFile::open(dir, first)?;
+        current.file.set_len(whole)?;
+        current.file.sync_all()?;
+        let gaps = Gaps::read(dir)?;
+        Ok(Self {
+            dir: dir.to_owned(),
+            gaps: watch::Sender::new(gaps),
+            current: Mutex::new(CurrentFile {
+                bytes: whole,
+                last,
+                ..current
+            }),
+            pending: Mutex::default(),
+            last: AtomicU64::new(last),
+            is_broken: AtomicBool::new(false),
+            file_finished: Notify::new(),
+            simulated_disk: None,
+            _open: open,
+        })
+    }
+
+    /// Reports each sync to a simulated disk.
+    pub(crate) fn on(mut self, simulated_disk: Option<Arc<dyn SimulatedDisk>>) -> Self {
+        self.simulated_disk = simulated_disk;
+        self
+    }
+
+    /// The revision of the last envelope.
+    pub(crate) fn last(&self) -> Revision {
+        Revision(self.last.load(Ordering::Acquire))
+    }
+
+    /// Appends the envelopes of the revisions from `first` on. Revisions that the journal already has are skipped,
+    /// because a restart applies the end of the log again.
+    pub(crate) fn append(&self, first: Revision, envelopes: &[Bytes]) -> io::Result<()> {
+        let last = self.last().0;
+        if first.0 > last + 1 {
+            let text = format!(
+                "the journal ends at revision {last}, so revision {first} cannot be appended"
+            );
+            return Err(io::Error::new(io::ErrorKind::InvalidData, text));
+        }
+        let known = usize::try_from(last + 1 - first.0).unwrap_or(usize::MAX);
+        let waiting = {
+            let mut pending = self.pending();
+            for (revision, envelope) in (first.0..).zip(envelopes).skip(known) {
+                write_record(&mut pending.bytes, revision, envelope);
+                pending.last = revision;
+                self.last.store(revision, Ordering::Release);
+            }
+            pending.bytes.len()
+        };
+        if waiting < PENDING_BYTES && !self.is_broken.load(Ordering::Acquire) {
+            return Ok(());
+        }
+        // On a full disk, the log's writer repeats the flush, and takes no entries until then.
+        self.flush().or_else(|error| {
+            if lacks_room(&error) {
+                Ok(())
+            } else {
+                Err(error)
+            }
+        })
+    }
+
+    /// Writes the buffered records to the file, without syncing it.
+    pub(crate) fn flush(&self) -> io::Result<()> {
+        self.flush_to(&mut self.current())
+    }
+
+    fn flush_to(&self, current: &mut CurrentFile) -> io::Result<()> {
+        if self.is_broken.load(Ordering::Acquire) {
+            return Err(io::Error::other("the journal could not be written"));
+        }
+        let pending = mem::take(&mut *self.pending());
+        if pending.bytes.is_empty() {
+            return Ok(());
+        }
+        let is_full = current.bytes >= FILE_BYTES;
+        let written = current.add(&self.dir, &pending);
+        if is_full {
+            self.file_finished.notify_one();
+        }
+        // On a full disk, the partial write is cut off and the records return to the buffer, ahead of newer ones.
+        if written.as_ref().is_err_and(lacks_room) && current.file.set_len(current.bytes).is_ok() {
+            let mut newer = self.pending();
+            newer.bytes.splice(..0, pending.bytes);
+            newer.last = newer.last.max(pending.last);
+            return written;
+        }
+        self.is_broken.store(written.is_err(), Ordering::Release);
+        written
+    }
+
+    /// Continues after the revision of another node's snapshot, and records the revisions before it as missing.
+    pub(crate) fn begin_after(&self, revision: Revision) -> io::Result<()> {
+        let mut current = self.current();
+        self.flush_to(&mut current)?;
+        let first = current.last + 1;
+        if first > revision.0 {
+            return Ok(());
+        }
+        // Only the last file may be incomplete after a power cut.
+        current.file.sync_all()?;
+        let mut gaps = self.gaps.borrow().clone();
+        gaps.add(Gap {
+            first,
+            last: revision.0,
+        });
+        // The gap is stored before the next file exists, so that a crash cannot leave a hole that is never fetched.
+        gaps.write(&self.dir)?;
+        let emptied = mem::replace(&mut *current, CurrentFile::open(&self.dir, revision.0 + 1)?);
+        if emptied.bytes == 0 {
+            // The file is empty because no envelope was recorded since the last snapshot from another node. Readers do
+            // not need it: `last` is still lower.
+            fs::remove_file(path_of(&self.dir, first))?;
+        }
+        // Only now, because the fetched envelopes go into a file with the name of the removed one.
+        self.gaps.send_replace(gaps);
+        self.last.store(revision.0, Ordering::Release);
+        Ok(())
+    }
+
+    /// Stores fetched envelopes, from the first missing revision on. They are durable when this returns.
+    pub(crate) fn fill(&self, first: u64, envelopes: &[Bytes]) -> io::Result<()> {
+        let remaining = || {
+            let mut gaps = self.gaps.borrow().clone();
+            gaps.fill(first, envelopes.len() as u64).map(|()| gaps)
+        };
+        // No file is written for revisions that are not missing.
+        remaining()?;
+        let mut buffer = Vec::new();
+        for (revision, envelope) in (first..).zip(envelopes) {
+            write_record(&mut buffer, revision, envelope);
+        }
+        let next = self.dir.join("fetched.new");
+        let path = path_of(&self.dir, first);
+        tandem_disk::replace_via(&path, &next, |file| file.write_all(&buffer))?;
+        sync_dir(&self.dir)?;
+        // A snapshot may have added a gap meanwhile, under this lock.
+        let _current = self.current();
+        let gaps = remaining()?;
+        gaps.write(&self.dir)?;
+        self.gaps.send_replace(gaps);
+        self.file_finished.notify_one();
+        Ok(())
+    }
+
+    /// Waits until a file has been finished or fetched since the last call. For one task only.
+    pub(crate) async fn file_finished(&self) {
+        self.file_finished.notified().await;
+    }
+
+    /// Watches the revisions that are still to be fetched.
+    pub(crate) fn gaps(&self) -> watch::Receiver<Gaps> {
+        self.gaps.subscribe()
+    }
+
+    /// Reads at most `limit` envelopes from a revision on, in order, up to the first gap.
+    pub(crate) fn read(&self, from: Revision, limit: usize) -> io::Result<Vec<(Revision, Bytes)>> {
+        Cursor::at(from).read(self, limit, usize::MAX)
+    }
+
+    /// Whether a revision is still to be fetched.
+    pub(super) fn is_missing(&self, revision: u64) -> bool {
+        self.gaps.borrow().at(revision).is_some()
+    }
+
+    pub(crate) fn dir(&self) -> &Path {
+        &self.dir
+    }
+
+    /// Makes all appended envelopes durable.
+    pub(crate) fn sync(&self) -> io::Result<()> {
+        // The file is synced without the lock, so that appends do not wait. They may be durable or not.
+        let file = {
+            let mut current = self.current();
+            self.flush_to(&mut current)?;
+            current.file.try_clone()?
+        };
+        file.sync_data()?;
+        if let Some(simulated_disk) = &self.simulated_disk {
+            let first = files_of(&self.dir)?.pop().unwrap_or(1);
+            simulated_disk.synced(&path_of(&self.dir, first));
+        }
+        Ok(())
+    }
+
+    fn pending(&self) -> MutexGuard<'_, Pending> {
+        // Poisoning can be ignored: a panic leaves at worst an incomplete record, and the node stops.
+        self.pending.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn current(&self) -> MutexGuard<'_, CurrentFile> {
+        // Poisoning can be ignored: a panic leaves at worst an incomplete record, and the node stops.
+        self.current.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Drop for Journal {
+    fn drop(&mut self) {
+        // If this fails, the Raft log restores the envelopes.
+        let _ = self.flush();
+    }
+}
+
+impl CurrentFile {
+    fn open(dir: &Path, first: u64) -> io::Result<Self> {
+        let mut options = OpenOptions::new();
+        let options = options.create(true).append(true);
+        let file = options.open(path_of(dir, first))?;
+        sync_dir(dir)?;
+        Ok(Self {
+            file,
+            bytes: 0,
+            last: first - 1,
+        })
+    }
+
+    fn add(&mut self, dir: &Path, pending: &Pending) -> io::Result<()> {
+        if self.bytes >= FILE_BYTES {
+            // Only the last file may be incomplete after a power cut.
+            self.file.sync_all()?;
+            *self = Self::open(dir, self.last + 1)?;
+        }
+        self.file.write_all(&pending.bytes)?;
+        self.bytes += pending.bytes.len() as u64;
+        self.last = pending.last;
+        Ok(())
+    }
+}
+
+/// The first revision of each file, in ascending order.
+pub(crate) fn files_of(dir: &Path) -> io::Result<Vec<u64>> {
+    let mut files = Vec::new();
+    for entry in fs::read_dir(dir)? {
+        let path = entry?.path();
+        let first = path.file_stem().and_then(|stem| stem.to_str());
+        let first = first.and_then(|stem| stem.parse::<u64>().ok());
+        if path
+            .extension()
+            .is_some_and(|extension| extension == EXTENSION)
+        {
+            files.extend(first);
+        }
+    }
+    files.sort_unstable();
+    Ok(files)
+}
+
+pub(crate) fn path_of(dir: &Path, first: u64) -> PathBuf {
+    dir.join(format!("{first:020}.{EXTENSION}"))
+}
+
+fn write_record(buffer: &mut Vec<u8>, revision: u64, envelope: &[u8]) {
+    let length = u32::try_from(envelope.len()).expect("the log takes no envelope of 4 GiB");
+    let revision = revision.to_le_bytes();
+    buffer.extend(length.to_le_bytes());
+    buffer.extend(checksum(&revision, envelope).to_le_bytes());
+    buffer.extend(revision);
+    buffer.extend(envelope);
+}
+
+fn checksum(revision: &[u8], envelope: &[u8]) -> u32 {
+    let mut hasher = crc32fast::Hasher::new();
+    hasher.update(revision);
+    hasher.update(envelope);
+    hasher.finalize()
+}
+
+/// Reads the records of one file in order.
+pub(crate) struct Records {
+    file: BufReader<File>,
+    /// The end of the last complete record.
+    offset: u64,
+}
+
+impl Records {
+    pub(super) fn open(dir: &Path, first: u64) -> io::Result<Self> {
+        Self::open_at(&path_of(dir, first), 0)
+    }
+
+    pub(crate) fn open_at(path: &Path, offset: u64) -> io::Result<Self> {
+        let mut file = File::open(path)?;
+        file.seek(SeekFrom::Start(offset))?;
+        Ok(Self {
+            file: BufReader::with_capacity(1 << 18, file),
+            offset,
+        })
+    }
+
+    pub(crate) fn offset(&self) -> u64 {
+        self.offset
+    }
+
+    /// The next record; `None` at the end, an error if the record is incomplete or corrupt.
+    pub(crate) fn next(&mut self) -> io::Result<Option<(u64, Bytes)>> {
+        let mut head = [0; HEAD_BYTES];
+        // The first byte is read alone, to tell the end of the file from an incomplete record.
+        match self.file.read(&mut head[..1])? {
+            0 => return Ok(None),
+            _ => self.file.read_exact(&mut head[1..])?,
+        }
+        let (length, rest) = head.split_at(4);
+        let (stored, revision) = rest.split_at(4);
+        let length = number(length) as u32;
+        // The checksum is not verified yet, and a corrupt length must not allocate gigabytes.
+        if length > MAX_ENVELOPE_BYTES {
+            return Err(broken());
+        }
+        let mut envelope = vec![0; length as usize];
+        self.file.read_exact(&mut envelope)?;
+        if checksum(revision, &envelope) != number(stored) as u32 {
+            return Err(broken());
+        }
+        self.offset += (HEAD_BYTES + envelope.len()) as u64;
+        Ok(Some((number(revision), envelope.into())))
+    }
+}
+
+fn number(bytes: &[u8]) -> u64 {
+    let bytes = bytes.iter().rev();
+    bytes.fold(0, |number, byte| number << 8 | u64::from(*byte))
+}
+
+pub(crate) fn broken() -> io::Error {
+    io::Error::new(io::ErrorKind::InvalidData, "the journal is corrupt")
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,203 @@
+//! Tandem's types for openraft: ids, payload and answers. They are never encoded directly; see `raft_codec` and
+//! `store::entry` for the formats on disk and between nodes.
+
+use std::fmt;
+use std::num::ParseIntError;
+use std::str::FromStr;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use bytes::Bytes;
+use openraft::error::RPCError;
+use openraft::impls::leader_id_std::LeaderId;
+use openraft::raft::StreamAppendResult;
+use tandem_catalog::{Catalog, Envelope};
+use tandem_model::Revision;
+
+use crate::codec::{self, DecodeError};
+use crate::member::Member;
+use crate::runtime::{self, PacedRuntime};
+
+/// Identifies a node, as its configuration does. The id stays when the node gets another disk.
+pub type NodeId = u64;
+
+/// Identifies a data directory. An empty or damaged directory gets a new, random id.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct DiskId(pub(crate) u64);
+
+impl DiskId {
+    /// Stands in a call that a node answers whatever its disk is. No directory has this id.
+    pub(crate) const ANY: Self = Self(0);
+
+    pub(crate) fn random() -> Self {
+        Self(runtime::random().max(1))
+    }
+}
+
+impl fmt::Display for DiskId {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{:016x}", self.0)
+    }
+}
+
+impl FromStr for DiskId {
+    type Err = ParseIntError;
+
+    fn from_str(digits: &str) -> Result<Self, Self::Err> {
+        u64::from_str_radix(digits, 16).map(Self)
+    }
+}
+
+/// A server, as Raft knows it. Raft relies on a server to remember its votes and entries, so a node with another disk is
+/// another server. A membership has at most one for each node.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub(crate) struct RaftId {
+    pub(crate) node: NodeId,
+    pub(crate) disk: DiskId,
+}
+
+impl RaftId {
+    /// The node with a disk that no directory has. It holds the node's place until the leader learns the real one.
+    pub(crate) fn placeholder(node: NodeId) -> Self {
+        let disk = DiskId::random();
+        Self { node, disk }
+    }
+}
+
+/// openraft's test suite makes its ids from numbers.
+#[cfg(test)]
+impl From<u64> for RaftId {
+    fn from(node: NodeId) -> Self {
+        let disk = DiskId(0);
+        Self { node, disk }
+    }
+}
+
+impl fmt::Display for RaftId {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{}/{}", self.node, self.disk)
+    }
+}
+
+openraft::declare_raft_types!(
+    /// Tandem's Raft types: one leader for each term, groups of envelopes as entries.
+    pub(crate) TypeConfig:
+        D = Group,
+        R = Applied,
+        NodeId = RaftId,
+        Node = Member,
+        LeaderId = LeaderId<u64, RaftId>,
+        AsyncRuntime = PacedRuntime,
+);
+
+pub(crate) type LogId = openraft::alias::LogIdOf<TypeConfig>;
+pub(crate) type Vote = openraft::alias::VoteOf<TypeConfig>;
+pub(crate) type Entry = openraft::alias::EntryOf<TypeConfig>;
+pub(crate) type Membership = openraft::Membership<RaftId, Member>;
+pub(crate) type StoredMembership = openraft::alias::StoredMembershipOf<TypeConfig>;
+pub(crate) type SnapshotMeta = openraft::alias::SnapshotMetaOf<TypeConfig>;
+pub(crate) type AppendAnswer = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>;
+
+/// Creates the id of a log entry.
+pub(crate) fn log_id(term: u64, index: u64) -> LogId {
+    LogId::new(term.into(), index)
+}
+
+/// The term in which an entry was written.
+pub(crate) fn term_of(id: LogId) -> u64 {
+    id.leader_id.term
+}
+
+/// The server that stands for a node in a membership.
+pub(crate) fn find_member(membership: &Membership, node: NodeId) -> Option<(RaftId, &Member)> {
+    let mut members = membership.nodes();
+    let (id, member) = members.find(|(id, _)| id.node == node)?;
+    Some((*id, member))
+}
+
+/// An envelope with its encoded bytes, so that log, journal and network encode it only once.
+#[derive(Clone)]
+pub(crate) struct Record {
+    pub(crate) envelope: Arc<Envelope>,
+    pub(crate) bytes: Bytes,
+}
+
+impl Record {
+    pub(crate) fn new(envelope: Envelope) -> Self {
+        let bytes = codec::encode(&envelope);
+        Self {
+            envelope: Arc::new(envelope),
+            bytes,
+        }
+    }
+
+    pub(crate) fn decode(bytes: Bytes) -> Result<Self, DecodeError> {
+        let envelope = Arc::new(codec::decode(bytes.clone())?);
+        Ok(Self { envelope, bytes })
+    }
+}
+
+/// Envelopes that were decided in one batch. They form a single log entry, but each has its own revision.
+#[derive(Clone)]
+pub(crate) struct Group {
+    records: Arc<[Record]>,
+    bytes: usize,
+    /// The catalog after these envelopes. Only set on the node that decided them, and taken when they are applied.
+    catalog: Arc<Mutex<Option<Catalog>>>,
+}
+
+impl Group {
+    pub(crate) fn new(records: Vec<Record>) -> Self {
+        Self {
+            bytes: records.iter().map(|record| record.bytes.len()).sum(),
+            records: records.into(),
+            catalog: Arc::default(),
+        }
+    }
+
+    /// Stores the resulting catalog, so that the state machine need not apply the envelopes again.
+    pub(crate) fn with_catalog(self, catalog: Catalog) -> Self {
+        Self {
+            catalog: Arc::new(Mutex::new(Some(catalog))),
+            ..self
+        }
+    }
+
+    /// Takes the resulting catalog, if it is known and based on the revision `before`. Equal revisions of one log have
+    /// equal catalogs.
+    pub(crate) fn take_catalog(&self, before: Revision) -> Option<Catalog> {
+        let catalog = self.catalog.lock();
+        // Poisoning can be ignored: taking the value is a single operation.
+        let catalog = catalog.unwrap_or_else(PoisonError::into_inner).take();
+        let after = Revision(before.0 + self.records.len() as u64);
+        catalog.filter(|catalog| catalog.revision() == after)
+    }
+
+    pub(crate) fn records(&self) -> &[Record] {
+        &self.records
+    }
+
+    /// The size of all envelopes, in bytes.
+    pub(crate) fn bytes(&self) -> usize {
+        self.bytes
+    }
+}
+
+impl fmt::Debug for Group {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Display::fmt(self, formatter)
+    }
+}
+
+impl fmt::Display for Group {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let first = self.records.first();
+        let first = first.map_or("none", |first| first.envelope.event_id.as_str());
+        write!(formatter, "{} envelopes from {first}", self.records.len())
+    }
+}
+
+/// The state machine's answer for an entry: the revision of its last envelope.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Applied {
+    pub(crate) revision: Revision,
+}

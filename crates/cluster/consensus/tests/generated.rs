@@ -1,0 +1,110 @@
+//! Checks that the generated code matches `proto/tandem`.
+
+use std::fs;
+use std::path::Path;
+
+use protox::prost_reflect::{DescriptorPool, FieldDescriptor, Kind};
+use tandem_model::WebhookEvent;
+use tandem_test_kit::without_async_trait;
+use tempfile::tempdir;
+
+#[test]
+fn generated_code_is_current() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let protos = ["tandem/events/v1/events.proto", "tandem/raft/v1/raft.proto"];
+    let descriptors = protox::compile(protos, [root.join("../../../proto")]).expect("valid");
+    let dir = tempdir().expect("a directory");
+    let mut config = tonic_prost_build::Config::new();
+    config.bytes(["."]).out_dir(dir.path());
+    tonic_prost_build::configure()
+        .out_dir(dir.path())
+        .compile_fds_with_config(descriptors, config)
+        .expect("generated");
+    for name in ["tandem.events.v1.rs", "tandem.raft.v1.rs"] {
+        let code = fs::read_to_string(dir.path().join(name)).expect("generated");
+        let current = without_async_trait(&code);
+        let path = root.join("src/generated").join(name);
+        if fs::read_to_string(&path).ok().as_ref() != Some(&current) {
+            fs::write(&path, current).expect("writable");
+            panic!("{name} was outdated and has been generated again: review and commit it");
+        }
+    }
+}
+
+/// Settings in attributes, as beginnings of `name=value`. Earlier releases would store and ignore them.
+const ATTRIBUTE_SETTINGS: [&str; 5] = [
+    "tandem.ring.",
+    "tandem.wait.fallback=account:",
+    "tandem.route.",
+    "tandem.stream.",
+    "tandem.voice.",
+];
+
+/// The ledger decides which changes must wait for an upgrade: see `src/schema`.
+#[test]
+fn schema_ledger_is_current() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let files = protox::compile(
+        ["tandem/events/v1/events.proto"],
+        [root.join("../../../proto")],
+    );
+    let pool = DescriptorPool::from_file_descriptor_set(files.expect("valid")).expect("valid");
+    let mut lines = ledger_lines(&pool);
+    let path = root.join("src/schema/ledger.txt");
+    let ledger = fs::read_to_string(&path).expect("readable");
+    for known in ledger.lines() {
+        let index = lines.iter().position(|line| line == known);
+        lines.remove(index.unwrap_or_else(|| panic!("stored events must stay readable: {known}")));
+    }
+    if !lines.is_empty() {
+        fs::write(&path, ledger + &lines.join("\n") + "\n").expect("writable");
+        panic!("{lines:?} have been added to ledger.txt: review and commit it");
+    }
+}
+
+fn ledger_lines(pool: &DescriptorPool) -> Vec<String> {
+    let mut lines = Vec::new();
+    for message in pool.all_messages() {
+        let owner = message.full_name();
+        lines.extend(message.fields().map(|field| {
+            format!(
+                "{owner} {} {} {}",
+                field.number(),
+                field.full_name(),
+                content(&field)
+            )
+        }));
+    }
+    for values in pool.all_enums() {
+        let owner = values.full_name();
+        lines.extend(
+            values
+                .values()
+                .map(|value| format!("{owner} {} {} -", value.number(), value.name())),
+        );
+    }
+    lines.extend(
+        WebhookEvent::ALL
+            .iter()
+            .map(|event| format!("WebhookEvent {0} {0} -", event.as_str())),
+    );
+    lines.extend(ATTRIBUTE_SETTINGS.map(|prefix| format!("Attribute {prefix} {prefix} -")));
+    // Not a part of events. It stays, because the level of each later line is its position.
+    lines.push("Member disk Member.disk -".to_owned());
+    lines
+        .iter()
+        .map(|line| line.replace("tandem.events.v1.", ""))
+        .collect()
+}
+
+fn content(field: &FieldDescriptor) -> String {
+    if let Kind::Message(message) = field.kind() {
+        format!("message:{}", message.full_name())
+    } else if let Kind::Enum(values) = field.kind() {
+        format!("enum:{}", values.full_name())
+    } else if field.full_name() == "tandem.events.v1.Webhook.events" {
+        "text:WebhookEvent".to_owned()
+    } else {
+        "-".to_owned()
+    }
+}

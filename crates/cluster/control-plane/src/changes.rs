@@ -1,0 +1,56 @@
+//! A stream of recorded envelopes from any revision on.
+
+use std::sync::Arc;
+
+use futures::StreamExt;
+use futures::stream::BoxStream;
+use tandem_catalog::Envelope;
+use tandem_consensus::{Consensus, JournalError};
+use tandem_model::Revision;
+use tokio::sync::watch;
+
+/// Recorded envelopes from a revision on, each once and in order: first from the journal, then as this node applies
+/// them.
+///
+/// Only a few envelopes are buffered. A slow reader gets the rest from the journal.
+pub struct Changes {
+    stream: BoxStream<'static, Result<(Revision, Arc<Envelope>), JournalError>>,
+    applied: watch::Receiver<Revision>,
+    /// The revision of the next envelope.
+    next: Revision,
+}
+
+impl Changes {
+    pub(crate) fn new(consensus: &Consensus, from: Revision) -> Self {
+        Self {
+            stream: consensus.changes(from),
+            applied: consensus.revisions(),
+            // Revision zero is the empty catalog, which no envelope made.
+            next: from.max(Revision::ZERO.next()),
+        }
+    }
+
+    /// The revision of the next envelope, from which another stream can continue.
+    #[must_use]
+    pub fn next_revision(&self) -> Revision {
+        self.next
+    }
+
+    /// Whether the next envelope is already applied.
+    #[must_use]
+    pub fn is_behind(&self) -> bool {
+        *self.applied.borrow() >= self.next
+    }
+
+    /// Waits for the next envelope; `None` if the log is closed. This method is cancel safe.
+    ///
+    /// # Errors
+    /// [`JournalError`] if the disk fails or has data of a later release. The stream ends then.
+    pub async fn next(&mut self) -> Option<Result<(Revision, Arc<Envelope>), JournalError>> {
+        let change = self.stream.next().await;
+        if let Some(Ok((revision, _))) = &change {
+            self.next = revision.next();
+        }
+        change
+    }
+}

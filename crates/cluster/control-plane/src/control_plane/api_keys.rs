@@ -1,0 +1,33 @@
+//! Reads and creates the API keys of the log.
+
+use tandem_catalog::{Actor, Command, Event, KeyCommand};
+use tandem_model::{ApiKeySpec, SigningKey};
+
+use super::{ControlPlane, ExecuteError};
+use crate::StoredKeys;
+
+impl ControlPlane {
+    /// A handle to the API keys, which follows the log.
+    #[must_use]
+    pub fn stored_keys(&self) -> StoredKeys {
+        StoredKeys::new(self.inner.view.api_keys(), self.vault().clone())
+    }
+
+    /// Creates an API key on behalf of this node, which must lead, and returns it with its secret.
+    ///
+    /// # Errors
+    /// As [`Self::execute`].
+    pub async fn create_api_key(
+        &self,
+        actor: Actor,
+        spec: ApiKeySpec,
+    ) -> Result<SigningKey, ExecuteError> {
+        let secret = StoredKeys::new_secret();
+        let command = KeyCommand::Create(Box::new(spec), self.vault().seal_api_secret(&secret));
+        let receipt = self.execute(actor, Command::ApiKey(command)).await?;
+        let Some(Event::ApiKey(created)) = receipt.envelope.events.first() else {
+            unreachable!("an accepted creation records its key");
+        };
+        Ok(SigningKey::new(created.key().id.as_str(), &secret))
+    }
+}

@@ -1,0 +1,175 @@
+//! Submits commands to the log, which decides and records them, and turns the outcome into a receipt.
+
+mod log;
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use tandem_catalog::{Actor, Catalog, Command, Envelope, Facts, Refusal};
+use tandem_consensus::{NotApplied, SubmitError, Unknown};
+use tandem_dispatch::policy_tests;
+use tandem_model::{EventId, Revision};
+
+use super::ControlPlane;
+use crate::once;
+use crate::sealed_decision::{Undecidable, decide_sealed, resealed};
+
+/// A command with its author and its conditions.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Request {
+    /// The author of the command.
+    pub actor: Actor,
+    /// The command.
+    pub command: Command,
+    /// The reason for the command; may be empty.
+    pub comment: Box<str>,
+    /// The command is refused unless the catalog is at this revision.
+    pub expected_revision: Option<Revision>,
+    /// The idempotency key. A repeated request with the same id is not recorded again and gets the first receipt.
+    /// Without an id, each request is recorded.
+    pub event_id: Option<EventId>,
+}
+
+/// Confirms that a command is durable, and that this node routes calls by it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Receipt {
+    /// The revision that the command made. For a command without changes, the revision at which it was decided.
+    pub revision: Revision,
+    /// The recorded envelope. Its events have the new state of the objects.
+    pub envelope: Arc<Envelope>,
+}
+
+/// Why a command has no receipt.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum ExecuteError {
+    /// The command is invalid, or conflicts with the catalog. Nothing has changed.
+    #[error(transparent)]
+    Refused(Refusal),
+    /// Another command was recorded with the same `event_id`. Nothing has changed: use another id.
+    #[error("the request's event id was already used at revision {0}")]
+    NameTaken(Revision),
+    /// Nothing has changed, and the command is valid: try again.
+    #[error("not applied: {0}")]
+    NotApplied(NotApplied),
+    /// The command may have been applied: read the catalog before trying again.
+    #[error(
+        "it is unknown whether the change was applied: {0}; check the current state before trying again"
+    )]
+    Unknown(Unknown),
+}
+
+impl ControlPlane {
+    /// Decides, records and applies a command.
+    ///
+    /// # Errors
+    /// [`ExecuteError`], which distinguishes refused commands, commands that were not applied, and commands that may
+    /// have been applied.
+    pub async fn execute(&self, actor: Actor, command: Command) -> Result<Receipt, ExecuteError> {
+        let request = Request {
+            actor,
+            command,
+            comment: "".into(),
+            expected_revision: None,
+            event_id: None,
+        };
+        self.request(request).await
+    }
+
+    /// [`Self::execute`] with a comment, an expected revision and an idempotency key.
+    ///
+    /// # Errors
+    /// As [`Self::execute`].
+    pub async fn request(&self, request: Request) -> Result<Receipt, ExecuteError> {
+        let event_id = request
+            .event_id
+            .clone()
+            .unwrap_or_else(|| EventId::from_random(rand::random()));
+        let kind = log::kind_of(&request.command);
+        let outcome = self.submit(event_id.clone(), request).await;
+        log::outcome(&event_id, kind, &outcome);
+        outcome
+    }
+
+    async fn submit(&self, event_id: EventId, request: Request) -> Result<Receipt, ExecuteError> {
+        let command = Arc::new(request.command);
+        let is_decided = Arc::new(AtomicBool::new(false));
+        let decide = {
+            let command = Arc::clone(&command);
+            let is_decided = Arc::clone(&is_decided);
+            let event_id = event_id.clone();
+            let view = Arc::clone(&self.inner.view);
+            let vault = self.vault().clone();
+            move |catalog: &Catalog| {
+                is_decided.store(true, Ordering::Relaxed);
+                // Randomness and time are fixed here, on the deciding node. Replicas only apply the resulting events.
+                let facts = Facts {
+                    event_id,
+                    random: rand::random(),
+                    recorded_at: tandem_telemetry::now(),
+                    actor: request.actor,
+                    comment: request.comment,
+                    expected_revision: request.expected_revision,
+                };
+                let envelope = decide_sealed(&vault, catalog, &command, facts)?;
+                // Inside the decision, so that two changes that pass alone cannot break a test together.
+                policy_tests::check_change(&view.routing(), catalog, &envelope.events)?;
+                Ok(envelope)
+            }
+        };
+        // The repeat of a recorded request skips this check: this node can answer it from its own log.
+        if let Some(leader) = self
+            .older_leader()
+            .filter(|_| !self.has_recorded(&event_id))
+        {
+            // A leader with an older release would silently drop the settings that it does not know. So the command is
+            // decided here as a trial, which records nothing, to see whether that leader can read the result.
+            let envelope = decide(&self.catalog()).ok();
+            let too_new = envelope
+                .and_then(|envelope| self.consensus().check_readable(leader, &envelope).err());
+            let not_leader = NotApplied::NotLeader {
+                leader: Some(leader),
+            };
+            return Err(ExecuteError::NotApplied(too_new.unwrap_or(not_leader)));
+        }
+        let recorded = self
+            .inner
+            .consensus
+            .submit_once(event_id, decide)
+            .await
+            .map_err(|error| match error {
+                SubmitError::Refused(Undecidable::Refused(refusal)) => {
+                    ExecuteError::Refused(refusal)
+                }
+                SubmitError::Refused(Undecidable::NotApplied(reason))
+                | SubmitError::NotApplied(reason) => ExecuteError::NotApplied(reason),
+                SubmitError::Unknown(reason) => ExecuteError::Unknown(reason),
+            })?;
+        // The log skips `decide` if it knows the event id, and returns the earlier envelope. That envelope may belong
+        // to another command with the same id.
+        let is_repeat = !is_decided.load(Ordering::Relaxed);
+        if is_repeat && !self.may_have_led_to(&command, &recorded.envelope) {
+            return Err(ExecuteError::NameTaken(recorded.revision));
+        }
+        Ok(Receipt {
+            revision: recorded.revision,
+            envelope: recorded.envelope,
+        })
+    }
+
+    /// A rotation may lie between a request and its repeat, so both are first brought to the key in use.
+    fn may_have_led_to(&self, command: &Command, recorded: &Envelope) -> bool {
+        let vault = self.vault();
+        // Without objects, so that each side keeps its own.
+        let catalog = self.catalog().only_rotations();
+        let mut recorded = recorded.clone();
+        vault.resealing(&catalog, |resealing| resealing.events(&mut recorded.events));
+        once::may_have_led_to(vault, &resealed(vault, &catalog, command), &recorded)
+    }
+
+    /// Whether this node has applied the event, so that a repeat of its request needs no leader. Only the newest events
+    /// are known.
+    #[must_use]
+    pub fn has_recorded(&self, event_id: &EventId) -> bool {
+        self.inner.consensus.recorded_at(event_id).is_some()
+    }
+}

@@ -1,0 +1,101 @@
+//! Reads the journal: past revisions of the catalog, changes as they happen, and backups.
+
+use std::io;
+use std::sync::Arc;
+
+use tandem_catalog::{Catalog, Envelope};
+use tandem_consensus::history::History;
+use tandem_consensus::{Backup, JournalError};
+use tandem_model::{EventId, Revision};
+use tokio::task::spawn_blocking;
+
+use super::ControlPlane;
+use crate::Changes;
+
+impl ControlPlane {
+    /// Runs a query on a thread that may wait for the disk.
+    ///
+    /// # Errors
+    /// The errors of the query, and [`JournalError`] if the disk fails or this node is still fetching its journal.
+    pub async fn read_history<T, E>(
+        &self,
+        query: impl FnOnce(&History) -> Result<T, E> + Send + 'static,
+    ) -> Result<T, E>
+    where
+        T: Send + 'static,
+        E: From<JournalError> + Send + 'static,
+    {
+        let consensus = self.consensus().clone();
+        let read = spawn_blocking(move || query(&consensus.history()?)).await;
+        read.map_err(|error| JournalError::Disk(io::Error::other(error)))?
+    }
+
+    /// The catalog on which a write is based: the latest, or for the repeat of a recorded write, the one before it. The
+    /// repeat would otherwise be refused for its own effect.
+    ///
+    /// # Errors
+    /// As [`Self::read_history`].
+    pub async fn catalog_before(
+        &self,
+        event_id: Option<&EventId>,
+    ) -> Result<Arc<Catalog>, JournalError> {
+        // The catalog is read first. In the other order, the event could be applied between the two reads, and the
+        // repeat would get a catalog that already contains it.
+        let latest = self.catalog();
+        match event_id.and_then(|id| self.consensus().recorded_at(id)) {
+            Some(revision) => self.catalog_at(Revision(revision.0 - 1)).await,
+            None => Ok(latest),
+        }
+    }
+
+    /// The catalog with the objects of a revision. Its PIN tags are those of the vault key in use.
+    ///
+    /// # Errors
+    /// As [`Self::read_history`]; [`JournalError::Missing`] also if this node has not applied the revision.
+    pub async fn catalog_at(&self, revision: Revision) -> Result<Arc<Catalog>, JournalError> {
+        let present = self.catalog();
+        if revision == present.revision() {
+            return Ok(present);
+        }
+        if revision > present.revision() {
+            let first = present.revision().next();
+            let last = revision;
+            return Err(JournalError::Missing { first, last });
+        }
+        let vault = self.vault().clone();
+        let read = move |history: &History| {
+            let catalog = history.catalog_at(revision)?;
+            let retagged = vault.resealing(&catalog, |resealing| resealing.retagged_catalog());
+            Ok(Arc::new(retagged.unwrap_or(catalog)))
+        };
+        self.read_history(read).await
+    }
+
+    /// Up to `limit` recorded envelopes from a revision on, in order.
+    ///
+    /// # Errors
+    /// [`JournalError`] if the disk fails or has data of a later release.
+    pub async fn history(
+        &self,
+        from: Revision,
+        limit: usize,
+    ) -> Result<Vec<(Revision, Envelope)>, JournalError> {
+        let consensus = self.inner.consensus.clone();
+        let read = spawn_blocking(move || consensus.journal(from, limit)).await;
+        read.unwrap_or_else(|error| Err(JournalError::Disk(io::Error::other(error))))
+    }
+
+    /// Streams the recorded envelopes from a revision on, which may be in the future.
+    #[must_use]
+    pub fn changes(&self, from: Revision) -> Changes {
+        Changes::new(self.consensus(), from)
+    }
+
+    /// Makes a backup of the log up to the applied revision. Secrets stay sealed.
+    ///
+    /// # Errors
+    /// [`JournalError::Missing`] while this node has not fetched the whole journal yet. Use another node then.
+    pub fn backup(&self) -> Result<Backup, JournalError> {
+        self.consensus().backup()
+    }
+}

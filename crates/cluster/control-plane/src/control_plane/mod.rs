@@ -1,0 +1,223 @@
+//! The handle for changing and reading trunks and rules.
+
+mod api_keys;
+mod cluster;
+mod commands;
+mod history;
+mod trust;
+
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use arc_swap::Guard;
+use tandem_call_log::CallLog;
+use tandem_catalog::Catalog;
+use tandem_consensus::peers::Peers;
+use tandem_consensus::{
+    Consensus, ConsensusConfig, ConsensusOwner, NoPeers, NodeId, OpenError, Profile, Retention,
+    SchemaLevel, Start, Timing,
+};
+use tandem_dispatch::{Matcher, Routing};
+use tandem_model::Revision;
+use tokio::time::timeout;
+
+use crate::config::ALONE;
+use crate::view::View;
+use crate::{ClusterConfig, Config, Vault};
+
+pub use commands::{ExecuteError, Receipt, Request};
+
+/// A handle to the control plane. Clones share its state.
+#[derive(Clone)]
+pub struct ControlPlane {
+    inner: Arc<Inner>,
+}
+
+struct Inner {
+    node_id: NodeId,
+    cluster: Option<ClusterConfig>,
+    consensus: Consensus,
+    view: Arc<View>,
+    vault: Vault,
+    calls: CallLog,
+    /// The schema level in the last heartbeat of each other member. Unlike the log's own list, it has no levels from
+    /// before this node's start, which may be outdated.
+    reported_levels: Mutex<HashMap<NodeId, SchemaLevel>>,
+}
+
+/// Owns the tasks of the control plane.
+#[must_use = "dropping it leaves the log open: call shutdown"]
+pub struct ControlPlaneOwner {
+    consensus: ConsensusOwner,
+}
+
+/// The node did not apply the awaited revision in time.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("this node has applied revision {at}, not yet {wanted}")]
+pub struct Behind {
+    /// The awaited revision.
+    pub wanted: Revision,
+    /// The last applied revision.
+    pub at: Revision,
+}
+
+impl ControlPlane {
+    /// Opens the log of a node without a cluster, and applies all of it to the catalog and the matcher.
+    ///
+    /// # Errors
+    /// [`OpenError`]; the node must not start then.
+    pub async fn open(
+        config: Config,
+        vault: Vault,
+    ) -> Result<(Self, ControlPlaneOwner), OpenError> {
+        Self::start(config, vault, None).await
+    }
+
+    /// Opens the log of a node in a cluster, and applies the entries that are known to be committed. A new node then
+    /// waits for [`Self::initialize`], or until the leader adds it.
+    ///
+    /// # Errors
+    /// [`OpenError`]; the node must not start then.
+    pub async fn join(
+        config: Config,
+        vault: Vault,
+        cluster: ClusterConfig,
+    ) -> Result<(Self, ControlPlaneOwner), OpenError> {
+        Self::start(config, vault, Some(cluster)).await
+    }
+
+    async fn start(
+        config: Config,
+        vault: Vault,
+        cluster: Option<ClusterConfig>,
+    ) -> Result<(Self, ControlPlaneOwner), OpenError> {
+        let calls = CallLog::new(config.ended_calls, config.refused_calls);
+        let view = Arc::new(View::new(
+            config.metrics,
+            calls.clone(),
+            config.calls_without_trunk,
+            vault.clone(),
+        ));
+        let name = cluster.as_ref().map(|cluster| cluster.name.clone());
+        let log = ConsensusConfig {
+            dir: config.dir,
+            node_id: config.node_id,
+            cluster: name.unwrap_or_else(|| ALONE.to_owned()),
+            start: match &cluster {
+                Some(_) => Start::Member,
+                None => Start::Alone,
+            },
+            timing: cluster
+                .as_ref()
+                .map_or(Timing::ALONE, |cluster| cluster.timing),
+            retention: Retention::default(),
+            profile: Profile {
+                routes_calls: cluster
+                    .as_ref()
+                    .is_none_or(|cluster| cluster.own.roles.gateway),
+                prefers_lead: cluster.as_ref().is_some_and(|cluster| {
+                    cluster.leader_region.as_ref() == Some(&cluster.own.region)
+                }),
+            },
+        };
+        let peers: Arc<dyn Peers> = match &cluster {
+            Some(cluster) => Arc::new(cluster.channels.clone()),
+            None => Arc::new(NoPeers),
+        };
+        let (consensus, owner) = Consensus::open(log, Arc::clone(&view) as _, peers).await?;
+        let inner = Inner {
+            node_id: config.node_id,
+            cluster,
+            consensus,
+            view,
+            vault,
+            calls,
+            reported_levels: Mutex::default(),
+        };
+        let plane = Self {
+            inner: Arc::new(inner),
+        };
+        plane.publish_members();
+        Ok((plane, ControlPlaneOwner { consensus: owner }))
+    }
+
+    /// The id of this node, which never changes.
+    #[must_use]
+    pub fn node_id(&self) -> NodeId {
+        self.inner.node_id
+    }
+
+    /// The node's cluster; `None` for a single node.
+    #[must_use]
+    pub fn cluster(&self) -> Option<&ClusterConfig> {
+        self.inner.cluster.as_ref()
+    }
+
+    fn consensus(&self) -> &Consensus {
+        &self.inner.consensus
+    }
+
+    /// The catalog of the last applied revision.
+    #[must_use]
+    pub fn catalog(&self) -> Arc<Catalog> {
+        self.inner.consensus.catalog()
+    }
+
+    /// The matcher of the last applied revision. Hold the guard for one call, not longer.
+    #[must_use]
+    pub fn matcher(&self) -> Guard<Arc<Matcher>> {
+        self.inner.view.matcher()
+    }
+
+    /// The catalog and the matcher of the last applied revision, for calls that are not live.
+    #[must_use]
+    pub fn routing(&self) -> Routing {
+        self.inner.view.routing()
+    }
+
+    /// The vault, which seals and opens secrets.
+    #[must_use]
+    pub fn vault(&self) -> &Vault {
+        &self.inner.vault
+    }
+
+    /// The call records of this node.
+    #[must_use]
+    pub fn calls(&self) -> &CallLog {
+        &self.inner.calls
+    }
+
+    /// The last applied revision.
+    #[must_use]
+    pub fn revision(&self) -> Revision {
+        *self.inner.view.revision().borrow()
+    }
+
+    /// Waits until this node has applied a revision, so that clients can read their own writes through another node.
+    ///
+    /// # Errors
+    /// [`Behind`] if the revision is not applied within `max_wait`.
+    pub async fn wait_for(&self, wanted: Revision, max_wait: Duration) -> Result<(), Behind> {
+        // The view publishes a revision after its matcher, so calls are routed by that revision when the wait ends.
+        let mut revision = self.inner.view.revision();
+        let reached = timeout(max_wait, revision.wait_for(|at| *at >= wanted)).await;
+        if matches!(reached, Ok(Ok(_))) {
+            return Ok(());
+        }
+        let at = self.revision();
+        Err(Behind { wanted, at })
+    }
+}
+
+impl ControlPlaneOwner {
+    /// Resolves with the cause if the log has stopped by itself. The node must stop then.
+    pub async fn stopped(&self) -> String {
+        self.consensus.stopped().await
+    }
+
+    /// Closes the log. Later commands fail with the cause "stopped".
+    pub async fn shutdown(self) {
+        self.consensus.shutdown().await;
+    }
+}

@@ -1,0 +1,32 @@
+//! The control plane of one node: executes commands, and answers with revisions.
+//!
+//! This crate submits commands to the replicated log, publishes the catalog and the matcher of the last applied
+//! revision, and seals secrets. `tandem-catalog` decides commands, `tandem-consensus` stores the log, and
+//! `tandem-coordination` has the state that nodes exchange outside the log. Read [`ControlPlane`] first.
+
+mod backup;
+mod changes;
+mod config;
+mod control_plane;
+pub mod history;
+pub mod once;
+mod sealed_decision;
+mod stored_keys;
+mod vault;
+mod view;
+
+pub use backup::restore;
+pub use changes::Changes;
+pub use config::{ClusterConfig, Config};
+pub use control_plane::{Behind, ControlPlane, ControlPlaneOwner, ExecuteError, Receipt, Request};
+pub use stored_keys::StoredKeys;
+pub use tandem_consensus::rpc::{Channels, RaftServer};
+pub use tandem_consensus::{
+    Backup, BackupError, CONTACT_TIMEOUT, Decided, Distance, ForwardError, JournalError, Leader,
+    Member, MemberStatus, MembershipError, NodeId, NotApplied, RestoreError, Role, Roles, Status,
+    Summary, Timing, Undecided, Unknown, verify,
+};
+pub use tandem_consensus::{decode as decode_envelope, encode as encode_envelope};
+pub use tandem_dispatch::CallsWithoutTrunk;
+pub use vault::{InvalidKey, KeyFiles, KeyHolder, KeyRing, Lineage, Unopened, Vault, VaultKey};
+pub use view::Metrics;

@@ -1,0 +1,63 @@
+//! Decides a command so that its envelope has only secrets of the vault key in use.
+
+use std::borrow::Cow;
+
+use tandem_catalog::{
+    Catalog, Command, Envelope, Event, Facts, Refusal, Resealing, SecretKind, decide,
+};
+use tandem_consensus::NotApplied;
+
+use crate::Vault;
+
+/// Why a command has no envelope.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+pub(crate) enum Undecidable {
+    #[error(transparent)]
+    Refused(#[from] Refusal),
+    #[error(transparent)]
+    NotApplied(NotApplied),
+}
+
+/// As [`decide`]. The key is that of `catalog`, which may have a rotation that this node has not applied yet.
+pub(crate) fn decide_sealed(
+    vault: &Vault,
+    catalog: &Catalog,
+    command: &Command,
+    facts: Facts,
+) -> Result<Envelope, Undecidable> {
+    let mut envelope = decide(catalog, &resealed(vault, catalog, command), facts)?;
+    let mut rotations = catalog.rotations().clone();
+    for event in &envelope.events {
+        if let Event::Vault(event) = event {
+            rotations.fold(event);
+        }
+    }
+    let Some(key) = rotations.key() else {
+        return Ok(envelope);
+    };
+    match vault.ring().lineage(&rotations) {
+        Some(lineage) => Resealing::new(catalog, &lineage).events(&mut envelope.events),
+        None if envelope.events.iter().any(needs_key) => {
+            return Err(Undecidable::NotApplied(NotApplied::VaultKeyMissing { key }));
+        }
+        None => {}
+    }
+    Ok(envelope)
+}
+
+/// The command with secrets that compare with those of the catalog.
+pub(crate) fn resealed<'a>(
+    vault: &Vault,
+    catalog: &Catalog,
+    command: &'a Command,
+) -> Cow<'a, Command> {
+    let mut command = Cow::Borrowed(command);
+    vault.resealing(catalog, |resealing| resealing.command(command.to_mut()));
+    command
+}
+
+fn needs_key(event: &Event) -> bool {
+    let mut kinds = SecretKind::ALL.into_iter();
+    kinds.any(|kind| event.secret(kind).is_some())
+        || matches!(event, Event::Vault(_) | Event::PolicyTestsSet(_))
+}

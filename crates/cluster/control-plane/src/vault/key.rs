@@ -1,0 +1,282 @@
+//! One vault key, and the keys that are derived from it.
+
+use std::fmt;
+use std::str::FromStr;
+use std::sync::Arc;
+
+use aes_gcm_siv::aead::{Aead, Payload};
+use aes_gcm_siv::{Aes256GcmSiv, KeyInit, Nonce};
+use hmac::{Hmac, Mac};
+use sha2::Sha256;
+use tandem_catalog::SecretKind;
+use tandem_dispatch::PseudonymKey;
+use tandem_model::{IdSuffix, PinTag, Sealed, VaultKeyId};
+
+/// The version of the layout, in the first octet of each ciphertext.
+const LAYOUT: u8 = 1;
+
+const NONCE_BYTES: usize = 12;
+
+/// The first octets of a PIN tag after a rotation, which name its key. The matcher's index reads the last eight.
+const TAG_MARK_BYTES: usize = 4;
+
+/// The kind of a plaintext. It is authenticated, so that one kind cannot be opened as another.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Purpose {
+    Password,
+    Pin,
+    SigningKey,
+    WebhookUrl,
+    RoomEgress,
+    ApiSecret,
+    Calls,
+    Phones,
+    VaultKey,
+}
+
+impl Purpose {
+    /// The associated data, which must never change.
+    fn label(self) -> &'static [u8] {
+        match self {
+            Self::Password => b"tandem password",
+            Self::Pin => b"tandem pin",
+            Self::SigningKey => b"tandem signing key",
+            Self::WebhookUrl => b"tandem webhook url",
+            Self::RoomEgress => b"tandem room egress",
+            Self::ApiSecret => b"tandem api secret",
+            Self::Calls => b"tandem calls",
+            Self::Phones => b"tandem phones",
+            Self::VaultKey => b"tandem vault key",
+        }
+    }
+
+    /// Whether equal plaintexts get equal ciphertexts, so that a write without changes is recognised without the key.
+    fn is_deterministic(self) -> bool {
+        matches!(self, Self::WebhookUrl | Self::RoomEgress)
+    }
+}
+
+impl From<SecretKind> for Purpose {
+    fn from(kind: SecretKind) -> Self {
+        match kind {
+            SecretKind::InboundPassword
+            | SecretKind::OutboundPassword
+            | SecretKind::AccountPassword => Self::Password,
+            SecretKind::Pin => Self::Pin,
+            SecretKind::RoomEgress => Self::RoomEgress,
+            SecretKind::WebhookUrl => Self::WebhookUrl,
+            SecretKind::SigningKey => Self::SigningKey,
+            SecretKind::ApiSecret => Self::ApiSecret,
+        }
+    }
+}
+
+/// A key of 256 random bits. Clones share it, and `Debug` shows only its id.
+#[derive(Clone)]
+pub struct VaultKey(Arc<Derived>);
+
+struct Derived {
+    key: [u8; 32],
+    id: VaultKeyId,
+    sealing: Aes256GcmSiv,
+    tagging: Hmac<Sha256>,
+    nonces: Hmac<Sha256>,
+    dialogs: Hmac<Sha256>,
+    pseudonyms: PseudonymKey,
+    digest: [u8; 32],
+    recordings: [u8; 32],
+}
+
+/// The error for a text that is not a valid key.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("a vault key has 64 hexadecimal digits: create one with `openssl rand -hex 32`")]
+pub struct InvalidKey;
+
+impl VaultKey {
+    /// A new key from the system's randomness.
+    #[must_use]
+    pub fn random() -> Self {
+        Self::new(rand::random())
+    }
+
+    pub(super) fn new(key: [u8; 32]) -> Self {
+        // Each purpose has its own key, so a key that is handed to another crate reveals nothing about the others. The
+        // labels must never change: stored secrets could no longer be opened.
+        let derived = |label: &[u8]| digest(&mac(&key), label);
+        let check = derived(b"tandem vault key check 1");
+        Self(Arc::new(Derived {
+            key,
+            id: VaultKeyId(u64::from_le_bytes(prefix(&check))),
+            sealing: Aes256GcmSiv::new(&derived(b"tandem vault sealing 1").into()),
+            tagging: mac(&derived(b"tandem vault pin tags 1")),
+            nonces: mac(&derived(b"tandem vault nonces 1")),
+            dialogs: mac(&derived(b"tandem vault dialog tags 1")),
+            pseudonyms: PseudonymKey::new(&derived(b"tandem vault pseudonyms 1")),
+            digest: derived(b"tandem vault digest nonces 1"),
+            recordings: derived(b"tandem vault recordings 1"),
+        }))
+    }
+
+    /// Equal for equal keys.
+    #[must_use]
+    pub fn id(&self) -> VaultKeyId {
+        self.0.id
+    }
+
+    /// The key itself, as the 64 hexadecimal digits of a key file.
+    #[must_use]
+    pub fn reveal(&self) -> String {
+        hex(&self.0.key)
+    }
+
+    /// Makes and checks the nonces of SIP digests. All nodes have the same, so that a caller can answer the challenge of
+    /// one node to another.
+    #[must_use]
+    pub fn digest_nonce_key(&self) -> [u8; 32] {
+        self.0.digest
+    }
+
+    /// The secret part of our tag in the dialogs of a call. It is the same on all nodes, and after a restart.
+    #[must_use]
+    pub fn dialog_secret(&self, call_id: &str) -> IdSuffix {
+        let digest = digest(&self.0.dialogs, call_id.as_bytes());
+        IdSuffix::from_random(u128::from_le_bytes(prefix(&digest)))
+    }
+
+    /// The key for the identities of callers with a hidden number.
+    #[must_use]
+    pub fn pseudonym_key(&self) -> &PseudonymKey {
+        &self.0.pseudonyms
+    }
+
+    /// The key that encrypts recordings and signs the links to them.
+    #[must_use]
+    pub fn recording_key(&self) -> [u8; 32] {
+        self.0.recordings
+    }
+
+    /// Seals another key with this one.
+    #[must_use]
+    pub fn seal_key(&self, other: &Self) -> Sealed {
+        self.seal(Purpose::VaultKey, &other.0.key)
+    }
+
+    pub(super) fn open_key(&self, sealed: &Sealed) -> Option<Self> {
+        let key = self.open(Purpose::VaultKey, sealed)?.try_into().ok()?;
+        Some(Self::new(key))
+    }
+
+    /// The tag of a PIN, if this is the first key of its cluster.
+    pub(super) fn first_tag(&self, pin: &str) -> PinTag {
+        PinTag(prefix(&digest(&self.0.tagging, pin.as_bytes())))
+    }
+
+    /// The tag that follows from the one of the former key. Policy tests and call records keep tags without their PINs.
+    pub(super) fn next_tag(&self, former: PinTag) -> PinTag {
+        let mut tag: [u8; 16] = prefix(&digest(&self.0.tagging, &former.0));
+        tag[..TAG_MARK_BYTES].copy_from_slice(&self.tag_mark());
+        PinTag(tag)
+    }
+
+    /// Whether a tag is a result of [`Self::next_tag`].
+    pub(super) fn has_made(&self, tag: PinTag) -> bool {
+        tag.0.starts_with(&self.tag_mark())
+    }
+
+    fn tag_mark(&self) -> [u8; TAG_MARK_BYTES] {
+        prefix(&self.0.id.0.to_be_bytes())
+    }
+
+    pub(super) fn seal(&self, purpose: Purpose, secret: &[u8]) -> Sealed {
+        self.seal_with(rand::random(), purpose, secret)
+    }
+
+    /// Seals the plaintext of another key's ciphertext. It keeps the nonce, so that equal ciphertexts stay equal.
+    pub(super) fn reseal(
+        &self,
+        former: &Self,
+        purpose: Purpose,
+        sealed: &Sealed,
+    ) -> Option<Sealed> {
+        let secret = former.open(purpose, sealed)?;
+        Some(self.seal_with(*split(sealed)?.0, purpose, &secret))
+    }
+
+    pub(super) fn open(&self, purpose: Purpose, sealed: &Sealed) -> Option<Vec<u8>> {
+        let (nonce, ciphertext) = split(sealed)?;
+        let payload = Payload {
+            msg: ciphertext,
+            aad: purpose.label(),
+        };
+        self.0
+            .sealing
+            .decrypt(Nonce::from_slice(nonce), payload)
+            .ok()
+    }
+
+    fn seal_with(&self, mut nonce: [u8; NONCE_BYTES], purpose: Purpose, secret: &[u8]) -> Sealed {
+        // A repeated nonce with GCM-SIV reveals only that two secrets are equal (RFC 8452 §9).
+        if purpose.is_deterministic() {
+            // No label contains a zero, so that marks where the secret begins.
+            let text = [purpose.label(), &[0], secret].concat();
+            nonce = prefix(&digest(&self.0.nonces, &text));
+        }
+        let payload = Payload {
+            msg: secret,
+            aad: purpose.label(),
+        };
+        let sealed = self.0.sealing.encrypt(Nonce::from_slice(&nonce), payload);
+        let sealed = sealed.expect("a secret is far below the cipher's bound of 64 GiB");
+        Sealed([&[LAYOUT][..], &nonce, &sealed].concat().into())
+    }
+}
+
+impl FromStr for VaultKey {
+    type Err = InvalidKey;
+
+    /// Reads 64 hexadecimal digits. White space around them is ignored.
+    fn from_str(text: &str) -> Result<Self, InvalidKey> {
+        let key = from_hex(text.trim()).and_then(|octets| octets.try_into().ok());
+        key.map(Self::new).ok_or(InvalidKey)
+    }
+}
+
+impl fmt::Debug for VaultKey {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "[vault key {}]", self.id())
+    }
+}
+
+/// The nonce of a ciphertext, and the octets after it.
+fn split(sealed: &Sealed) -> Option<(&[u8; NONCE_BYTES], &[u8])> {
+    sealed
+        .ciphertext()
+        .strip_prefix(&[LAYOUT])?
+        .split_first_chunk()
+}
+
+pub(super) fn hex(octets: &[u8]) -> String {
+    octets.iter().map(|octet| format!("{octet:02x}")).collect()
+}
+
+pub(super) fn from_hex(text: &str) -> Option<Vec<u8>> {
+    let digit = |letter: &u8| char::from(*letter).to_digit(16);
+    let octet = |pair: &[u8]| u8::try_from(digit(pair.first()?)? << 4 | digit(pair.get(1)?)?).ok();
+    text.as_bytes().chunks(2).map(octet).collect()
+}
+
+fn prefix<const N: usize>(octets: &[u8]) -> [u8; N] {
+    std::array::from_fn(|index| octets[index])
+}
+
+fn digest(mac: &Hmac<Sha256>, text: &[u8]) -> [u8; 32] {
+    mac.clone()
+        .chain_update(text)
+        .finalize()
+        .into_bytes()
+        .into()
+}
+
+fn mac(key: &[u8; 32]) -> Hmac<Sha256> {
+    Mac::new_from_slice(key).expect("HMAC takes keys of every length")
+}

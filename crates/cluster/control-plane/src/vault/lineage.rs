@@ -1,0 +1,67 @@
+//! A key with its predecessors.
+
+use tandem_catalog::{Resealer, SecretKind};
+use tandem_model::{PinTag, Sealed};
+
+use super::key::{Purpose, VaultKey};
+
+/// A vault key and the earlier ones that it opens.
+#[derive(Clone, Debug)]
+pub struct Lineage {
+    newest: VaultKey,
+    /// The newest first.
+    earlier: Vec<VaultKey>,
+}
+
+impl Lineage {
+    pub(super) fn new(newest: VaultKey, earlier: Vec<VaultKey>) -> Self {
+        Self { newest, earlier }
+    }
+
+    /// The key that seals.
+    #[must_use]
+    pub fn newest(&self) -> &VaultKey {
+        &self.newest
+    }
+
+    /// All keys, the newest first.
+    pub fn keys(&self) -> impl DoubleEndedIterator<Item = &VaultKey> {
+        std::iter::once(&self.newest).chain(&self.earlier)
+    }
+
+    /// The tag of a PIN: that of the first key, passed through each later one.
+    #[must_use]
+    pub fn pin_tag(&self, pin: &str) -> PinTag {
+        let later = self.keys().rev().skip(1);
+        later.fold(self.first_tag(pin), |tag, key| key.next_tag(tag))
+    }
+
+    /// The tag of a PIN before the first rotation.
+    pub(super) fn first_tag(&self, pin: &str) -> PinTag {
+        self.earlier.last().unwrap_or(&self.newest).first_tag(pin)
+    }
+
+    /// Whether the newest key opens a secret.
+    #[must_use]
+    pub fn is_current(&self, kind: SecretKind, sealed: &Sealed) -> bool {
+        self.newest.open(kind.into(), sealed).is_some()
+    }
+}
+
+impl Resealer for Lineage {
+    fn reseal(&self, kind: SecretKind, sealed: &Sealed) -> Option<Sealed> {
+        if self.is_current(kind, sealed) {
+            return None;
+        }
+        let purpose = Purpose::from(kind);
+        let mut earlier = self.earlier.iter();
+        earlier.find_map(|former| self.newest.reseal(former, purpose, sealed))
+    }
+
+    fn retag(&self, tag: PinTag) -> PinTag {
+        // The first key does not mark its tags, so an unmarked tag passes through all others.
+        let later = self.keys().take(self.earlier.len());
+        let later: Vec<_> = later.take_while(|key| !key.has_made(tag)).collect();
+        later.iter().rev().fold(tag, |tag, key| key.next_tag(tag))
+    }
+}

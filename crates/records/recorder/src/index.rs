@@ -1,0 +1,295 @@
+//! The index of recordings. An entry begins in the folder `open`. Once it is *final* (complete or failed), it is saved
+//! in the folder of its day. *Closing* removes the copy in `open` after the end has been reported, so a crash between
+//! the two steps repeats the report.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::io;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use crate::{Recording, RecordingId};
+
+/// The folder of recordings that are not final. Only this one is read when a node starts.
+const OPEN: &str = "open";
+/// The file with the id of the shared index that has been sent all entries.
+const PUBLISHED: &str = "published";
+const DAY_NANOS: u64 = 86_400_000_000_000;
+/// Entries that wait in memory while the disk is full. Beyond that, the oldest is forgotten.
+const MAX_UNSAVED: usize = 10_000;
+
+/// Selects recordings for a list.
+#[derive(Clone, Default)]
+pub struct Filter {
+    pub room: Option<String>,
+    /// Only recordings that are not final.
+    pub only_open: bool,
+    /// Only recordings that started before this one.
+    pub before: Option<RecordingId>,
+}
+
+/// The recordings of this node: one JSON file for each, in one folder for each day. All methods block.
+pub(crate) struct Index {
+    dir: PathBuf,
+    unsaved: Mutex<BTreeMap<RecordingId, Recording>>,
+}
+
+impl Index {
+    pub(crate) fn new(dir: PathBuf) -> Self {
+        Self {
+            dir,
+            unsaved: Mutex::default(),
+        }
+    }
+
+    /// Stores an entry durably, or in memory if the disk fails. An entry must have one writer at a time.
+    pub(crate) fn save(&self, recording: &Recording) {
+        let Err(error) = self.write(recording) else {
+            self.unsaved().remove(&recording.id);
+            return;
+        };
+        let mut unsaved = self.unsaved();
+        if unsaved.insert(recording.id, recording.clone()).is_none() {
+            recording.report_fault("index", &error);
+        }
+        if unsaved.len() > MAX_UNSAVED {
+            unsaved.pop_first();
+        }
+    }
+
+    /// Takes a final entry out of the open ones, after its end has been reported.
+    pub(crate) fn close(&self, id: RecordingId) {
+        if !self.unsaved().contains_key(&id) {
+            // If this fails, the end is reported once more.
+            let _ = remove_file(&self.path(id, false));
+        }
+    }
+
+    /// Whether the node stopped between saving a final entry and closing it.
+    pub(crate) fn may_be_unreported(&self, id: RecordingId) -> bool {
+        !self.unsaved().contains_key(&id) && self.path(id, false).exists()
+    }
+
+    pub(crate) fn get(&self, id: RecordingId) -> Option<Recording> {
+        let read = |is_final| serde_json::from_slice(&fs::read(self.path(id, is_final)).ok()?).ok();
+        let unsaved = self.unsaved().get(&id).cloned();
+        // An entry may become final between the first two reads.
+        unsaved.or_else(|| [true, false, true].into_iter().find_map(read))
+    }
+
+    pub(crate) fn remove(&self, id: RecordingId) -> io::Result<()> {
+        self.unsaved().remove(&id);
+        remove_file(&self.path(id, false))?;
+        remove_file(&self.path(id, true))
+    }
+
+    /// The recordings that still need work: they are not final, or not saved.
+    pub(crate) fn open_ids(&self) -> BTreeSet<RecordingId> {
+        let mut ids = names(&self.dir.join(OPEN), RecordingId::parse);
+        ids.extend(self.unsaved().keys());
+        ids
+    }
+
+    /// The latest `limit` recordings that match, the latest first.
+    pub(crate) fn list(&self, filter: &Filter, limit: usize) -> Vec<Recording> {
+        let room = filter.room.as_deref();
+        let last_day = filter.before.map_or(u64::MAX, day);
+        self.ids(filter.only_open, last_day)
+            .rev()
+            .filter(|id| {
+                filter.before.is_none_or(|before| *id < before)
+                    && room.is_none_or(|room| id.may_be_of(room))
+            })
+            .filter_map(|id| self.get(id))
+            .filter(|found| {
+                room.is_none_or(|room| found.room == room)
+                    && !(filter.only_open && found.status.is_final())
+            })
+            .take(limit)
+            .collect()
+    }
+
+    /// The recordings that ended before this time in Unix nanoseconds.
+    pub(crate) fn ended_before(&self, time: u64) -> Vec<RecordingId> {
+        let started = self
+            .ids(false, time / DAY_NANOS)
+            .take_while(|id| id.unix_nanos() < time);
+        started
+            .filter(|id| {
+                self.get(*id)
+                    .and_then(|found| found.ended_at)
+                    .is_some_and(|at| at < time)
+            })
+            .collect()
+    }
+
+    /// The latest `limit` ids, the latest first.
+    pub(crate) fn latest_ids(&self, limit: usize) -> Vec<RecordingId> {
+        self.ids(false, u64::MAX).rev().take(limit).collect()
+    }
+
+    /// The id of the shared index that has been sent all entries.
+    pub(crate) fn published_to(&self) -> Option<u64> {
+        let text = fs::read_to_string(self.dir.join(PUBLISHED)).ok()?;
+        text.parse().ok()
+    }
+
+    /// Sets [`Self::published_to`].
+    pub(crate) fn set_published_to(&self, shared: Option<u64>) -> io::Result<()> {
+        let path = self.dir.join(PUBLISHED);
+        let Some(shared) = shared else {
+            return remove_file(&path);
+        };
+        fs::create_dir_all(&self.dir)?;
+        fs::write(path, shared.to_string())
+    }
+
+    /// The ids in ascending order. The folder of a day is read only when the iterator reaches it.
+    fn ids(&self, only_open: bool, last_day: u64) -> impl DoubleEndedIterator<Item = RecordingId> {
+        let open = self.open_ids();
+        let mut days = names(&self.dir, |name| name.parse().ok());
+        days.extend(open.iter().copied().map(day));
+        days.retain(|number| *number <= last_day);
+        days.into_iter().flat_map(move |number| {
+            let mut ids: BTreeSet<_> = open
+                .iter()
+                .copied()
+                .filter(|id| day(*id) == number)
+                .collect();
+            if !only_open {
+                ids.extend(names(
+                    &self.dir.join(number.to_string()),
+                    RecordingId::parse,
+                ));
+            }
+            ids
+        })
+    }
+
+    pub(crate) fn write(&self, recording: &Recording) -> io::Result<()> {
+        let path = self.path(recording.id, recording.status.is_final());
+        let folder = path.parent().expect("entries are in folders");
+        fs::create_dir_all(folder)?;
+        tandem_disk::replace(&path, &serde_json::to_vec(recording)?)?;
+        tandem_disk::sync_dir(folder)
+    }
+
+    fn path(&self, id: RecordingId, is_final: bool) -> PathBuf {
+        let folder = if is_final {
+            day(id).to_string()
+        } else {
+            OPEN.to_owned()
+        };
+        self.dir.join(folder).join(id.to_string())
+    }
+
+    fn unsaved(&self) -> MutexGuard<'_, BTreeMap<RecordingId, Recording>> {
+        self.unsaved.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Days since 1970.
+fn day(id: RecordingId) -> u64 {
+    id.unix_nanos() / DAY_NANOS
+}
+
+/// The names in a folder that can be parsed. A folder is missing until its first entry is written.
+fn names<T: Ord>(folder: &Path, parse: impl Fn(&str) -> Option<T>) -> BTreeSet<T> {
+    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+    entries
+        .filter_map(|entry| parse(entry.file_name().to_str()?))
+        .collect()
+}
+
+/// Removing a missing file succeeds.
+pub(crate) fn remove_file(path: &Path) -> io::Result<()> {
+    match fs::remove_file(path) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+        removed => removed,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::recording::Store;
+    use crate::{Format, Labels, Status};
+
+    fn save(index: &Index, day: u64, room: &str, status: Status) -> RecordingId {
+        let started_at = day * DAY_NANOS;
+        let id = RecordingId::new(started_at, room);
+        index.save(&Recording {
+            id,
+            room: room.to_owned(),
+            labels: Labels::default(),
+            status,
+            started_at,
+            ended_at: status.is_final().then_some(started_at + 10),
+            format: Format::Wav,
+            stem: String::new(),
+            is_encrypted: false,
+            is_streamed: false,
+            store: Store::Directory,
+            location: String::new(),
+            size: 0,
+            error: None,
+            regions: None,
+            is_foreign: false,
+        });
+        id
+    }
+
+    fn ids(index: &Index, filter: &Filter) -> Vec<RecordingId> {
+        index.list(filter, 2).iter().map(|found| found.id).collect()
+    }
+
+    #[test]
+    fn lists_over_several_days() {
+        let dir = tempfile::tempdir().expect("a folder");
+        let index = Index::new(dir.path().to_owned());
+        let first = save(&index, 9, "a", Status::Complete);
+        let open = save(&index, 10, "b", Status::Active);
+        let last = save(&index, 11, "a", Status::Complete);
+        let all = Filter::default;
+        assert_eq!(ids(&index, &all()), [last, open]);
+        assert_eq!(
+            ids(
+                &index,
+                &Filter {
+                    before: Some(open),
+                    ..all()
+                }
+            ),
+            [first]
+        );
+        assert_eq!(
+            ids(
+                &index,
+                &Filter {
+                    room: Some("a".into()),
+                    ..all()
+                }
+            ),
+            [last, first]
+        );
+        assert_eq!(
+            ids(
+                &index,
+                &Filter {
+                    only_open: true,
+                    ..all()
+                }
+            ),
+            [open]
+        );
+        assert_eq!(index.ended_before(11 * DAY_NANOS + 5), [first]);
+    }
+
+    #[test]
+    fn unsaved_entry_is_listed() {
+        let index = Index::new("/dev/null/index".into());
+        let id = save(&index, 1, "a", Status::Failed);
+        assert_eq!(ids(&index, &Filter::default()), [id]);
+        assert!(index.open_ids().contains(&id));
+    }
+}
