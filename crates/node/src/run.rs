@@ -21,16 +21,16 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, bail};
 use tandem_api::Running;
 use tandem_enrolment::JoinError;
-use tandem_gateway::{Callbacks, CallbacksOwner, Services};
+use tandem_gateway::{Callbacks, Services};
 use tandem_node::certificates::{Reloader, reload, sip_tls};
 use tandem_node::config::{Config, Threads, sections};
 use tandem_node::managed::Managed;
 use tandem_rooms::RoomMover;
 use tandem_sip_io::{SipIo, Tls};
 use tandem_sip_proto::OwnPort;
-use tandem_streams::{Streams, StreamsOwner};
+use tandem_streams::Streams;
+use tandem_tasks::TaskGroup;
 use tandem_telemetry::{LogConfig, LogFormat, TraceExport, instruments};
-use tokio::task::JoinHandle;
 
 use self::media::MediaEngine;
 use self::membership::Membership;
@@ -102,8 +102,8 @@ async fn serve(config: &Config, managed: Option<Managed>, mode: Mode) -> Result<
 struct Node {
     api: Running,
     signalling: Signalling,
-    callbacks: CallbacksOwner,
-    streams: StreamsOwner,
+    /// The callbacks and media streams of calls.
+    call_tasks: TaskGroup,
     /// SIP certificates; `None` without TLS.
     tls: Option<Tls>,
     capture: SipCapture,
@@ -115,7 +115,7 @@ struct Node {
     /// `None` without a cluster.
     peers: Option<Peers>,
     membership: Membership,
-    periodic_tasks: JoinHandle<()>,
+    periodic_tasks: TaskGroup,
 }
 
 impl Node {
@@ -146,12 +146,14 @@ impl Node {
         let http = || config.webhooks.http_client().context("webhooks.ca");
         let keys = config.webhooks.signing_keys(&config.api);
         let keys = keys.with_store(state.plane().stored_keys());
-        let (streams, streams_owner) = Streams::new(
+        let call_tasks = TaskGroup::current();
+        let streams = Streams::new(
             (&config.streams).into(),
             http()?,
             keys.clone(),
             rooms.all().clone(),
             media.handle().clone(),
+            &call_tasks,
         );
 
         let mut api = api::api_config(
@@ -183,7 +185,7 @@ impl Node {
         // The leader reaches this node through the server for other nodes, so that must run first.
         state.wait_for_recovery().await;
 
-        let (callbacks, callbacks_owner) = Callbacks::start(http()?, keys);
+        let callbacks = Callbacks::start(http()?, keys, &call_tasks);
         // With port 0 in the configuration, the ports of the API are known only now.
         let api_ports = [api.http, api.grpc].map(OwnPort::not_sip);
         let services = Services {
@@ -226,14 +228,13 @@ impl Node {
             max_percent: config.limits.thread_load,
         };
         let periodic = run_periodic_tasks(parts, signalling.io().watcher());
-        let periodic_tasks = tokio::spawn(async {
-            tokio::join!(periodic, admission.run());
-        });
+        let periodic_tasks = TaskGroup::current();
+        periodic_tasks.spawn("metrics and expiry", periodic);
+        periodic_tasks.spawn("admission control", admission.run());
         Ok(Self {
             api,
             signalling,
-            callbacks: callbacks_owner,
-            streams: streams_owner,
+            call_tasks,
             tls,
             capture,
             media,
@@ -340,11 +341,10 @@ impl Node {
         self.signalling.finish_calls(coordination, last_calls).await;
 
         tracing::debug!("stopping the servers");
-        self.periodic_tasks.abort();
+        self.periodic_tasks.finish().await;
         self.membership.shutdown().await;
         self.api.shutdown(SHUTDOWN_TIMEOUT).await;
-        self.streams.shutdown(SHUTDOWN_TIMEOUT).await;
-        self.callbacks.shutdown(SHUTDOWN_TIMEOUT).await;
+        self.call_tasks.shutdown(SHUTDOWN_TIMEOUT).await;
         if let Some(peers) = self.peers {
             peers.shutdown().await;
         }

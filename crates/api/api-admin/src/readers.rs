@@ -1,13 +1,14 @@
 //! The readers of a stream: how many a node serves, and when their streams end.
 
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use tandem_api_base::context::Context;
 use tandem_api_base::keys::{KeyFault, KeyLease, KeyLeases};
 use tandem_api_base::{ApiError, Code};
-use tokio::sync::watch;
+use tandem_tasks::CancellationToken;
+use tandem_tasks::lock;
 use tokio::time::{Sleep, sleep};
 
 /// Limits of `Watch` and of `WatchCalls`.
@@ -73,7 +74,7 @@ impl Ending {
 pub(crate) struct Readers {
     bounds: WatchBounds,
     leases: KeyLeases,
-    stopped: watch::Receiver<bool>,
+    stopping: CancellationToken,
     slots: Arc<Mutex<Vec<Arc<Slot>>>>,
 }
 
@@ -95,16 +96,12 @@ pub(crate) struct Reader {
 }
 
 impl Readers {
-    /// All streams end when `stopped` is set.
-    pub(crate) fn new(
-        bounds: WatchBounds,
-        leases: KeyLeases,
-        stopped: watch::Receiver<bool>,
-    ) -> Self {
+    /// All streams end when `stopping` is cancelled.
+    pub(crate) fn new(bounds: WatchBounds, leases: KeyLeases, stopping: CancellationToken) -> Self {
         Self {
             bounds,
             leases,
-            stopped,
+            stopping,
             slots: Arc::default(),
         }
     }
@@ -171,11 +168,11 @@ impl Reader {
         if self.slot.is_revoked.load(Ordering::Relaxed) {
             return Ending::TOO_SLOW;
         }
-        let mut stopped = self.readers.stopped.clone();
+        let stopping = self.readers.stopping.clone();
         tokio::select! {
             biased;
             // A dropped sender stops the server as well.
-            _ = stopped.wait_for(|stopped| *stopped) => Ending::SHUTDOWN,
+            () = stopping.cancelled() => Ending::SHUTDOWN,
             () = reached(self.expires_at) => Ending::EXPIRED,
             fault = self.key.ended() => Ending::of_key(fault),
         }
@@ -202,9 +199,4 @@ async fn reached(time: Option<Instant>) {
         Some(time) => tokio::time::sleep_until(time.into()).await,
         None => std::future::pending().await,
     }
-}
-
-/// A panic cannot leave an inconsistent value here: the mutexes hold a time and a list of slots.
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

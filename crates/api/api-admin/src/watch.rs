@@ -12,8 +12,8 @@ use tandem_api_base::context::Context;
 use tandem_api_base::{ApiError, Code, Handles};
 use tandem_control_plane::{Changes, ControlPlane};
 use tandem_model::Revision;
+use tandem_tasks::CancellationToken;
 use tandem_wire::admin as wire;
-use tokio::sync::watch;
 use tokio_stream::Stream;
 
 use crate::changes_to_wire::change;
@@ -48,11 +48,11 @@ pub struct Watch {
 }
 
 impl Watchers {
-    /// All watches end when `stopped` is set.
-    pub fn new(handles: &Handles, bounds: WatchBounds, stopped: watch::Receiver<bool>) -> Self {
+    /// All watches end when `stopping` is cancelled.
+    pub fn new(handles: &Handles, bounds: WatchBounds, stopping: CancellationToken) -> Self {
         Self {
             plane: handles.plane.clone(),
-            readers: Readers::new(bounds, handles.key_leases.clone(), stopped),
+            readers: Readers::new(bounds, handles.key_leases.clone(), stopping),
         }
     }
 

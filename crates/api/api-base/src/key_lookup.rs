@@ -1,11 +1,12 @@
 //! Lets a new API key work at once at a node that is behind the leader.
 
 use std::collections::HashSet;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use tandem_control_plane::{ControlPlane, Leader};
 use tandem_model::{ApiKeyId, Revision};
+use tandem_tasks::lock;
 use tandem_wire::admin::{GetLeaderRevisionRequest, GetLeaderRevisionResponse};
 use tokio::time::{sleep, timeout};
 
@@ -146,7 +147,6 @@ impl KeyLookup {
     }
 
     fn foreign(&self) -> MutexGuard<'_, HashSet<String>> {
-        // After a panic, at worst one more request waits.
-        self.foreign.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.foreign)
     }
 }

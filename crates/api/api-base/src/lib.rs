@@ -32,7 +32,6 @@ pub mod paging;
 pub mod request;
 pub mod rooms;
 pub mod secrets;
-pub mod shutdown;
 pub mod signer;
 pub mod time;
 pub mod timeouts;

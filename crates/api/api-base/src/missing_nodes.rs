@@ -1,7 +1,9 @@
 //! Answers that lack the part of some nodes, and how they say so.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
+
+use tandem_tasks::lock;
 
 use crate::{ApiError, Code};
 
@@ -50,6 +52,6 @@ impl MissingNodes {
     }
 
     fn locked(&self) -> MutexGuard<'_, BTreeSet<u64>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }

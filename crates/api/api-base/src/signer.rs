@@ -1,6 +1,6 @@
 //! Keys that sign webhook requests: RSA with 2,048 bits, PKCS #1 v1.5 with SHA-256 (RFC 8017 §8.2).
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -11,6 +11,7 @@ use rsa::pkcs8::{DecodePrivateKey as _, EncodePrivateKey as _, EncodePublicKey a
 use rsa::rand_core::OsRng;
 use tandem_control_plane::Vault;
 use tandem_model::WebhookKey;
+use tandem_tasks::lock;
 use tokio::task::spawn_blocking;
 
 use crate::{ApiError, Code};
@@ -39,7 +40,7 @@ impl SigningKeyGenerator {
         // The search for primes takes too long for a thread of the runtime.
         spawn_blocking(move || {
             // Concurrent requests wait here for the same keys.
-            let mut kept = kept.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut kept = lock(&kept);
             match &*kept {
                 Some(key) => Ok(key.clone()),
                 None => new_key(&vault).map(|key| kept.insert(key).clone()),

@@ -32,14 +32,13 @@ use tandem_oidc::Provider;
 use tandem_rooms::Cluster;
 use tandem_signalling::{Agents, DispatchService, Signalling};
 use tandem_sip_proto::OwnPort;
+use tandem_tasks::{Spawner, TaskGroup};
 use tandem_tcp_io::{FairListener, PortLimits};
 use tandem_telemetry::instruments::MetricsPage;
 use tandem_wire::DESCRIPTORS;
 use tandem_wire::internal::forward_server::ForwardServer;
 use tandem_wire::internal::records_server::RecordsServer;
 use tandem_wire::internal::webhook_copies_server::WebhookCopiesServer;
-use tokio::sync::watch;
-use tokio::task::JoinSet;
 use tonic::codec::CompressionEncoding::Gzip;
 use tonic::transport::Server;
 use tonic::transport::server::Router as GrpcRouter;
@@ -86,8 +85,7 @@ pub struct Running {
     served: Arc<dyn LocalMethods>,
     sip_servers: SipServers,
     is_draining: Arc<AtomicBool>,
-    stop: watch::Sender<bool>,
-    tasks: JoinSet<()>,
+    tasks: TaskGroup,
     notifier: NotifierOwner,
     copies: CopiesOwner,
     records: RecordsOwner,
@@ -135,8 +133,8 @@ async fn start(
     let grpc = listeners.grpc.address();
     let metrics_address = listeners.metrics.as_ref().map(FairListener::address);
     let outbox = AuditOutbox::open(config.audit_dir.clone()).map_err(ServeError::Audit)?;
-    let (stop, stopped) = watch::channel(false);
-    let mut tasks = JoinSet::new();
+    let tasks = TaskGroup::current();
+    let stopping = tasks.stopping();
 
     // First, because agents, recordings and the limits of clients all send events to it.
     let notifier = NotifierOwner::start(&config, &coordination, rooms.here()).await?;
@@ -153,14 +151,9 @@ async fn start(
         config.limits_by_key(),
         options.forward_timeout,
     );
-    tasks.spawn(leader_connection);
-    let (audit, audit_sender) = Audit::new(
-        outbox,
-        coordination.plane().clone(),
-        forwarder.clone(),
-        stopped.clone(),
-    );
-    tasks.spawn(audit_sender);
+    tasks.spawn_graceful("client of the leader", leader_connection);
+    let (audit, audit_sender) = Audit::new(outbox, coordination.plane().clone(), forwarder.clone());
+    tasks.spawn("sender of audit entries", audit_sender);
     let agents = Agents::new(
         coordination.clone(),
         rooms.here().clone(),
@@ -189,20 +182,20 @@ async fn start(
         &format!("{scheme}://{http}"),
         notifier.events.clone(),
         records.store().clone(),
-        stopped.clone(),
+        stopping.clone(),
     );
-    tasks.spawn(recorder);
+    tasks.spawn_graceful("recorder", recorder);
     let (signalling, signalling_tasks) = Signalling::new(
         &handles,
         config.signalling(),
         agents.clone(),
-        stopped.clone(),
+        stopping.clone(),
     );
     for task in signalling_tasks {
-        tasks.spawn(task);
+        tasks.spawn_graceful("signalling", task);
     }
     let sip_servers = SipServers::default();
-    let call_streams = CallStreams::new(&handles, options.watch, stopped.clone());
+    let call_streams = CallStreams::new(&handles, options.watch, stopping.clone());
     let dispatcher = Arc::new(Dispatcher::new(
         &handles,
         vec![
@@ -225,7 +218,7 @@ async fn start(
     let twilio = Twilio::new(&handles, config.keys.clone());
 
     let provider = config.oidc.take();
-    let provider = provider.map(|oidc| start_provider(oidc, &mut tasks, stopped.clone()));
+    let provider = provider.map(|oidc| start_provider(oidc, &tasks));
 
     let is_draining = Arc::new(AtomicBool::new(false));
     let callers = Callers::new(config.keys.clone(), provider);
@@ -238,7 +231,7 @@ async fn start(
         egress,
         videosdk: videosdk.clone(),
         twilio: twilio.clone(),
-        watchers: Watchers::new(&handles, options.watch, stopped.clone()),
+        watchers: Watchers::new(&handles, options.watch, stopping.clone()),
         call_streams,
         callers,
         key_leases: handles.key_leases.clone(),
@@ -250,14 +243,7 @@ async fn start(
         readiness: Readiness::new(handles.coordination, Arc::clone(&is_draining)),
         test_phone: config.test_phone,
     };
-    listeners.serve(
-        &config,
-        state,
-        signalling.routes(),
-        limiter,
-        &mut tasks,
-        stopped,
-    )?;
+    listeners.serve(&config, state, signalling.routes(), limiter, &tasks)?;
 
     let served: Arc<dyn LocalMethods> = Arc::new(NodeMethods {
         forwarder: handles.forwarder,
@@ -280,7 +266,6 @@ async fn start(
         served,
         sip_servers,
         is_draining,
-        stop,
         tasks,
         notifier,
         copies,
@@ -295,18 +280,9 @@ struct Writers {
 }
 
 /// Nothing waits for the provider, so a node also starts while that is away.
-fn start_provider(
-    config: OidcConfig,
-    tasks: &mut JoinSet<()>,
-    mut stopped: watch::Receiver<bool>,
-) -> Provider {
+fn start_provider(config: OidcConfig, tasks: &Spawner) -> Provider {
     let (provider, fetching) = Provider::new(config.settings, config.client);
-    tasks.spawn(async move {
-        tokio::select! {
-            () = fetching => {}
-            _ = stopped.wait_for(|is_stopped| *is_stopped) => {}
-        }
-    });
+    tasks.spawn("keys of the identity provider", fetching);
     provider
 }
 
@@ -386,14 +362,10 @@ impl Running {
     }
 
     /// Stops both servers. Requests in progress get `timeout` to finish, and then the last webhooks get it again.
-    pub async fn shutdown(mut self, timeout: Duration) {
+    pub async fn shutdown(self, timeout: Duration) {
         // Other nodes reach the methods through a weak reference, so their requests are refused from here on.
         drop(self.served);
-        self.stop.send_replace(true);
-        let all = async { while self.tasks.join_next().await.is_some() {} };
-        if tokio::time::timeout(timeout, all).await.is_err() {
-            self.tasks.shutdown().await;
-        }
+        self.tasks.shutdown(timeout).await;
         // After the servers, because clients that leave cause events.
         self.notifier.shutdown(timeout).await;
         // Other nodes deliver the remaining events, unless this node is back soon.
@@ -479,10 +451,10 @@ impl Listeners {
         state: Http,
         signalling: axum::Router,
         limiter: Arc<Limiter>,
-        tasks: &mut JoinSet<()>,
-        stopped: watch::Receiver<bool>,
+        tasks: &Spawner,
     ) -> Result<(), ServeError> {
-        let health = HealthService::new(state.readiness.clone(), stopped.clone());
+        let stopping = tasks.stopping();
+        let health = HealthService::new(state.readiness.clone(), stopping.clone());
         let grpc = grpc_services(config, &state, health, Arc::clone(&limiter))?;
         let app = router(
             state.clone(),
@@ -492,25 +464,24 @@ impl Listeners {
         );
         let app = sites::only_for(config.access.local_sites.as_ref(), app);
         if let Some(listener) = self.metrics {
-            tasks.spawn(serve_http(
-                listener,
-                metrics_router(state, limiter),
-                None,
-                stopped.clone(),
-            ));
+            tasks.spawn_graceful(
+                "metrics server",
+                serve_http(
+                    listener,
+                    metrics_router(state, limiter),
+                    None,
+                    stopping.clone(),
+                ),
+            );
         }
-        tasks.spawn(serve_http(
-            self.http,
-            app,
-            config.http_tls.clone(),
-            stopped.clone(),
-        ));
-        tasks.spawn(serve_grpc(
-            self.grpc,
-            config.grpc_tls.clone(),
-            grpc,
-            stopped,
-        ));
+        tasks.spawn_graceful(
+            "HTTP server",
+            serve_http(self.http, app, config.http_tls.clone(), stopping.clone()),
+        );
+        tasks.spawn_graceful(
+            "gRPC server",
+            serve_grpc(self.grpc, config.grpc_tls.clone(), grpc, stopping),
+        );
         Ok(())
     }
 }

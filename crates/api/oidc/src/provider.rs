@@ -1,12 +1,13 @@
 //! A node's knowledge of its provider, and the fetches that keep it current.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use chrono::{DateTime, Utc};
 use futures::future::BoxFuture;
 use openidconnect::core::CoreJsonWebKeySet;
 use tandem_http_client::HttpClient;
+use tandem_tasks::lock;
 use tokio::sync::{Notify, watch};
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep, timeout};
@@ -154,7 +155,7 @@ impl Provider {
 
     fn demanded_at(&self) -> MutexGuard<'_, Option<Instant>> {
         let demanded_at = &self.0.demanded_at;
-        demanded_at.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(demanded_at)
     }
 
     /// `keys` are those in the file.

@@ -1,7 +1,7 @@
 //! Verifies ID tokens against one set of keys (OpenID Connect Core §3.1.3.7). Time is an argument.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use chrono::{DateTime, TimeDelta, Utc};
 use openidconnect::core::{
@@ -10,6 +10,7 @@ use openidconnect::core::{
 };
 use openidconnect::{ClaimsVerificationError, ClientId, Nonce, SignatureVerificationError};
 use ring::digest::{SHA256, digest};
+use tandem_tasks::lock;
 
 use crate::claims::Claims;
 use crate::error::bounded;
@@ -142,8 +143,7 @@ impl Verifier {
     }
 
     fn cache(&self) -> MutexGuard<'_, HashMap<Box<[u8]>, Person>> {
-        // After a panic, at worst one entry is missing.
-        self.verified.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.verified)
     }
 }
 

@@ -1,12 +1,13 @@
 use std::collections::VecDeque;
 use std::io;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use http::header::HOST;
 use http::{Request, Response, StatusCode, Uri};
 use rustls::ClientConfig;
+use tandem_tasks::lock;
 
 use crate::chosen_by::ChosenBy;
 use crate::connection::{Connection, Server};
@@ -146,7 +147,7 @@ impl HttpClient {
     }
 
     fn idle(&self) -> MutexGuard<'_, VecDeque<(Connection, Instant)>> {
-        self.idle.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.idle)
     }
 }
 

@@ -1,8 +1,9 @@
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 
 use tandem_limits::Source;
+use tandem_tasks::lock;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use crate::pool::Pool;
@@ -92,7 +93,6 @@ impl Connection {
     }
 
     fn pools(&self) -> MutexGuard<'_, Pools> {
-        // After a panic, at worst one connection is miscounted.
-        self.0.pools.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0.pools)
     }
 }

@@ -1,9 +1,10 @@
 use std::io::{self, ErrorKind};
 use std::pin::Pin;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 use std::task::{Context, Poll};
 
 use futures::task::AtomicWaker;
+use tandem_tasks::lock;
 use tokio::net::TcpStream;
 
 /// A socket that the listener can close while another task uses it.
@@ -40,6 +41,6 @@ impl Socket {
     }
 
     fn stream(&self) -> MutexGuard<'_, Option<TcpStream>> {
-        self.stream.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.stream)
     }
 }

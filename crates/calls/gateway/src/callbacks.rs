@@ -2,7 +2,7 @@
 
 mod places;
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
@@ -10,12 +10,12 @@ use http::header::{HeaderValue, USER_AGENT};
 use http::{Request, Response};
 use tandem_http_client::{ChosenBy, HttpClient, RequestError};
 use tandem_model::SigningKeys;
-use tokio::runtime::Handle;
-use tokio::task::{AbortHandle, JoinHandle, JoinSet};
+use tandem_tasks::Spawner;
+use tokio::task::AbortHandle;
 
 use self::places::Places;
 
-/// How often unused connections and finished tasks are removed.
+/// How often unused connections are closed.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Sends requests to URLs that API clients have chosen, under the network rules of webhooks. No request is repeated.
@@ -26,14 +26,7 @@ struct Inner {
     http: Arc<HttpClient>,
     keys: SigningKeys,
     places: Places,
-    runtime: Handle,
-    tasks: Mutex<JoinSet<()>>,
-}
-
-/// Owns the tasks of [`Callbacks`].
-pub struct CallbacksOwner {
-    callbacks: Callbacks,
-    sweeper: JoinHandle<()>,
+    tasks: Spawner,
 }
 
 /// A request that is under way. Dropping it aborts the request.
@@ -55,24 +48,20 @@ pub enum CallbackError {
 }
 
 impl Callbacks {
-    /// Starts on the current runtime.
-    ///
-    /// # Panics
-    /// Outside a tokio runtime.
+    /// The shutdown of `tasks` lets the requests that are under way finish.
     #[must_use]
-    pub fn start(http: HttpClient, keys: SigningKeys) -> (Self, CallbacksOwner) {
-        let callbacks = Self(Arc::new(Inner {
-            http: Arc::new(http),
+    pub fn start(http: HttpClient, keys: SigningKeys, tasks: &Spawner) -> Self {
+        let http = Arc::new(http);
+        tasks.spawn(
+            "idle connections of callbacks",
+            close_idle_connections(Arc::clone(&http)),
+        );
+        Self(Arc::new(Inner {
+            http,
             keys,
             places: Places::default(),
-            runtime: Handle::current(),
-            tasks: Mutex::default(),
-        }));
-        let owner = CallbacksOwner {
-            callbacks: callbacks.clone(),
-            sweeper: tokio::spawn(callbacks.clone().sweep()),
-        };
-        (callbacks, owner)
+            tasks: tasks.clone(),
+        }))
     }
 
     /// The keys that sign requests.
@@ -107,23 +96,15 @@ impl Callbacks {
             drop(place);
             on_done(response);
         };
-        PendingCallback(Some(self.tasks().spawn_on(task, &self.0.runtime)))
+        PendingCallback(Some(self.0.tasks.spawn_graceful("callback", task)))
     }
+}
 
-    async fn sweep(self) {
-        let mut ticks = tokio::time::interval(SWEEP_INTERVAL);
-        loop {
-            ticks.tick().await;
-            self.0.http.close_idle(Instant::now());
-            drop(self.tasks());
-        }
-    }
-
-    /// The tasks, without those that have finished.
-    fn tasks(&self) -> MutexGuard<'_, JoinSet<()>> {
-        let mut tasks = self.0.tasks.lock().unwrap_or_else(PoisonError::into_inner);
-        while tasks.try_join_next().is_some() {}
-        tasks
+async fn close_idle_connections(http: Arc<HttpClient>) {
+    let mut ticks = tokio::time::interval(SWEEP_INTERVAL);
+    loop {
+        ticks.tick().await;
+        http.close_idle(Instant::now());
     }
 }
 
@@ -137,19 +118,6 @@ async fn fetch(
     match tokio::time::timeout(timeout, response).await {
         Ok(response) => Ok(response?),
         Err(_) => Err(CallbackError::Late(timeout)),
-    }
-}
-
-impl CallbacksOwner {
-    /// Lets the requests that are under way finish for at most `grace`, and aborts the rest.
-    pub async fn shutdown(self, grace: Duration) {
-        self.sweeper.abort();
-        let mut tasks = std::mem::take(&mut *self.callbacks.tasks());
-        let finished = async { while tasks.join_next().await.is_some() {} };
-        if tokio::time::timeout(grace, finished).await.is_err() {
-            tracing::debug!(requests = tasks.len(), "the last callbacks are aborted");
-            tasks.shutdown().await;
-        }
     }
 }
 

@@ -42,7 +42,7 @@ mod toll;
 mod trunk_search;
 mod trunks;
 
-pub use callbacks::{CallbackError, Callbacks, CallbacksOwner, PendingCallback};
+pub use callbacks::{CallbackError, Callbacks, PendingCallback};
 pub use command::orders::{CallOrder, Referred, TransferOrder};
 pub use command::{FailoverOrder, GatewayCommand, RouteResponse, TrunkPlan};
 pub use config::{

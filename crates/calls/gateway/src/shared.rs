@@ -1,7 +1,9 @@
 //! State of all SIP threads of a gateway.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
+
+use tandem_tasks::lock;
 
 use crate::trunks::monitor::TrunkMonitor;
 
@@ -33,8 +35,6 @@ impl Shared {
     }
 
     pub(crate) fn trunk_monitor(&self) -> MutexGuard<'_, TrunkMonitor> {
-        self.trunk_monitor
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
+        lock(&self.trunk_monitor)
     }
 }

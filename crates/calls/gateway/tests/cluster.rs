@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use tandem_catalog::{Actor, Command};
 use tandem_control_plane::{Config, ControlPlane, ControlPlaneOwner, Vault};
-use tandem_coordination::{Coordination, CoordinationOwner};
+use tandem_coordination::Coordination;
 use tandem_gateway::{
     AnswerPolicy, Callbacks, Gateway, GatewayCommand, GatewayConfig, MediaEventForwarder, Services,
 };
@@ -23,6 +23,7 @@ use tandem_rtp_proto::Codec;
 use tandem_sip_io::{Listener, SipIo};
 use tandem_sip_proto::{RefusedNetworks, Transport};
 use tandem_streams::{StreamLimits, Streams};
+use tandem_tasks::TaskGroup;
 use tandem_test_kit::{Phone, TIMEOUT, media_ports, talk, talk_until};
 use tokio::net::TcpListener;
 use tokio_stream::wrappers::TcpListenerStream;
@@ -42,7 +43,7 @@ struct Node {
 }
 
 impl Node {
-    fn start(id: u64, coordination: &Coordination) -> Self {
+    fn start(id: u64, coordination: &Coordination, tasks: &TaskGroup) -> Self {
         let runtime = runtime();
         let config = MediaConfig {
             ports: PortRange(media_ports(100)),
@@ -74,18 +75,15 @@ impl Node {
             let http = tandem_webhooks::http_client(Networks::public_and(Vec::new()), None);
             http.expect("the public authorities")
         };
-        // The tasks end with the runtime.
-        let (streams, _) = runtime.block_on(async {
-            Streams::new(
-                StreamLimits::default(),
-                http(),
-                SigningKeys::default(),
-                cluster.clone(),
-                media.clone(),
-            )
-        });
-        let (callbacks, _) =
-            runtime.block_on(async { Callbacks::start(http(), SigningKeys::default()) });
+        let streams = Streams::new(
+            StreamLimits::default(),
+            http(),
+            SigningKeys::default(),
+            cluster.clone(),
+            media.clone(),
+            tasks,
+        );
+        let callbacks = Callbacks::start(http(), SigningKeys::default(), tasks);
         let services = Services {
             callbacks,
             streams,
@@ -147,7 +145,7 @@ fn runtime() -> tokio::runtime::Runtime {
 struct Net {
     nodes: Vec<Node>,
     rooms: [RoomName; 2],
-    coordination: Option<CoordinationOwner>,
+    tasks: Option<TaskGroup>,
     plane: Option<ControlPlaneOwner>,
     runtime: tokio::runtime::Runtime,
     _dir: tempfile::TempDir,
@@ -167,10 +165,11 @@ impl Net {
         };
         let opened = runtime.block_on(ControlPlane::open(config, Vault::from_key([7; 32])));
         let (plane, owner) = opened.expect("opens");
-        let started = Coordination::start(plane.clone(), dir.path(), Arc::new(()));
-        let (coordination, coordination_owner) = runtime.block_on(started);
+        let tasks = TaskGroup::on(runtime.handle().clone());
+        let started = Coordination::start(plane.clone(), dir.path(), Arc::new(()), &tasks);
+        let coordination = runtime.block_on(started);
         let nodes: Vec<Node> = (1..=count)
-            .map(|id| Node::start(id, &coordination))
+            .map(|id| Node::start(id, &coordination, &tasks))
             .collect();
         for node in &nodes {
             let known = nodes.iter().map(|node| RoomNode {
@@ -204,7 +203,7 @@ impl Net {
         Self {
             nodes,
             rooms,
-            coordination: Some(coordination_owner),
+            tasks: Some(tasks),
             plane: Some(owner),
             runtime,
             _dir: dir,
@@ -217,8 +216,9 @@ impl Drop for Net {
         for node in &mut self.nodes {
             node.kill();
         }
-        if let Some(coordination) = self.coordination.take() {
-            self.runtime.block_on(coordination.shutdown());
+        if let Some(tasks) = self.tasks.take() {
+            self.runtime
+                .block_on(tasks.shutdown(Duration::from_secs(1)));
         }
         if let Some(plane) = self.plane.take() {
             self.runtime.block_on(plane.shutdown());

@@ -9,7 +9,7 @@ pub(crate) mod session;
 pub(crate) mod token;
 
 use std::io::Write;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -22,6 +22,7 @@ use hyper_util::rt::TokioExecutor;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
+use tandem_tasks::lock;
 use tokio::runtime::{Builder, Runtime};
 use tokio::time::timeout;
 
@@ -328,7 +329,7 @@ impl Client {
         let current: Vec<String> = values
             .map(|value| String::from_utf8_lossy(value.as_bytes()).into_owned())
             .collect();
-        let mut previous = self.warnings.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut previous = lock(&self.warnings);
         for text in current.iter().filter(|text| !previous.contains(text)) {
             Style::Warn.report("warning", text);
         }

@@ -1,9 +1,10 @@
 //! How far a follower is behind its leader.
 
 use std::collections::VecDeque;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
+use tandem_tasks::lock;
 use tokio::time::Instant;
 
 /// After this time without a message, a node no longer knows whether it has all changes. Learners hear one each second.
@@ -66,8 +67,7 @@ impl Freshness {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        // Poisoning can be ignored: each field is valid on its own.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }
 

@@ -5,11 +5,12 @@
 
 use std::collections::VecDeque;
 use std::io;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use sha2::{Digest as _, Sha256};
 use tandem_model::Revision;
+use tandem_tasks::lock;
 use tokio::time::sleep;
 
 use crate::generated::raft::JournalHash;
@@ -118,8 +119,7 @@ impl JournalHashes {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        // Poisoning can be ignored: no change of the state can panic.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }
 

@@ -1,7 +1,7 @@
 //! Sends openraft's requests to other nodes, through the [`Peer`] trait.
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use std::time::Duration;
 
 use futures::stream::BoxStream;
@@ -18,6 +18,7 @@ use openraft::raft::{
 };
 use openraft::{OptionalSend, RaftNetworkFactory, RaftNetworkV2};
 use prost::Message as _;
+use tandem_tasks::lock;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use crate::heartbeat::LearnerHeartbeats;
@@ -414,8 +415,7 @@ impl PendingRequests {
     }
 
     fn lock(&self) -> MutexGuard<'_, VecDeque<PendingRequest>> {
-        // Poisoning can be ignored: no use of the lock can panic.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }
 

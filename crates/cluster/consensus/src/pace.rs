@@ -3,9 +3,10 @@
 //! The leader measures its heartbeats, and sends its choice with each request. A node that has not heard a leader goes
 //! by the regions of the voters.
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
+use tandem_tasks::lock;
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
@@ -147,8 +148,7 @@ impl Pace {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        // Poisoning can be ignored: each field is valid on its own.
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.state)
     }
 }
 

@@ -4,12 +4,13 @@
 //! multiplies each duration of openraft by the present factor of the node's [`Pace`]. Instants stay those of tokio.
 
 use std::ops::{Add, AddAssign, Sub, SubAssign};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use openraft::{AsyncRuntime, OptionalSend, TokioRuntime};
 use raft_rand::rngs::SmallRng;
 use raft_rand::{Rng as _, SeedableRng as _};
+use tandem_tasks::lock;
 use tokio::task::{JoinError, JoinHandle};
 use tokio::time::{self, Sleep, Timeout};
 
@@ -46,7 +47,7 @@ impl Scope {
 
     fn random(&self) -> u64 {
         // Poisoning can be ignored: any state of the generator is valid.
-        let mut rng = self.rng.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut rng = lock(&self.rng);
         rng.next_u64()
     }
 }

@@ -1,6 +1,6 @@
 //! Handles the calls of other nodes.
 
-use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::sync::{Arc, Mutex, Weak};
 
 use futures::future::BoxFuture;
 use futures::stream::BoxStream;
@@ -9,6 +9,7 @@ use openraft::Snapshot;
 use openraft::async_runtime::watch::WatchReceiver;
 use openraft::raft::AppendEntriesRequest;
 use tandem_model::Revision;
+use tandem_tasks::lock;
 
 use crate::context::NodeContext;
 use crate::describe::{describe_self, schedule_repair};
@@ -200,7 +201,7 @@ fn append(
     let requests = requests.scan(node.clone(), move |node, request| {
         let accepted = node.upgrade().map(|context| accept(&context, request));
         let accepted = accepted.transpose().unwrap_or_else(|error| {
-            *noted.lock().unwrap_or_else(PoisonError::into_inner) = Some(error);
+            *lock(&noted) = Some(error);
             None
         });
         std::future::ready(accepted)
@@ -217,10 +218,7 @@ fn append(
         Ok(raft_codec::append_reply_to_wire(&answer))
     });
     let end = stream::once(async move {
-        let refusal = refusal
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .take();
+        let refusal = lock(&refusal).take();
         refusal.map(Err)
     });
     answers.chain(end.filter_map(std::future::ready)).boxed()

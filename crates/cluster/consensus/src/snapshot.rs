@@ -9,12 +9,13 @@ use std::fs::{self, File};
 use std::io::{self, BufReader, BufWriter, Read, Write};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use prost::Message;
 use sha2::{Digest, Sha256};
 use tandem_catalog::{Catalog, Event, KeyEvent};
 use tandem_model::{EventId, Revision};
+use tandem_tasks::lock;
 
 use crate::codec;
 use crate::generated::raft as wire;
@@ -166,7 +167,7 @@ impl SnapshotDir {
     /// this node wrote its own, and the log is purged up to the newer one.
     fn adopt(&self, next: &Path) -> io::Result<SnapshotFile> {
         // Poisoning can be ignored: the lock guards no data.
-        let _adopting = self.adopting.lock().unwrap_or_else(PoisonError::into_inner);
+        let _adopting = lock(&self.adopting);
         let file = self.file();
         let offered = SnapshotFile::at(next.to_owned()).meta()?.last_log_id;
         if self

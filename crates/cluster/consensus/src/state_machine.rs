@@ -2,7 +2,7 @@
 
 use std::io;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use arc_swap::ArcSwap;
 use bytes::Bytes;
@@ -12,6 +12,7 @@ use openraft::storage::{ApplyResponder, EntryResponder, RaftStateMachine};
 use openraft::{EntryPayload, OptionalSend, RaftSnapshotBuilder, Snapshot};
 use tandem_catalog::{Catalog, Envelope, Event};
 use tandem_model::{EventId, Revision, VaultKeyId};
+use tandem_tasks::lock;
 use tokio::sync::watch;
 
 use crate::codec;
@@ -105,8 +106,7 @@ impl Published {
     }
 
     fn recent(&self) -> MutexGuard<'_, Recent> {
-        // Poisoning can be ignored: a node whose state machine panicked stops.
-        self.recent.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.recent)
     }
 }
 

@@ -4,9 +4,10 @@
 //! not: every third election would split, and some several times in a row. A refused pre-vote changes no state, so this
 //! rule cannot harm safety.
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
+use tandem_tasks::lock;
 use tokio::time::Instant;
 
 use crate::peers::wire::VoteRequest;
@@ -41,8 +42,7 @@ impl TieBreak {
     }
 
     fn supported(&self) -> MutexGuard<'_, Option<(Candidate, Instant)>> {
-        // Poisoning can be ignored: each use of the lock is a single operation.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }
 

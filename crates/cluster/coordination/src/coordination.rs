@@ -6,7 +6,7 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use tandem_call_log::trunks::TrunkStates;
 use tandem_control_plane::ControlPlane;
-use tokio::task::JoinSet;
+use tandem_tasks::Spawner;
 
 use crate::certificates::Certificates;
 use crate::failover::{CallCopies, HandOver, Replication};
@@ -16,9 +16,9 @@ use crate::outbound::{
     Departures, LocalGateway, Outbound, PlacementMetrics, Ringer, TrunkChooser, TrunkHealth,
 };
 use crate::pacing::Pacer;
-use crate::phones::{PhoneRegistry, PhoneWriter};
+use crate::phones::PhoneRegistry;
 use crate::sip_relay::SipRelay;
-use crate::usage::{Usage, UsageOwner};
+use crate::usage::Usage;
 use crate::vault_keys::VaultKeys;
 
 /// The handles of one node. Clones share them.
@@ -46,47 +46,33 @@ struct Handles {
     vault_keys: Arc<VaultKeys>,
 }
 
-/// Owns the tasks that count usage, store and ring phones, and relay SIP.
-#[must_use = "dropping it loses the last counts of usage: call shutdown"]
-pub struct CoordinationOwner {
-    usage: UsageOwner,
-    phone_writer: PhoneWriter,
-    /// Those of lines and pacing.
-    trunk_tasks: JoinSet<()>,
-    vault_tasks: JoinSet<()>,
-    certificate_tasks: JoinSet<()>,
-    sip_relay: Arc<SipRelay>,
-    ringer: Arc<Ringer>,
-}
-
 impl Coordination {
     /// Reads the saved usage and phones from `dir`, which must exist, and starts the tasks.
-    pub fn start(
+    pub fn start<'a>(
         plane: ControlPlane,
-        dir: &Path,
+        dir: &'a Path,
         metrics: Arc<dyn PlacementMetrics>,
-    ) -> BoxFuture<'_, (Self, CoordinationOwner)> {
+        tasks: &'a Spawner,
+    ) -> BoxFuture<'a, Self> {
         // Without the box, all tasks would be compiled again in each program that awaits this.
-        Box::pin(Self::open(plane, dir, metrics))
+        Box::pin(Self::open(plane, dir, metrics, tasks))
     }
 
     async fn open(
         plane: ControlPlane,
         dir: &Path,
         metrics: Arc<dyn PlacementMetrics>,
-    ) -> (Self, CoordinationOwner) {
-        let mut vault_tasks = JoinSet::new();
-        let vault_keys = VaultKeys::start(plane.clone(), &mut vault_tasks);
+        tasks: &Spawner,
+    ) -> Self {
+        let vault_keys = VaultKeys::start(plane.clone(), tasks);
         let nodes = Arc::new(Nodes::new(plane.clone()));
-        let mut certificate_tasks = JoinSet::new();
-        let certificates = Certificates::start(&nodes, &mut certificate_tasks);
-        let usage = Arc::new(Usage::open(Arc::clone(&nodes), dir.join("usage")).await);
-        let phones = Arc::new(PhoneRegistry::new(Arc::clone(&nodes)));
-        let sip_relay = Arc::new(SipRelay::new(Arc::clone(&nodes)));
+        let certificates = Certificates::start(&nodes, tasks);
+        let usage = Usage::start(Arc::clone(&nodes), dir, tasks).await;
+        let phones = PhoneRegistry::start(Arc::clone(&nodes), dir, tasks).await;
+        let sip_relay = Arc::new(SipRelay::new(Arc::clone(&nodes), tasks));
         let gateway = Arc::new(LocalGateway::new(Arc::clone(&nodes)));
-        let mut trunk_tasks = JoinSet::new();
-        let lines = Lines::start(Arc::clone(&nodes), dir.join("lines"), &mut trunk_tasks).await;
-        let pacer = Pacer::start(Arc::clone(&nodes), &mut trunk_tasks);
+        let lines = Lines::start(Arc::clone(&nodes), dir.join("lines"), tasks).await;
+        let pacer = Pacer::start(Arc::clone(&nodes), tasks);
         let trunk_states = TrunkStates::default();
         let trunk_chooser = Arc::new(TrunkChooser {
             nodes: Arc::clone(&nodes),
@@ -104,7 +90,11 @@ impl Coordination {
             },
             metrics,
         ));
-        let ringer = Arc::new(Ringer::new(Arc::clone(&outbound), Arc::clone(&phones)));
+        let ringer = Arc::new(Ringer::new(
+            Arc::clone(&outbound),
+            Arc::clone(&phones),
+            tasks,
+        ));
         let replication = Arc::new(Replication::new(Arc::clone(&nodes), Arc::clone(&gateway)));
         let hand_over = Arc::new(HandOver::new(Arc::clone(&replication)));
 
@@ -115,15 +105,7 @@ impl Coordination {
                 let _ = gateway.cut_off(call, reason);
             }
         };
-        let owner = CoordinationOwner {
-            usage: UsageOwner::start(&usage, cut_off),
-            phone_writer: PhoneWriter::start(&phones, dir.join("phones.journal")).await,
-            sip_relay: Arc::clone(&sip_relay),
-            ringer: Arc::clone(&ringer),
-            trunk_tasks,
-            vault_tasks,
-            certificate_tasks,
-        };
+        usage.enforce_minutes(cut_off, tasks);
         let handles = Handles {
             plane,
             nodes,
@@ -142,7 +124,7 @@ impl Coordination {
             pacer,
             vault_keys,
         };
-        (Self(Arc::new(handles)), owner)
+        Self(Arc::new(handles))
     }
 
     /// The catalog, the vault and the call records.
@@ -245,18 +227,5 @@ impl Coordination {
     #[must_use]
     pub fn trunk_states(&self) -> &TrunkStates {
         &self.0.trunk_states
-    }
-}
-
-impl CoordinationOwner {
-    /// Saves the usage and the phones, and ends the tasks. Call it before the control plane is shut down.
-    pub async fn shutdown(mut self) {
-        self.trunk_tasks.shutdown().await;
-        self.vault_tasks.shutdown().await;
-        self.usage.shutdown().await;
-        self.phone_writer.shutdown().await;
-        self.sip_relay.shutdown().await;
-        self.ringer.shutdown().await;
-        self.certificate_tasks.shutdown().await;
     }
 }

@@ -27,11 +27,4 @@ pub mod sip_relay;
 pub mod usage;
 pub mod vault_keys;
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
-
-pub use coordination::{Coordination, CoordinationOwner};
-
-/// Locks a mutex even if a thread has panicked with it, because one panic must not fail all later calls.
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
+pub use coordination::Coordination;

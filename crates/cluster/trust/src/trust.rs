@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 use std::io;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, SystemTime};
 
 use rustls::pki_types::CertificateDer;
 use tandem_catalog::trust::Fingerprint;
+use tandem_tasks::lock;
 use tokio::sync::watch;
 
 use crate::anchors::Anchors;
@@ -349,9 +350,4 @@ impl Trust {
         let mut dropped = dropped.into_iter();
         dropped.try_for_each(|id| self.directory().remove_authority_key(id))
     }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    // Poisoning can be ignored: each value is replaced in one step.
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -4,11 +4,12 @@ use std::io;
 use std::net::{IpAddr, SocketAddr};
 use std::ops::RangeInclusive;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use rand::seq::SliceRandom as _;
 use rustix::process::{Resource, getrlimit};
+use tandem_tasks::lock;
 
 pub(crate) use self::pool::KEEP_TIME;
 use self::pool::{FreePort, Pool};
@@ -172,7 +173,7 @@ impl Ports {
     }
 
     fn locked(&self) -> MutexGuard<'_, Pool> {
-        self.shared.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.shared)
     }
 }
 

@@ -10,6 +10,7 @@ use std::time::Duration;
 use nix::poll::{PollFd, PollFlags, ppoll};
 use nix::sys::epoll::{Epoll, EpollEvent, EpollFlags};
 use nix::sys::eventfd::{EfdFlags, EventFd};
+use tandem_tasks::lock;
 
 /// The sending end. Sending takes a system call only if the receiver waits.
 pub struct Sender<T>(Arc<Queue<T>>);
@@ -215,7 +216,7 @@ impl<T> Drop for Receiver<T> {
 
 impl<T> Queue<T> {
     fn locked(&self) -> MutexGuard<'_, State<T>> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.state)
     }
 }
 

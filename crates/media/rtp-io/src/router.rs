@@ -1,7 +1,8 @@
 use std::collections::HashMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 
 use ahash::RandomState;
+use tandem_tasks::lock;
 
 use crate::command::Command;
 use crate::id::{LegId, MixId};
@@ -144,7 +145,7 @@ impl Router {
     }
 
     fn locked(&self) -> MutexGuard<'_, Legs> {
-        self.legs.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.legs)
     }
 }
 

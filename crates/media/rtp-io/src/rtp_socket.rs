@@ -2,12 +2,13 @@ use std::io;
 use std::net::{SocketAddr, UdpSocket};
 use std::os::fd::AsRawFd;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 use std::time::Instant;
 
 use nix::sys::socket::{
     AddressFamily, SockFlag, SockType, SockaddrStorage, bind, setsockopt, socket, sockopt,
 };
+use tandem_tasks::lock;
 
 use crate::dscp;
 
@@ -58,7 +59,7 @@ impl RtpSocket {
     }
 
     pub(crate) fn last_use(&self) -> MutexGuard<'_, LastUse> {
-        self.last_use.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.last_use)
     }
 
     /// Whether `source` was the peer of the previous call, whose quarantine has been cut short.

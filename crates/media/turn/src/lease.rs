@@ -1,8 +1,9 @@
 //! The participants that may use the server, and their allocations.
 
 use std::collections::{HashMap, VecDeque};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Mutex, MutexGuard, Weak};
 
+use tandem_tasks::lock;
 use tokio::sync::Notify;
 
 use crate::stun::Failure;
@@ -106,7 +107,7 @@ impl Leases {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.state)
     }
 }
 

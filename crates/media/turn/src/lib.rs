@@ -29,7 +29,7 @@ pub use config::TurnConfig;
 pub use lease::Lease;
 pub use public_ip::public_ip;
 pub use refusal::Refusal;
-pub use server::{Turn, TurnOwner, start};
+pub use server::{Turn, start};
 
 #[cfg(test)]
 mod tests;

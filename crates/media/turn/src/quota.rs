@@ -1,5 +1,7 @@
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
+
+use tandem_tasks::lock;
 
 /// Limits the use of a resource, in total and for each key.
 pub(crate) struct Quota<K> {
@@ -50,7 +52,7 @@ impl<K> Quota<K> {
     }
 
     fn usage(&self) -> MutexGuard<'_, Usage<K>> {
-        self.usage.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.usage)
     }
 }
 

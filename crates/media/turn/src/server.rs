@@ -2,10 +2,9 @@ use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
+use tandem_tasks::TaskGroup;
 use tandem_tcp_io::{FairListener, PortLimits};
 use tokio::net::UdpSocket;
-use tokio::sync::watch;
-use tokio::task::JoinSet;
 use tokio_rustls::TlsAcceptor;
 
 use crate::config::TurnConfig;
@@ -22,33 +21,30 @@ pub struct Turn {
     tls_address: Option<SocketAddr>,
 }
 
-/// Owns the tasks of the server. Dropping it aborts them.
-pub struct TurnOwner {
-    stop: watch::Sender<()>,
-    listeners: JoinSet<()>,
-}
-
-/// Binds the configured ports, and serves them on the current runtime.
+/// Binds the configured ports, and serves them on the current runtime. The shutdown of the group closes all
+/// ports, connections and allocations.
 ///
 /// # Errors
 /// A port cannot be bound.
-pub async fn start(config: TurnConfig) -> io::Result<(Turn, TurnOwner)> {
+pub async fn start(config: TurnConfig) -> io::Result<(Turn, TaskGroup)> {
     start_with_limits(config, Limits::DEFAULT).await
 }
 
 pub(crate) async fn start_with_limits(
     config: TurnConfig,
     limits: Limits,
-) -> io::Result<(Turn, TurnOwner)> {
+) -> io::Result<(Turn, TaskGroup)> {
     let shared = Shared::new(&config, limits);
-    let stop = watch::Sender::new(());
-    let mut listeners = JoinSet::new();
+    let tasks = TaskGroup::current();
     let mut udp_address = None;
     let mut tls_address = None;
     if let Some(address) = config.udp {
         let socket = UdpSocket::bind(address).await?;
         udp_address = Some(socket.local_addr()?);
-        listeners.spawn(udp::listen(socket, Arc::clone(&shared), stop.subscribe()));
+        tasks.spawn_graceful(
+            "TURN over UDP",
+            udp::listen(socket, Arc::clone(&shared), tasks.stopping()),
+        );
     }
     if let Some((address, mut settings)) = config.tls {
         let listener = FairListener::bind(address, "turn", PortLimits::default()).await?;
@@ -56,19 +52,17 @@ pub(crate) async fn start_with_limits(
         // Settings that are shared with HTTPS would reject clients that offer `stun.turn` (RFC 7443).
         Arc::make_mut(&mut settings).alpn_protocols.clear();
         let acceptor = TlsAcceptor::from(settings);
-        listeners.spawn(tls::listen(
-            listener,
-            acceptor,
-            Arc::clone(&shared),
-            stop.subscribe(),
-        ));
+        tasks.spawn_graceful(
+            "TURN over TLS",
+            tls::listen(listener, acceptor, Arc::clone(&shared), tasks.stopping()),
+        );
     }
     let turn = Turn {
         shared,
         udp_address,
         tls_address,
     };
-    Ok((turn, TurnOwner { stop, listeners }))
+    Ok((turn, tasks))
 }
 
 impl Turn {
@@ -114,17 +108,5 @@ impl Turn {
     #[must_use]
     pub fn refusals(&self, reason: Refusal) -> u64 {
         self.shared.refusals.get(reason)
-    }
-}
-
-impl TurnOwner {
-    /// Closes all ports, connections and allocations, and waits until their tasks have ended.
-    pub async fn shutdown(mut self) {
-        drop(self.stop);
-        while let Some(ended) = self.listeners.join_next().await {
-            if let Err(error) = ended {
-                tracing::error!(%error, "the task of a TURN port failed");
-            }
-        }
     }
 }

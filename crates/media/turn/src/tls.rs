@@ -4,9 +4,9 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use bytes::BytesMut;
+use tandem_tasks::CancellationToken;
 use tandem_tcp_io::{FairListener, FairStream};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
-use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until, timeout};
 use tokio_rustls::TlsAcceptor;
@@ -17,12 +17,12 @@ use crate::frame::{MAX_MESSAGE_LEN, split_message};
 use crate::quota::Quota;
 use crate::shared::Shared;
 
-/// Serves the port until the sender of `stop` is dropped.
+/// Serves the port until `stopping` is cancelled.
 pub(crate) async fn listen(
     mut listener: FairListener,
     acceptor: TlsAcceptor,
     shared: Arc<Shared>,
-    mut stop: watch::Receiver<()>,
+    stopping: CancellationToken,
 ) {
     let quota = Quota::new(
         shared.limits.connections,
@@ -31,7 +31,7 @@ pub(crate) async fn listen(
     let mut tasks = JoinSet::new();
     loop {
         let stream = tokio::select! {
-            _ = stop.changed() => break,
+            () = stopping.cancelled() => break,
             Some(ended) = tasks.join_next() => {
                 if let Err(error) = ended {
                     tracing::error!(%error, "the task of a TURN connection failed");

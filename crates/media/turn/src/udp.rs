@@ -4,9 +4,10 @@ use std::collections::HashMap;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
+use tandem_tasks::CancellationToken;
 use tokio::net::UdpSocket;
+use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::TrySendError;
-use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 use tokio::time::sleep_until;
 
@@ -26,8 +27,8 @@ struct Listener {
     tasks: JoinSet<SocketAddr>,
 }
 
-/// Serves the port until the sender of `stop` is dropped.
-pub(crate) async fn listen(socket: UdpSocket, shared: Arc<Shared>, mut stop: watch::Receiver<()>) {
+/// Serves the port until `stopping` is cancelled.
+pub(crate) async fn listen(socket: UdpSocket, shared: Arc<Shared>, stopping: CancellationToken) {
     let mut listener = Listener {
         socket: Arc::new(socket),
         shared,
@@ -38,7 +39,7 @@ pub(crate) async fn listen(socket: UdpSocket, shared: Arc<Shared>, mut stop: wat
     let mut buffer = [0; MAX_MESSAGE_LEN];
     loop {
         tokio::select! {
-            _ = stop.changed() => break,
+            () = stopping.cancelled() => break,
             Some(ended) = listener.tasks.join_next() => match ended {
                 Ok(address) => listener.remove_inbox(address),
                 Err(error) => tracing::error!(%error, "the task of a TURN allocation failed"),

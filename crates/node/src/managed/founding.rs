@@ -31,8 +31,9 @@ pub async fn found(
         .context("no TLS between the nodes")?;
     certificates.founded().await;
     // After a crash, the certificate is there before the node leads again.
+    let mut backoff = super::invitation::RETRIES;
     while plane.lead().await.is_err() {
-        tokio::time::sleep(super::invitation::FIRST_PAUSE).await;
+        backoff.wait().await;
     }
     admission.found(managed.secret.hash()).await?;
 

@@ -8,15 +8,16 @@ use anyhow::{Context as _, Result};
 use tandem_control_plane::Vault;
 use tandem_enrolment::{Applicant, ClusterUrl, Enrolled, JoinError, Token};
 use tandem_http_client::HttpClient;
+use tandem_tasks::Backoff;
 use tandem_trust::Directory;
 
 use super::files::{NodeFiles, Place};
 use crate::config::Config;
 use crate::config::values::Secret;
 
-/// The pause after the first failure. It doubles up to [`MAX_PAUSE`].
-pub(super) const FIRST_PAUSE: Duration = Duration::from_millis(250);
-pub(super) const MAX_PAUSE: Duration = Duration::from_secs(2);
+/// The pauses between requests to a cluster that is unavailable.
+pub(super) const RETRIES: Backoff =
+    Backoff::new(Duration::from_millis(250), Duration::from_secs(2));
 
 /// The way into a cluster.
 #[derive(Clone, Debug)]
@@ -82,7 +83,7 @@ impl Invitation {
         http: &HttpClient,
         applicant: &Applicant<'_>,
     ) -> Result<Enrolled, JoinError> {
-        let mut pause = FIRST_PAUSE;
+        let mut backoff = RETRIES;
         let mut reported = String::new();
         loop {
             let cause = match self.enrol(http, applicant).await {
@@ -95,8 +96,7 @@ impl Invitation {
                 let _ = writeln!(std::io::stderr(), "waiting for the cluster: {cause}");
                 reported = cause;
             }
-            tokio::time::sleep(pause).await;
-            pause = MAX_PAUSE.min(2 * pause);
+            backoff.wait().await;
         }
     }
 

@@ -11,12 +11,14 @@ use tandem_http_client::HttpClient;
 use tandem_trust::{Fingerprint, Trust};
 use tokio::time::{Instant, sleep};
 
-use super::invitation::{FIRST_PAUSE, Invitation, MAX_PAUSE};
+use super::invitation::{Invitation, RETRIES};
 use super::prepare::Managed;
 use crate::config::Config;
 
 /// A learner hears its leader once a second. Nobody tells a node that it was removed, so after this silence it asks.
 const MAX_SILENCE: Duration = Duration::from_secs(4);
+/// How often a member checks that it still is one.
+const CHECK_INTERVAL: Duration = Duration::from_secs(2);
 /// The least time between two warnings, while attempts keep failing.
 const WARNING_INTERVAL: Duration = Duration::from_secs(30);
 
@@ -66,7 +68,7 @@ impl Presence {
             }
             sleep(MAX_SILENCE).await;
             while self.is_member() {
-                sleep(MAX_PAUSE).await;
+                sleep(CHECK_INTERVAL).await;
             }
         }
     }
@@ -86,7 +88,7 @@ impl Presence {
     }
 
     async fn become_member(&mut self) -> Result<(), JoinError> {
-        let mut pause = FIRST_PAUSE;
+        let mut backoff = RETRIES;
         while let Err(error) = self.announce().await {
             if let JoinError::Refused(_) = error {
                 self.coordination.copies().set_node_removed(true);
@@ -98,8 +100,7 @@ impl Presence {
             }
             self.report(&error);
             self.attempts += 1;
-            sleep(pause).await;
-            pause = MAX_PAUSE.min(2 * pause);
+            backoff.wait().await;
         }
         self.coordination.copies().set_node_removed(false);
         if std::mem::take(&mut self.has_drained) {

@@ -7,15 +7,15 @@ use tandem_coordination::Coordination;
 use tandem_enrolment::{Admission, JoinError, Sweeper};
 use tandem_node::config::Config;
 use tandem_node::managed::{Managed, Presence, found};
+use tandem_tasks::TaskGroup;
 use tokio::sync::watch;
-use tokio::task::JoinSet;
 
 /// How often a new member looks whether it has the log. It adds to the time until its first call.
 const LOG_POLL: Duration = Duration::from_millis(20);
 
 /// Owns the tasks.
 pub(super) struct Membership {
-    tasks: JoinSet<()>,
+    tasks: TaskGroup,
     refusal: watch::Receiver<Option<JoinError>>,
 }
 
@@ -28,10 +28,13 @@ impl Membership {
         admission: Admission,
     ) -> Result<Self> {
         let (refuse, refusal) = watch::channel(None);
-        let mut tasks = JoinSet::new();
+        let tasks = TaskGroup::current();
         if let Some(cluster) = &config.cluster {
             let after = cluster.remove_gateways_after;
-            tasks.spawn(Sweeper::new(coordination.clone(), admission.clone(), after).run());
+            tasks.spawn(
+                "sweeper of members",
+                Sweeper::new(coordination.clone(), admission.clone(), after).run(),
+            );
         }
         let Some(managed) = managed else {
             return Ok(Self { tasks, refusal });
@@ -41,7 +44,7 @@ impl Membership {
             founded.context("the cluster cannot be founded")?;
         }
         let presence = Presence::new(config, managed, coordination, admission)?;
-        tasks.spawn(async move {
+        tasks.spawn("announcer", async move {
             refuse.send_replace(Some(presence.run().await));
         });
         let membership = Self { tasks, refusal };
@@ -66,7 +69,7 @@ impl Membership {
     }
 
     /// Aborts the tasks, and waits until they have released the log.
-    pub(super) async fn shutdown(mut self) {
-        self.tasks.shutdown().await;
+    pub(super) async fn shutdown(self) {
+        self.tasks.finish().await;
     }
 }

@@ -12,7 +12,8 @@ use tandem_node::config::{Config, DEV_KEY, Threads};
 use tandem_rooms::{Bridge, Cluster, Engines, RoomDefaults, Rooms, Rtc, RtcConfig, RtcOwner};
 use tandem_rtp_io::{Media, Relay, RelayOwner};
 use tandem_sip_io::Tls;
-use tandem_turn::{Turn, TurnConfig, TurnOwner};
+use tandem_tasks::TaskGroup;
+use tandem_turn::{Turn, TurnConfig};
 
 use super::{SHUTDOWN_TIMEOUT, livekit};
 use crate::peers::{Credentials, relay_config};
@@ -85,7 +86,7 @@ impl RoomHost {
         if let Some(webrtc) = &mut self.threads.webrtc
             && let Some((_, owner)) = webrtc.turn.take()
         {
-            owner.shutdown().await;
+            owner.finish().await;
         }
         self.threads
     }
@@ -107,7 +108,7 @@ impl RoomThreads {
 pub(super) struct WebRtc {
     rtc: Rtc,
     owner: RtcOwner,
-    turn: Option<(Turn, TurnOwner)>,
+    turn: Option<(Turn, TaskGroup)>,
 }
 
 impl WebRtc {
@@ -178,7 +179,7 @@ async fn start_turn(
     config: &Config,
     tls: Option<&Tls>,
     media: SocketAddr,
-) -> Result<Option<(Turn, TurnOwner)>> {
+) -> Result<Option<(Turn, TaskGroup)>> {
     let turn = &config.webrtc.turn;
     if turn.listen.or(turn.tls_listen).is_none() {
         return Ok(None);

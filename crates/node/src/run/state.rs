@@ -4,21 +4,19 @@ use std::sync::Arc;
 
 use anyhow::{Context as _, Result};
 use tandem_control_plane::{CONTACT_TIMEOUT, ControlPlane, ControlPlaneOwner, Metrics};
+use tandem_coordination::Coordination;
 use tandem_coordination::outbound::{CallPlaced, PlacementMetrics};
-use tandem_coordination::{Coordination, CoordinationOwner};
 use tandem_model::Revision;
 use tandem_node::config::Config;
 use tandem_node::{member, private_data};
+use tandem_tasks::TaskGroup;
 use tandem_telemetry::instruments;
-use tokio::task::JoinSet;
 
 use crate::peers::Credentials;
 
 /// The control plane and the coordination, with their owners.
 pub(super) struct State {
-    /// Has one task at most, which replaces a lost vault key.
-    key_replacement: JoinSet<()>,
-    coordination_owner: CoordinationOwner,
+    tasks: TaskGroup,
     coordination: Coordination,
     plane_owner: ControlPlaneOwner,
     plane: ControlPlane,
@@ -28,18 +26,25 @@ impl State {
     /// Opens the data directory, and joins the cluster if there is one.
     pub(super) async fn open(config: &Config, credentials: &Credentials) -> Result<Self> {
         let (plane, plane_owner) = open_log(config, credentials).await?;
-        let (coordination, coordination_owner) =
-            Coordination::start(plane.clone(), &config.log_dir(), Arc::new(NodeMetrics)).await;
+        let tasks = TaskGroup::current();
+        let coordination = Coordination::start(
+            plane.clone(),
+            &config.log_dir(),
+            Arc::new(NodeMetrics),
+            &tasks,
+        )
+        .await;
         coordination.nodes().introduce(member::facts(config));
         tracing::debug!(node = config.node.id, revision = %plane.revision(), "opened the log");
-        let mut key_replacement = JoinSet::new();
         if config.secrets.accept_new_key {
             let keys = Arc::clone(coordination.vault_keys());
-            key_replacement.spawn(tandem_node::secrets::replace_lost_key(plane.clone(), keys));
+            tasks.spawn(
+                "replacement of a lost vault key",
+                tandem_node::secrets::replace_lost_key(plane.clone(), keys),
+            );
         }
         Ok(Self {
-            key_replacement,
-            coordination_owner,
+            tasks,
             coordination,
             plane_owner,
             plane,
@@ -68,10 +73,9 @@ impl State {
     }
 
     /// Stops the coordination first, because it uses the control plane.
-    pub(super) async fn shutdown(mut self) {
-        self.key_replacement.shutdown().await;
+    pub(super) async fn shutdown(self) {
         drop(self.coordination);
-        self.coordination_owner.shutdown().await;
+        self.tasks.finish().await;
         drop(self.plane);
         self.plane_owner.shutdown().await;
     }

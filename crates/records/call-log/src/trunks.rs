@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use tandem_model::{Timestamp, TrunkId};
+use tandem_tasks::lock;
 
 /// The state of a trunk that this node monitors.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
@@ -157,6 +158,6 @@ impl TrunkStates {
     }
 
     fn lock(&self) -> MutexGuard<'_, BTreeMap<TrunkId, TrunkState>> {
-        self.inner.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.inner)
     }
 }

@@ -1,8 +1,9 @@
 //! The queue between the SIP threads and the writer.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use tandem_call_log::{CallRecord, RecordChange, RecordSink};
+use tandem_tasks::lock;
 use tandem_telemetry::instruments;
 
 /// The most changes that wait. The writer takes them five times a second, so only a stalled disk fills the queue.
@@ -29,7 +30,7 @@ impl Intake {
     }
 
     fn queue(&self) -> MutexGuard<'_, Queue> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }
 

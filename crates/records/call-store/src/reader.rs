@@ -1,9 +1,10 @@
 //! Reads the databases of a node for one request.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use tandem_sip_trace::Captured;
+use tandem_tasks::lock;
 use tandem_wire::internal as wire;
 use tokio::sync::Semaphore;
 
@@ -95,7 +96,7 @@ impl Databases {
     }
 
     fn read_postgres<T>(&self, server: &Server, read: &impl Read<T>) -> Result<T, StoreError> {
-        let idle = || self.idle.lock().unwrap_or_else(PoisonError::into_inner);
+        let idle = || lock(&self.idle);
         // The server may have restarted since a connection was last used.
         let open = std::iter::from_fn(|| idle().pop()).find(Postgres::is_open);
         let mut postgres = open.map_or_else(|| server.connect(READ_TIMEOUT), Ok)?;

@@ -4,12 +4,13 @@ use std::io;
 use std::ops::Range;
 use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Instant;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use object_store::path::Path as Key;
 use tandem_http_client::{ChosenBy, HttpClient};
+use tandem_tasks::lock;
 use tokio::sync::OnceCell;
 
 use crate::bucket::OpenBucket;
@@ -421,7 +422,7 @@ impl Archive {
     }
 
     fn claimed(&self) -> MutexGuard<'_, BTreeSet<RecordingId>> {
-        self.claimed.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.claimed)
     }
 }
 

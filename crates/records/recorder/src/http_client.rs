@@ -1,6 +1,6 @@
 //! HTTP for `object_store`. Its own client would follow redirections, use proxies and reach every network.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 use std::{fmt, io};
 
@@ -14,6 +14,7 @@ use object_store::client::{
 };
 use rustls::ClientConfig;
 use tandem_http_client::{ChosenBy, HttpClient, Networks, RequestError};
+use tandem_tasks::lock;
 use tokio::time::timeout;
 
 /// The time limit of one request, which carries at most one part of an upload.
@@ -73,9 +74,7 @@ impl Transport {
     }
 
     fn last_fault(&self) -> MutexGuard<'_, Option<io::Error>> {
-        self.last_fault
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
+        lock(&self.last_fault)
     }
 }
 

@@ -6,7 +6,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
+
+use tandem_tasks::lock;
 
 use crate::{Recording, RecordingId};
 
@@ -184,7 +186,7 @@ impl Index {
     }
 
     fn unsaved(&self) -> MutexGuard<'_, BTreeMap<RecordingId, Recording>> {
-        self.unsaved.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.unsaved)
     }
 }
 

@@ -1,4 +1,4 @@
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 use std::time::Instant;
 
 use tandem_model::{ParticipantSid, TrackId};
@@ -6,6 +6,7 @@ use tandem_rooms::{
     ParticipantInfo, ParticipantKind, ParticipantSink, RecorderSink, RoomEvent, RoomUpdate,
     VoiceSource,
 };
+use tandem_tasks::lock;
 use tokio::sync::Notify;
 
 use crate::PauseKeys;
@@ -117,7 +118,7 @@ impl Participant {
     }
 
     pub(crate) fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.state)
     }
 
     pub(crate) fn set_paused(&self, is_paused: bool) {

@@ -3,10 +3,11 @@
 use std::collections::VecDeque;
 use std::io;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use tandem_tasks::lock;
 use tokio::sync::Notify;
 use tokio::time::sleep;
 
@@ -166,6 +167,6 @@ impl Publisher {
     }
 
     fn changes(&self) -> MutexGuard<'_, VecDeque<RecordingId>> {
-        self.changes.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.changes)
     }
 }

@@ -1,11 +1,12 @@
 use std::collections::HashMap;
 use std::io;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use futures::StreamExt as _;
 use tandem_model::{RoomName, Timestamp};
 use tandem_rooms::{ChangedCalls, Halt, RecorderSink as _, Rooms};
+use tandem_tasks::lock;
 use tandem_telemetry::instruments;
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
@@ -310,7 +311,7 @@ impl Recorder {
     }
 
     fn live(&self) -> MutexGuard<'_, HashMap<RecordingId, Live>> {
-        self.live.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.live)
     }
 }
 

@@ -4,8 +4,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_http_client::HttpClient;
+use tandem_tasks::CancellationToken;
 use tandem_telemetry::instruments::{self, WebhookOutcome};
-use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::{interval, sleep_until};
 
@@ -51,8 +51,8 @@ impl Dispatcher {
         }
     }
 
-    /// Runs until `stop` has changed and all remaining deliveries wait for a retry.
-    pub(crate) async fn run(mut self, mut stop: watch::Receiver<()>) {
+    /// Runs until `stopping` is cancelled and all remaining deliveries wait for a retry.
+    pub(crate) async fn run(mut self, stopping: CancellationToken) {
         // The writer releases sequence numbers after it has tried to store them. Later deliveries must wait.
         let mut released = self.shared.released.subscribe();
         let mut reports = interval(REPORT_INTERVAL);
@@ -82,7 +82,7 @@ impl Dispatcher {
                 }
                 () = sleep_until(retry.unwrap_or(now).into()), if retry.is_some() => {}
                 _ = reports.tick() => self.report(Instant::now()),
-                _ = stop.changed(), if !is_stopping => is_stopping = true,
+                () = stopping.cancelled(), if !is_stopping => is_stopping = true,
             }
         }
     }

@@ -15,7 +15,6 @@ mod delivery;
 mod dispatcher;
 mod group;
 mod held;
-mod journal;
 mod mirror;
 mod outbox;
 mod receivers;

@@ -1,5 +1,6 @@
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 
+use tandem_tasks::lock;
 use tokio::sync::{Notify, watch};
 
 use crate::WebhooksConfig;
@@ -28,7 +29,7 @@ impl Shared {
     }
 
     pub(crate) fn outbox(&self) -> MutexGuard<'_, Outbox> {
-        self.outbox.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.outbox)
     }
 
     /// Changes the outbox, and wakes the writer.

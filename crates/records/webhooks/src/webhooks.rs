@@ -2,15 +2,13 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
+use tandem_tasks::TaskGroup;
 use tandem_telemetry::instruments::{self, WebhookOutcome};
-use tokio::sync::watch;
-use tokio::task::{JoinSet, spawn_blocking};
+use tokio::task::spawn_blocking;
 
 use crate::dispatcher::Dispatcher;
-use crate::journal::Journal;
-use crate::outbox::Outbox;
 use crate::shared::Shared;
-use crate::writer::Writer;
+use crate::writer::{Writer, open_journal};
 use crate::{
     Delivery, DeliveryState, DeliveryStatus, Mirror, Orphans, Receivers, Subject, WebhooksConfig,
 };
@@ -24,10 +22,8 @@ pub struct Webhooks {
 /// Owns the tasks that store and deliver.
 #[must_use = "dropping it aborts the tasks: call shutdown"]
 pub struct WebhooksOwner {
-    dispatcher: JoinSet<()>,
-    stop_dispatcher: watch::Sender<()>,
-    writer: JoinSet<()>,
-    stop_writer: watch::Sender<()>,
+    dispatcher: TaskGroup,
+    writer: TaskGroup,
 }
 
 impl Webhooks {
@@ -40,23 +36,19 @@ impl Webhooks {
         receivers: Arc<dyn Receivers>,
     ) -> io::Result<(Self, WebhooksOwner)> {
         let path = config.journal.clone();
-        let reading = spawn_blocking(move || {
-            let mut outbox = Outbox::default();
-            Journal::open(&path, |record| outbox.replay(record)).map(|journal| (journal, outbox))
-        });
-        let (journal, outbox) = reading.await??;
+        let (journal, outbox) = spawn_blocking(move || open_journal(path)).await??;
         let shared = Arc::new(Shared::new(config, outbox));
-        let stop_dispatcher = watch::Sender::new(());
-        let stop_writer = watch::Sender::new(());
-        let dispatcher =
-            Dispatcher::new(Arc::clone(&shared), receivers).run(stop_dispatcher.subscribe());
-        let writer = Writer::new(Arc::clone(&shared), journal).run(stop_writer.subscribe());
         let owner = WebhooksOwner {
-            dispatcher: JoinSet::from_iter([dispatcher]),
-            stop_dispatcher,
-            writer: JoinSet::from_iter([writer]),
-            stop_writer,
+            dispatcher: TaskGroup::current(),
+            writer: TaskGroup::current(),
         };
+        let dispatcher =
+            Dispatcher::new(Arc::clone(&shared), receivers).run(owner.dispatcher.stopping());
+        owner
+            .dispatcher
+            .spawn_graceful("dispatcher of webhooks", dispatcher);
+        let writer = Writer::new(Arc::clone(&shared), journal).run(owner.writer.stopping());
+        owner.writer.spawn_graceful("writer of webhooks", writer);
         Ok((Self { shared }, owner))
     }
 
@@ -158,16 +150,9 @@ impl Webhooks {
 
 impl WebhooksOwner {
     /// Delivers for at most `timeout`, without waiting for retries. The remaining deliveries stay in the journal.
-    pub async fn shutdown(mut self, timeout: Duration) {
+    pub async fn shutdown(self, timeout: Duration) {
         // The dispatcher stops before the writer, which must still store the results of the last attempts.
-        self.stop_dispatcher.send_replace(());
-        if tokio::time::timeout(timeout, self.dispatcher.join_next())
-            .await
-            .is_err()
-        {
-            self.dispatcher.shutdown().await;
-        }
-        self.stop_writer.send_replace(());
-        self.writer.join_all().await;
+        self.dispatcher.shutdown(timeout).await;
+        self.writer.finish().await;
     }
 }

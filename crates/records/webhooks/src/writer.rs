@@ -1,26 +1,47 @@
 use std::io;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use prost::Message as _;
+use tandem_disk::{Durability, Journal, OnDamage};
+use tandem_tasks::CancellationToken;
 use tandem_telemetry::instruments;
-use tokio::sync::watch;
 use tokio::task::{JoinSet, spawn_blocking};
 use tokio::time::{MissedTickBehavior, interval};
 
-use crate::journal::Journal;
+use crate::outbox::Outbox;
+use crate::record::{Batch, Record};
 use crate::shared::Shared;
 
 /// The interval of `fsync`, and of new attempts while the disk fails.
 const SYNC_INTERVAL: Duration = Duration::from_secs(1);
 /// The journal is compacted when it exceeds twice its content by this many octets.
 const COMPACTION_SLACK: usize = 32 << 20;
+/// Records in each frame of a snapshot, so that a snapshot is never in memory twice.
+const SNAPSHOT_BATCH: usize = 256;
+
+/// Opens or creates the journal, and returns it with its content. Blocks.
+pub(crate) fn open_journal(path: PathBuf) -> io::Result<(Journal, Outbox)> {
+    let mut outbox = Outbox::default();
+    // A damaged frame loses only its own events.
+    let journal = Journal::open(path, Durability::Synced, OnDamage::Skip, |frame| {
+        for record in Batch::decode(&*frame)?.records {
+            outbox.replay(record);
+        }
+        Ok(())
+    })?;
+    Ok((journal, outbox))
+}
+
+fn encode(records: Vec<Record>) -> Vec<u8> {
+    Batch { records }.encode_to_vec()
+}
 
 /// Writes the changes of the outbox to the journal.
 pub(crate) struct Writer {
     shared: Arc<Shared>,
     journal: Journal,
-    /// The length of the last snapshot. Unlike the size of the outbox, it includes the subjects.
-    snapshot_octets: usize,
     needs_sync: bool,
     /// Whether the journal lacks changes, so that only a snapshot can repair it.
     has_failed: bool,
@@ -32,14 +53,13 @@ impl Writer {
         Self {
             shared,
             journal,
-            snapshot_octets: 0,
             needs_sync: false,
             has_failed: false,
         }
     }
 
-    /// Runs until `stop` changes, and then writes the last changes.
-    pub(crate) async fn run(mut self, mut stop: watch::Receiver<()>) {
+    /// Runs until `stopping` is cancelled, and then writes the last changes.
+    pub(crate) async fn run(mut self, stopping: CancellationToken) {
         let mut ticks = interval(SYNC_INTERVAL);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         // Beside the writes, because events that waited for an `fsync` would be lost with the process.
@@ -54,7 +74,7 @@ impl Writer {
                     syncs.spawn_blocking(move || Journal::sync(&path));
                 }
                 Some(Ok(synced)) = syncs.join_next() => self.record_failure(synced),
-                _ = stop.changed() => break,
+                () = stopping.cancelled() => break,
             }
         }
         syncs.join_all().await;
@@ -79,7 +99,7 @@ impl Writer {
         // After a failure the journal has a gap, which only a snapshot can close.
         if !self.has_failed && !records.is_empty() {
             self.needs_sync = true;
-            result = self.journal.append(records);
+            result = self.journal.append(&encode(records));
         }
         // Also after a failure: events that cannot be stored are still delivered.
         self.shared.released.send_replace(last);
@@ -89,16 +109,19 @@ impl Writer {
     /// Replaces the journal by a snapshot, if it lacks changes or is mostly obsolete.
     fn compact(&mut self) -> io::Result<()> {
         let mut outbox = self.shared.outbox();
-        let limit = 2 * outbox.octets().max(self.snapshot_octets) + COMPACTION_SLACK;
-        if !self.has_failed && self.journal.octets() <= limit {
+        // A long queue is no reason to write it again.
+        let slack = 2 * outbox.octets() + COMPACTION_SLACK;
+        if !self.has_failed && !self.journal.needs_snapshot(slack) {
             return Ok(());
         }
         // The snapshot includes these changes.
         outbox.take_unwritten();
         let snapshot = outbox.snapshot();
         drop(outbox);
-        self.journal.replace(&snapshot)?;
-        self.snapshot_octets = self.journal.octets();
+        let frames = snapshot
+            .chunks(SNAPSHOT_BATCH)
+            .map(|batch| encode(batch.to_vec()));
+        self.journal.replace(frames)?;
         if std::mem::take(&mut self.has_failed) {
             tracing::info!("webhook events are stored again");
             instruments::webhook_storage_failed(false);

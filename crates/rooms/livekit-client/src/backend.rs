@@ -2,12 +2,13 @@
 
 use std::io;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use tandem_model::{Region, RoomName};
 use tandem_rooms::{Backend, BackendError, Join, ParticipantInfo, RemoteParticipant};
 use tandem_rtp_io::{Media, MixId};
+use tandem_tasks::lock;
 use tokio::runtime::Handle;
 use tokio::task::JoinSet;
 use tracing::Span;
@@ -50,7 +51,7 @@ impl LiveKit {
     }
 
     fn tasks(&self) -> MutexGuard<'_, JoinSet<()>> {
-        self.tasks.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.tasks)
     }
 }
 

@@ -1,8 +1,9 @@
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 
 use tandem_model::RoomName;
+use tandem_tasks::lock;
 use tokio::sync::Notify;
 
 /// Rooms that need attention: their agents or recordings may need to change, or they have opened or ended.
@@ -38,6 +39,6 @@ impl ChangedRooms {
     }
 
     fn names(&self) -> MutexGuard<'_, BTreeSet<RoomName>> {
-        self.names.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.names)
     }
 }

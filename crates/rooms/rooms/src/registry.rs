@@ -9,7 +9,7 @@ mod rpc;
 
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
@@ -20,6 +20,7 @@ use tandem_room::{
     Audience, Departure, JoinError, ParticipantInfo, Permissions, PublishError, Room, RoomInfo,
     SubscribeError, Timeouts, TrackInfo, UnknownParticipant, UnknownTrack,
 };
+use tandem_tasks::lock;
 
 use crate::hosted_room::HostedRoom;
 use crate::join::{Join, Joined, ParticipantHandle};
@@ -585,7 +586,7 @@ impl Shard {
 
 /// Ignores poisoning: every change leaves the rooms consistent, so a panic elsewhere must not make them inaccessible.
 fn locked(shard: &Mutex<Shard>) -> MutexGuard<'_, Shard> {
-    shard.lock().unwrap_or_else(PoisonError::into_inner)
+    lock(shard)
 }
 
 #[cfg(test)]

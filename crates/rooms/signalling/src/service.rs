@@ -5,9 +5,10 @@ use axum::routing::get;
 use futures::future::BoxFuture;
 use tandem_api_base::Handles;
 use tandem_api_base::forward::answer::EventStream;
+use tandem_tasks::CancellationToken;
 use tandem_wire::internal::signal_frame::Frame;
 use tandem_wire::internal::{PeerCommand, SignalFrame};
-use tokio::sync::{mpsc, watch};
+use tokio::sync::mpsc;
 use tonic::{Status, Streaming};
 
 use crate::agents::Agents;
@@ -25,19 +26,19 @@ pub struct Signalling {
 }
 
 impl Signalling {
-    /// Also returns the tasks that offer the jobs and run all connections, until `stopped` is set.
+    /// Also returns the tasks that offer the jobs and run all connections, until `stopping` is cancelled.
     pub fn new(
         handles: &Handles,
         config: SignallingConfig,
         agents: Agents,
-        stopped: watch::Receiver<bool>,
+        stopping: CancellationToken,
     ) -> (Self, [BoxFuture<'static, ()>; 2]) {
-        let (clients, sessions) = Signal::new(handles, config, agents.clone(), stopped.clone());
+        let (clients, sessions) = Signal::new(handles, config, agents.clone(), stopping.clone());
         let workers = Workers::new(handles, agents.clone(), clients.clone());
-        let jobs = Box::pin(agents.run(stopped.clone()));
+        let jobs = Box::pin(agents.run(stopping.clone()));
         (
             Self { clients, workers },
-            [jobs, Box::pin(sessions.run(stopped))],
+            [jobs, Box::pin(sessions.run(stopping))],
         )
     }
 

@@ -18,4 +18,4 @@ pub use config::StreamLimits;
 pub use connect::{ConnectError, Socket, connect};
 pub use handle::StreamHandle;
 pub use request::{StreamCall, StreamEvent, StreamRequest};
-pub use streams::{Streams, StreamsOwner};
+pub use streams::Streams;

@@ -1,11 +1,12 @@
 //! The state that a stream's task shares with media threads, rooms and its handle.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::task::Waker;
 
 use futures::task::AtomicWaker;
 use tandem_rtp_io::{FrameSink, FrameSource};
 use tandem_stream_proto::{Session, Track};
+use tandem_tasks::lock;
 
 /// The session of a stream, and the waker of the task that writes its messages.
 ///
@@ -31,7 +32,7 @@ impl Pipe {
 
     /// For the stream's own task, which needs no wake-up.
     pub(crate) fn session(&self) -> MutexGuard<'_, Session> {
-        self.session.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.session)
     }
 
     /// Changes the session, and wakes the task if the bot has a message to get.

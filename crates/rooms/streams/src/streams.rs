@@ -1,16 +1,14 @@
-//! Starts and owns the tasks of streams.
+//! Starts the tasks of streams.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::Duration;
+use std::sync::Arc;
 
 use tandem_http_client::HttpClient;
 use tandem_model::SigningKeys;
 use tandem_rooms::Cluster;
 use tandem_rtp_io::Media;
 use tandem_stream_proto::Session;
-use tokio::runtime::Handle;
-use tokio::sync::{Semaphore, watch};
-use tokio::task::JoinSet;
+use tandem_tasks::Spawner;
+use tokio::sync::Semaphore;
 
 use crate::config::Context;
 use crate::pipe::Pipe;
@@ -21,20 +19,12 @@ use crate::{StreamEvent, StreamHandle, StreamLimits, StreamRequest};
 #[derive(Clone)]
 pub struct Streams {
     context: Arc<Context>,
-    tasks: Arc<Mutex<JoinSet<()>>>,
-    runtime: Handle,
-    is_stopping: watch::Receiver<bool>,
-}
-
-/// Ends all streams at shutdown. If it is only dropped, they end with their handles or with the runtime.
-pub struct StreamsOwner {
-    tasks: Arc<Mutex<JoinSet<()>>>,
-    is_stopping: watch::Sender<bool>,
+    tasks: Spawner,
 }
 
 impl Streams {
-    /// `http` decides which networks and certificates bots may have, and `keys` sign the handshakes. Must be called within
-    /// the Tokio runtime that is to run the streams.
+    /// `http` decides which networks and certificates bots may have, and `keys` sign the handshakes. When `tasks` shuts down,
+    /// all streams tell their bots, and stop.
     #[must_use]
     pub fn new(
         limits: StreamLimits,
@@ -42,7 +32,8 @@ impl Streams {
         keys: SigningKeys,
         rooms: Cluster,
         media: Media,
-    ) -> (Self, StreamsOwner) {
+        tasks: &Spawner,
+    ) -> Self {
         let context = Context {
             capacity: Semaphore::new(limits.max_streams),
             limits,
@@ -51,17 +42,10 @@ impl Streams {
             rooms,
             media,
         };
-        let owner = StreamsOwner {
-            tasks: Arc::default(),
-            is_stopping: watch::Sender::new(false),
-        };
-        let streams = Self {
+        Self {
             context: Arc::new(context),
-            tasks: Arc::clone(&owner.tasks),
-            runtime: Handle::current(),
-            is_stopping: owner.is_stopping.subscribe(),
-        };
-        (streams, owner)
+            tasks: tasks.clone(),
+        }
     }
 
     /// Connects a bot. Never blocks, and may be called from any thread. Every failure arrives as an event, also that of
@@ -79,29 +63,9 @@ impl Streams {
         let account = self.context.keys.choose(request.key.as_deref());
         let pipe = Arc::new(Pipe::new(Session::new(request.info(&sid, account.name()))));
         let (handle, dropped) = StreamHandle::new(sid.clone(), Arc::clone(&pipe));
-        let stop = Stop::new(dropped, self.is_stopping.clone());
+        let stop = Stop::new(dropped, self.tasks.stopping());
         let task = StreamTask::new(sid, request, pipe, on_event, Arc::clone(&self.context));
-
-        let mut tasks = locked(&self.tasks);
-        // The set keeps the result of each ended task until it is taken.
-        while tasks.try_join_next().is_some() {}
-        tasks.spawn_on(task.run(stop), &self.runtime);
+        self.tasks.spawn_graceful("media stream", task.run(stop));
         handle
     }
-}
-
-impl StreamsOwner {
-    /// Stops all streams, and gives them `timeout` to tell their bots. Later streams stop at once.
-    pub async fn shutdown(self, timeout: Duration) {
-        self.is_stopping.send_replace(true);
-        let mut tasks = std::mem::take(&mut *locked(&self.tasks));
-        let all = async { while tasks.join_next().await.is_some() {} };
-        if tokio::time::timeout(timeout, all).await.is_err() {
-            tasks.shutdown().await;
-        }
-    }
-}
-
-fn locked(tasks: &Mutex<JoinSet<()>>) -> MutexGuard<'_, JoinSet<()>> {
-    tasks.lock().unwrap_or_else(PoisonError::into_inner)
 }

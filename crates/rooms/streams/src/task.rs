@@ -9,9 +9,10 @@ use http::{HeaderMap, HeaderValue};
 use tandem_model::{ReasonCode, SigningKeys, StreamSides};
 use tandem_rtp_io::{FrameSink, LegId, TapSide};
 use tandem_stream_proto::Track;
+use tandem_tasks::CancellationToken;
 use tandem_telemetry::instruments::{self, ActiveStream};
 use tandem_twiml::{SIGNATURE_HEADER, signature};
-use tokio::sync::{oneshot, watch};
+use tokio::sync::oneshot;
 use tokio::time::{sleep, timeout};
 use tracing::debug;
 use tracing::field::{DisplayValue, display};
@@ -50,7 +51,7 @@ enum Attachment {
 /// The two orders that end a stream without an event.
 pub(crate) struct Stop {
     handle_dropped: oneshot::Receiver<Infallible>,
-    is_stopping: watch::Receiver<bool>,
+    stopping: CancellationToken,
 }
 
 impl StreamTask {
@@ -236,20 +237,19 @@ impl Attachment {
 impl Stop {
     pub(crate) fn new(
         handle_dropped: oneshot::Receiver<Infallible>,
-        is_stopping: watch::Receiver<bool>,
+        stopping: CancellationToken,
     ) -> Self {
         Self {
             handle_dropped,
-            is_stopping,
+            stopping,
         }
     }
 
-    async fn requested(mut self) {
+    async fn requested(self) {
         tokio::select! {
             biased;
             _ = self.handle_dropped => {}
-            // An error means that the owner was dropped, which stops nothing.
-            true = async { self.is_stopping.wait_for(|is_stopping| *is_stopping).await.is_ok() } => {}
+            () = self.stopping.cancelled() => {}
         }
     }
 }

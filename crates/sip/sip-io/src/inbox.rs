@@ -1,10 +1,11 @@
 use std::collections::VecDeque;
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 use std::time::Instant;
 
 use tandem_sip_proto::{Failure, Flow, Message, Transmit};
+use tandem_tasks::lock;
 
 use crate::waker::Waker;
 
@@ -154,7 +155,7 @@ impl<M> Inbox<M> {
     }
 
     fn lock(&self) -> MutexGuard<'_, Option<VecDeque<Input<M>>>> {
-        self.inputs.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.inputs)
     }
 }
 

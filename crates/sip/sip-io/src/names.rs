@@ -1,7 +1,8 @@
 use std::collections::{BTreeMap, HashMap};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use tandem_sip_proto::PeerName;
+use tandem_tasks::lock;
 
 /// The most names to remember. Beyond that, the oldest is forgotten; it gets another number when it is used again.
 const KNOWN_NAMES: usize = 4096;
@@ -22,7 +23,7 @@ impl PeerNames {
     /// The number of a name. `None` when all numbers are used up.
     pub(crate) fn number(&self, name: &str) -> Option<PeerName> {
         let name = name.to_ascii_lowercase();
-        let mut known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut known = lock(&self.0);
         if let Some(number) = known.by_name.get(&*name) {
             return Some(PeerName(*number));
         }
@@ -41,7 +42,7 @@ impl PeerNames {
 
     /// The name for a number. `None` if it has been forgotten.
     pub(crate) fn name(&self, number: PeerName) -> Option<Arc<str>> {
-        let known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let known = lock(&self.0);
         known.by_number.get(&number.0).cloned()
     }
 }

@@ -10,13 +10,14 @@ use std::fs::File;
 use std::io;
 use std::net::IpAddr;
 use std::os::fd::AsFd;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, PoisonError};
 use std::time::{Duration, Instant};
 
 use nix::errno::Errno;
 use nix::sys::epoll::{Epoll, EpollCreateFlags, EpollEvent, EpollFlags, EpollTimeout};
 use tandem_sip_proto::{Endpoint, EndpointConfig, Event, Failure, Flow, Message, Method, Transmit};
+use tandem_tasks::lock;
 
 use self::strangers::Strangers;
 use crate::bound::Bound;
@@ -359,9 +360,7 @@ impl<T: TransactionUser> Shard<T> {
             limited_datagrams: self.strangers.dropped_datagrams,
             limited_connections: self.strangers.closed_connections,
         };
-        *self.shared.snapshots[self.sender.thread()]
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner) = snapshot;
+        *lock(&self.shared.snapshots[self.sender.thread()]) = snapshot;
     }
 
     /// Passes events to the user and sends messages until none are left.

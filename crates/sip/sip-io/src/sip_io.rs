@@ -4,10 +4,11 @@ use std::io;
 use std::net::SocketAddr;
 use std::num::NonZero;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
 
 use tandem_sip_proto::Transport;
+use tandem_tasks::lock;
 
 use crate::bound::bind;
 use crate::names::PeerNames;
@@ -165,7 +166,7 @@ impl<M> SipIo<M> {
         move || {
             let mut sum = Snapshot::default();
             for snapshot in snapshots.iter() {
-                let one = *snapshot.lock().unwrap_or_else(PoisonError::into_inner);
+                let one = *lock(snapshot);
                 sum.counters += one.counters;
                 sum.servers += one.servers;
                 sum.clients += one.clients;

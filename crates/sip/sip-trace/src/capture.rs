@@ -1,10 +1,11 @@
 use std::fmt;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use tandem_sip_proto::{Flow, HeaderName, Message, Transport, masked};
+use tandem_tasks::lock;
 
 use crate::arena::Arena;
 use crate::call_id::call_id;
@@ -226,7 +227,7 @@ impl Capture {
 
     /// Ignores a poisoned lock: after a panic, at most one record is wrong.
     fn store(&self) -> MutexGuard<'_, Store> {
-        self.0.store.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0.store)
     }
 }
 

@@ -1,9 +1,10 @@
 //! The ids by which Homer links the calls of one conversation.
 
 use std::collections::{HashMap, VecDeque};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use ahash::RandomState;
+use tandem_tasks::lock;
 
 /// The most ended calls that keep their id, for their last messages and for those in the queue.
 const MAX_ENDED: usize = 16_384;
@@ -45,6 +46,6 @@ impl Correlations {
     }
 
     fn locked(&self) -> MutexGuard<'_, Table> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }

@@ -1,9 +1,10 @@
 //! The `Call-ID`s whose messages must not go to Homer.
 
 use std::collections::{HashSet, VecDeque};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use ahash::RandomState;
+use tandem_tasks::lock;
 
 /// The most `Call-ID`s; the oldest is forgotten first. Each has a message, so none is forgotten while that is in the queue.
 const MAX_CALL_IDS: usize = 65_536;
@@ -46,6 +47,6 @@ impl Withheld {
     }
 
     fn locked(&self) -> MutexGuard<'_, Hashes> {
-        self.hashes.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.hashes)
     }
 }

@@ -9,6 +9,7 @@ use tandem_api_base::{ApiError, Code};
 use tandem_call_log::{CallEvent, CallLog, CallObserver, CallRecord, Direction};
 use tandem_control_plane::ControlPlane;
 use tandem_model::ReasonCode;
+use tandem_tasks::CancellationToken;
 use tandem_wire::admin as wire;
 use tokio::sync::watch;
 use tokio::time::sleep;
@@ -35,21 +36,17 @@ pub(super) struct LocalEvents {
     capacity: usize,
     /// Made for the first reader, so that calls cost nothing more in a cluster that nobody watches.
     ring: Arc<OnceLock<SharedRing>>,
-    stopped: watch::Receiver<bool>,
+    stopping: CancellationToken,
 }
 
 impl LocalEvents {
-    pub(super) fn new(
-        plane: &ControlPlane,
-        capacity: usize,
-        stopped: watch::Receiver<bool>,
-    ) -> Self {
+    pub(super) fn new(plane: &ControlPlane, capacity: usize, stopping: CancellationToken) -> Self {
         Self {
             node_id: plane.node_id(),
             calls: plane.calls().clone(),
             capacity,
             ring: Arc::default(),
-            stopped,
+            stopping,
         }
     }
 
@@ -63,12 +60,12 @@ impl LocalEvents {
         start: Option<wire::CallEventPosition>,
     ) -> Result<wire::ReadCallEventsResponse, ApiError> {
         let mut ring = self.ring().subscribe();
-        let mut stopped = self.stopped.clone();
+        let stopping = self.stopping.clone();
         tokio::select! {
             // The last events of a stopping node still go out.
             biased;
             _ = ring.wait_for(|ring| Some(ring.end()) != start) => {}
-            _ = stopped.wait_for(|stopped| *stopped) => {
+            () = stopping.cancelled() => {
                 return Err(ApiError::new(Code::Unavailable, Ending::SHUTDOWN.text));
             }
             () = sleep(MAX_WAIT) => {}

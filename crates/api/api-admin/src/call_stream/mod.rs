@@ -20,8 +20,8 @@ use tandem_api_base::auth::{Caller, Grant};
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::{ApiError, Handles, Outcome, method_table};
+use tandem_tasks::CancellationToken;
 use tandem_wire::admin as wire;
-use tokio::sync::watch;
 
 use self::cursor::Cursor;
 use self::local::LocalEvents;
@@ -41,13 +41,13 @@ pub struct CallStreams {
 }
 
 impl CallStreams {
-    /// All streams end when `stopped` is set.
+    /// All streams end when `stopping` is cancelled.
     #[must_use]
-    pub fn new(handles: &Handles, bounds: WatchBounds, stopped: watch::Receiver<bool>) -> Self {
+    pub fn new(handles: &Handles, bounds: WatchBounds, stopping: CancellationToken) -> Self {
         Self {
-            local: LocalEvents::new(&handles.plane, bounds.call_events, stopped.clone()),
+            local: LocalEvents::new(&handles.plane, bounds.call_events, stopping.clone()),
             forwarder: handles.forwarder.clone(),
-            readers: Readers::new(bounds, handles.key_leases.clone(), stopped),
+            readers: Readers::new(bounds, handles.key_leases.clone(), stopping),
         }
     }
 

@@ -1,13 +1,14 @@
 //! The streams that belong to a room, and not to a call. They end with this process.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use tandem_api_base::forward::other_nodes::{NO_ROOM, unknown_call};
 use tandem_api_base::{ApiError, Code, Handles};
 use tandem_model::{RoomName, StreamSides, StreamSpec};
 use tandem_rooms::Rooms;
 use tandem_streams::{StreamEvent, StreamHandle, StreamRequest, Streams};
+use tandem_tasks::lock;
 use tandem_wire::admin::MediaStream;
 use tokio::sync::mpsc;
 
@@ -139,7 +140,7 @@ impl Table {
     }
 
     fn lock(&self) -> MutexGuard<'_, HashMap<RoomName, Vec<Running>>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }
 

@@ -23,7 +23,6 @@ use tokio::sync::watch;
 
 use crate::blocking::on_blocking_thread;
 use crate::forward::Forwarder;
-use crate::shutdown::until;
 use crate::{ApiError, Code};
 use event_ids::EventIds;
 pub use outbox::Outbox;
@@ -46,21 +45,15 @@ pub struct Audit {
 }
 
 impl Audit {
-    /// Also returns the task that sends the entries of `outbox` to the leader, until `stopped` is set.
+    /// Also returns the task that sends the entries of `outbox` to the leader. It never ends.
     pub fn new(
         outbox: Outbox,
         plane: ControlPlane,
         forwarder: Forwarder,
-        stopped: watch::Receiver<bool>,
     ) -> (Self, BoxFuture<'static, ()>) {
         let outbox = Arc::new(outbox);
         let (sender, progress) = Sender::new(plane.clone(), forwarder, Arc::clone(&outbox));
-        let task = async move {
-            tokio::select! {
-                () = sender.run() => {}
-                () = until(stopped) => {}
-            }
-        };
+        let task = async move { sender.run().await };
         let audit = Self {
             plane,
             outbox,

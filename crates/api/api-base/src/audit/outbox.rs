@@ -2,12 +2,13 @@
 
 use std::collections::VecDeque;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 use std::{fs, io};
 
 use tandem_catalog::Envelope;
 use tandem_control_plane::{decode_envelope, encode_envelope};
 use tandem_model::EventId;
+use tandem_tasks::lock;
 use tandem_telemetry::instruments;
 use tokio::sync::Notify;
 
@@ -100,8 +101,7 @@ impl Outbox {
     }
 
     fn lock(&self) -> MutexGuard<'_, VecDeque<Envelope>> {
-        // A panic leaves at worst a file without its entry, which the next start reads.
-        self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.waiting)
     }
 }
 

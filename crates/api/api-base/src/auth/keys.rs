@@ -1,7 +1,7 @@
 //! Verifies and signs the tokens of LiveKit's API with the API keys.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use jsonwebtoken::{EncodingKey, Header, encode, get_current_timestamp};
 use ring::digest::{SHA256, digest};
@@ -9,6 +9,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use tandem_control_plane::StoredKeys;
 use tandem_model::Role;
+use tandem_tasks::lock;
 
 use super::caller::{Caller, LEEWAY_S, TokenClaims};
 use super::jwt::{is_signed_by, token, unverified, verified};
@@ -152,8 +153,7 @@ impl Keys {
     }
 
     fn lock(&self) -> MutexGuard<'_, HashMap<Box<str>, Caller>> {
-        // A panic cannot corrupt the map: at worst one entry is missing.
-        self.verified.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.verified)
     }
 
     fn verify(&self, token: &str) -> Result<Caller, String> {

@@ -1,9 +1,10 @@
 //! When each API key was last used at this node.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use tandem_model::Timestamp;
+use tandem_tasks::lock;
 
 /// The most keys whose use is remembered: twice as many as the log has. Beyond it, the longest unused one is forgotten.
 const MAX_KEYS: usize = 4_096;
@@ -62,8 +63,7 @@ impl KeyUses {
     }
 
     fn lock(&self) -> MutexGuard<'_, HashMap<Box<str>, Use>> {
-        // After a panic, at worst one use is missing.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }
 

@@ -10,8 +10,8 @@ use hyper_util::server::conn::auto;
 use hyper_util::server::graceful::GracefulShutdown;
 use hyper_util::service::TowerToHyperService;
 use rustls::ServerConfig;
+use tandem_tasks::CancellationToken;
 use tandem_tcp_io::FairListener;
-use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tower_http::add_extension::AddExtension;
 
@@ -24,21 +24,21 @@ const HEADER_TIMEOUT: Duration = Duration::from_secs(60);
 /// The most requests at once on one HTTP/2 connection.
 const MAX_STREAMS: u32 = 128;
 
-/// Serves until `stopped` is set, then waits for requests in progress.
+/// Serves until `stopping` is cancelled, then waits for requests in progress.
 pub fn serve_http(
     listener: FairListener,
     app: Router,
     tls: Option<Arc<ServerConfig>>,
-    stopped: watch::Receiver<bool>,
+    stopping: CancellationToken,
 ) -> BoxFuture<'static, ()> {
-    Box::pin(serve(listener, app, tls, stopped))
+    Box::pin(serve(listener, app, tls, stopping))
 }
 
 async fn serve(
     mut listener: FairListener,
     app: Router,
     tls: Option<Arc<ServerConfig>>,
-    mut stopped: watch::Receiver<bool>,
+    stopping: CancellationToken,
 ) {
     let graceful = GracefulShutdown::new();
     let server = server();
@@ -49,7 +49,7 @@ async fn serve(
         let stream = tokio::select! {
             accepted = listener.accept() => accepted,
             // A dropped sender stops the server as well.
-            _ = stopped.wait_for(|stopped| *stopped) => break,
+            () = stopping.cancelled() => break,
         };
         let app = AddExtension::new(app.clone(), stream.connection().clone());
         let service = TowerToHyperService::new(app);

@@ -7,9 +7,10 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use rustls::ServerConfig;
+use tandem_tasks::CancellationToken;
 use tandem_tcp_io::{Connection, FairListener, FairStream};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
-use tokio::sync::{mpsc, watch};
+use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio_rustls::TlsAcceptor;
 use tokio_rustls::server::TlsStream;
@@ -39,12 +40,12 @@ impl Stream {
     }
 }
 
-/// Accepts connections for the gRPC server until `stopped` is set. A slow handshake delays no other.
+/// Accepts connections for the gRPC server until `stopping` is cancelled. A slow handshake delays no other.
 pub(crate) async fn accept_all(
     mut listener: FairListener,
     tls: Option<Arc<ServerConfig>>,
     accepted: mpsc::Sender<io::Result<Stream>>,
-    mut stopped: watch::Receiver<bool>,
+    stopping: CancellationToken,
 ) {
     let mut handshakes = JoinSet::new();
     loop {
@@ -58,7 +59,7 @@ pub(crate) async fn accept_all(
         let next = tokio::select! {
             next = when_server_is_ready => next,
             // A dropped sender stops the server as well.
-            _ = stopped.wait_for(|stopped| *stopped) => return,
+            () = stopping.cancelled() => return,
         };
         let tls = tls.clone();
         let accepted = accepted.clone();

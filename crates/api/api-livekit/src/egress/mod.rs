@@ -26,7 +26,6 @@ use tandem_api_base::endpoints::Endpoints;
 use tandem_api_base::events::queue::EventQueue;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::messages::from_wire::room_name;
-use tandem_api_base::shutdown::until;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
 use tandem_call_store::CallStore;
 use tandem_catalog::AuditedAction;
@@ -35,8 +34,8 @@ use tandem_recorder::{
     FilePart, Filter, Recorder, Recording, RecordingError, RecordingId, RecordingKeys, Status,
 };
 use tandem_rooms::{ChangedCalls, Cluster};
+use tandem_tasks::CancellationToken;
 use tandem_wire::livekit as wire;
-use tokio::sync::watch;
 
 use automatic::Automatic;
 use config::RecordingsConfig;
@@ -75,7 +74,7 @@ impl EgressService {
         own_url: &str,
         queue: EventQueue,
         store: CallStore,
-        stopped: watch::Receiver<bool>,
+        stopping: CancellationToken,
     ) -> (Self, BoxFuture<'static, ()>) {
         let vault = handles.plane.vault();
         let rooms = handles.rooms.here();
@@ -118,7 +117,7 @@ impl EgressService {
         let retention = config.recorder.retention;
         let task = async move {
             tokio::select! {
-                () = owner.run(automatic.run(until(stopped))) => {}
+                () = owner.run(automatic.run(stopping.cancelled_owned())) => {}
                 () = orphans.expire(retention) => {}
                 () = orphans.follow_deletions() => {}
             }

@@ -1,11 +1,12 @@
 //! Counts the requests and connections of each API key, whose limits may change at any time.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use tandem_api_base::Handles;
 use tandem_api_base::keys::{KeyUses, LimitsByKey};
 use tandem_limits::TokenBucket;
+use tandem_tasks::lock;
 use tandem_tcp_io::Connection;
 use tokio::sync::Semaphore;
 
@@ -53,7 +54,7 @@ impl KeyShares {
             return Ok(());
         }
         // After a panic, at worst one request is miscounted.
-        let mut shares = self.shares.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut shares = lock(&self.shares);
         if !shares.contains_key(key) {
             // The log remembers a bounded number of keys, and so does this map.
             shares.retain(|name, _| self.limits.read(name, |_| ()).is_some());

@@ -1,6 +1,6 @@
 //! The rates and connections of sources and API keys.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use tandem_api_base::Handles;
@@ -8,6 +8,7 @@ use tandem_api_base::events::queue::EventQueue;
 use tandem_api_base::key_lookup::KeyLookup;
 use tandem_call_log::{CallObserver as _, LockoutEvent};
 use tandem_limits::{Lockout, Penalty, Rate, RecentMap, Source, TokenBucket};
+use tandem_tasks::lock;
 use tandem_tcp_io::Connection;
 use tandem_telemetry::instruments;
 
@@ -151,9 +152,4 @@ fn reached(limit: &'static str, field: &str, value: u32) -> Limited {
         text: format!("this {limit} has reached its limit {field} = {value}: try again later"),
         retry_after: Duration::from_secs(1),
     }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    // After a panic, at worst one request is miscounted.
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::stream::{self, BoxStream, StreamExt as _};
-use tokio::sync::watch;
+use tandem_tasks::CancellationToken;
 use tonic::{Request, Response, Status};
 use tonic_health::pb::health_check_response::ServingStatus;
 use tonic_health::pb::health_server::Health;
@@ -21,13 +21,13 @@ pub(crate) struct HealthService {
     /// A closure, because under `#[async_trait]` rustc takes seconds to prove that all of [`Readiness`] is `Send`.
     is_ready: Arc<dyn Fn() -> bool + Send + Sync>,
     /// Ends the watches when the server stops.
-    stopped: watch::Receiver<bool>,
+    stopping: CancellationToken,
 }
 
 impl HealthService {
-    pub(crate) fn new(readiness: Readiness, stopped: watch::Receiver<bool>) -> Self {
+    pub(crate) fn new(readiness: Readiness, stopping: CancellationToken) -> Self {
         let is_ready = Arc::new(move || readiness.not_ready_reason().is_none());
-        Self { is_ready, stopped }
+        Self { is_ready, stopping }
     }
 
     async fn status(&self, service: &str) -> ServingStatus {
@@ -55,7 +55,7 @@ impl HealthService {
             }
             tokio::select! {
                 // A dropped sender stops the server as well.
-                _ = self.stopped.wait_for(|stopped| *stopped) => return None,
+                () = self.stopping.cancelled() => return None,
                 () = tokio::time::sleep(WATCH_INTERVAL) => {}
             }
         }

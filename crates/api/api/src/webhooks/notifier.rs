@@ -8,13 +8,14 @@ use tandem_api_base::events::intake::Intake;
 use tandem_api_base::events::queue::{EventQueue, Input, Queued};
 use tandem_call_log::{CallEvent, CallRecord, CallState};
 use tandem_coordination::Coordination;
+use tandem_tasks::{CancellationToken, TaskGroup};
 
 use tandem_model::{ACCOUNTS_TRUNK, CallId, ReasonCode, Timestamp};
 use tandem_rooms::Rooms;
 use tandem_telemetry::instruments::{self, WebhookOutcome};
 use tandem_webhooks::{Subject, Webhooks, WebhooksOwner};
-use tokio::sync::{mpsc, watch};
-use tokio::task::{JoinSet, yield_now};
+use tokio::sync::mpsc;
+use tokio::task::yield_now;
 
 use super::subscribers::Subscribers;
 use super::to_wire;
@@ -34,8 +35,7 @@ pub(crate) struct NotifierOwner {
     pub(crate) webhooks: Webhooks,
     has_urls: bool,
     webhooks_owner: WebhooksOwner,
-    stop: watch::Sender<()>,
-    task: JoinSet<()>,
+    task: TaskGroup,
 }
 
 /// Converts the inputs of the queue to deliveries.
@@ -74,14 +74,13 @@ impl NotifierOwner {
             subscribers,
             webhooks: webhooks.clone(),
         };
-        let (stop, stopped) = watch::channel(());
-        let task = JoinSet::from_iter([notifier.run(inputs, stopped)]);
+        let task = TaskGroup::current();
+        task.spawn_graceful("notifier", notifier.run(inputs, task.stopping()));
         Ok(Self {
             events,
             webhooks,
             has_urls,
             webhooks_owner,
-            stop,
             task,
         })
     }
@@ -93,14 +92,13 @@ impl NotifierOwner {
 
     /// Stores the waiting events and the ends of the remaining rooms, then delivers for at most `timeout`.
     pub(crate) async fn shutdown(self, timeout: Duration) {
-        self.stop.send_replace(());
-        self.task.join_all().await;
+        self.task.finish().await;
         self.webhooks_owner.shutdown(timeout).await;
     }
 }
 
 impl Notifier {
-    async fn run(self, mut inputs: mpsc::Receiver<Queued>, mut stop: watch::Receiver<()>) {
+    async fn run(self, mut inputs: mpsc::Receiver<Queued>, stopping: CancellationToken) {
         // Before all new events, because a new room may have the name of a lost one.
         if !self.webhooks.unfinished().is_empty() {
             self.coordination.plane().recovered(RECOVERY_TIMEOUT).await;
@@ -111,7 +109,7 @@ impl Notifier {
         let mut unflushed = 0;
         loop {
             // Also checked here, because the queue may never be empty.
-            if stop.has_changed().unwrap_or(true) {
+            if stopping.is_cancelled() {
                 // A closed queue still yields the inputs that it has, so those are stored before the loop ends.
                 inputs.close();
             }
@@ -129,7 +127,7 @@ impl Notifier {
                         Some(queued) => intake.push(queued),
                         None => break,
                     },
-                    Ok(()) = stop.changed() => inputs.close(),
+                    () = stopping.cancelled(), if !inputs.is_closed() => inputs.close(),
                 }
             }
         }

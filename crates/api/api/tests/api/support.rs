@@ -17,7 +17,7 @@ use tandem_api::{
     serve_with,
 };
 use tandem_control_plane::{Config, ControlPlane, ControlPlaneOwner, Vault};
-use tandem_coordination::{Coordination, CoordinationOwner};
+use tandem_coordination::Coordination;
 use tandem_http_client::Networks;
 use tandem_model::{IdSuffix, Residency, RoomName, SigningKeys};
 use tandem_recorder::{Format, PauseKeys, RecorderConfig, SampleRate};
@@ -28,6 +28,7 @@ use tandem_rooms::{
 use tandem_rtp_io::{LegId, MediaConfig, MediaEvent, MediaEvents, MediaOwner, MixId};
 use tandem_sip_proto::RefusedNetworks;
 use tandem_streams::{StreamLimits, Streams};
+use tandem_tasks::TaskGroup;
 use tandem_telemetry::instruments::{self, MetricsPage};
 use tandem_test_kit::{TIMEOUT, until_async};
 use tandem_webhooks::WebhooksConfig;
@@ -45,7 +46,7 @@ static METRICS: LazyLock<MetricsPage> =
 pub(crate) struct Servers {
     running: Running,
     owner: ControlPlaneOwner,
-    coordination_owner: CoordinationOwner,
+    tasks: TaskGroup,
     media_owner: MediaOwner,
     pub(crate) plane: ControlPlane,
     pub(crate) coordination: Coordination,
@@ -118,12 +119,14 @@ impl Servers {
             .expect("the web's authorities");
         let media = tandem_rtp_io::start(MediaConfig::default(), Arc::new(Silent));
         let (media, media_owner) = media.expect("the engine starts");
-        let (streams, _) = Streams::new(
+        let tasks = TaskGroup::current();
+        let streams = Streams::new(
             StreamLimits::default(),
             tandem_webhooks::http_client(networks.clone(), None).expect("the web's authorities"),
             SigningKeys::default(),
             Cluster::alone(rooms.clone()),
             media,
+            &tasks,
         );
         let config = ApiConfig {
             oidc: None,
@@ -184,8 +187,8 @@ impl Servers {
             region_url: None,
         };
         let metrics = METRICS.clone();
-        let (coordination, coordination_owner) =
-            Coordination::start(plane.clone(), dir.path(), Arc::new(())).await;
+        let coordination =
+            Coordination::start(plane.clone(), dir.path(), Arc::new(()), &tasks).await;
         let running = serve_with(
             config,
             coordination.clone(),
@@ -197,7 +200,7 @@ impl Servers {
         Self {
             running: running.expect("serves"),
             owner,
-            coordination_owner,
+            tasks,
             media_owner,
             plane,
             coordination,
@@ -232,7 +235,7 @@ impl Servers {
     pub(crate) async fn stop(self) {
         self.running.shutdown(TIMEOUT).await;
         drop((self.plane, self.coordination, self.client));
-        self.coordination_owner.shutdown().await;
+        self.tasks.finish().await;
         self.owner.shutdown().await;
         self.media_owner.shutdown();
     }

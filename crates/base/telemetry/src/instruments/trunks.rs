@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, LazyLock, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, LazyLock, Mutex, OnceLock};
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
@@ -11,6 +11,7 @@ use metrics::{
     gauge, histogram,
 };
 use tandem_model::TrunkId;
+use tandem_tasks::lock;
 
 const ATTEMPTS: &str = "tandem_call_attempts_total";
 const CONCURRENT: &str = "tandem_calls_concurrent";
@@ -182,7 +183,7 @@ impl Trunks {
     }
 
     fn add(&self, trunk: &TrunkId, direction: &'static str) -> Option<&'static TrunkSeries> {
-        let _adding = self.adding.lock().unwrap_or_else(PoisonError::into_inner);
+        let _adding = lock(&self.adding);
         let mut known = HashMap::clone(&self.known.load());
         // Another SIP thread may have added this trunk, or taken the last place.
         if !known.contains_key(trunk) && has_room(known.len()) {

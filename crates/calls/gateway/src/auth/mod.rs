@@ -6,7 +6,7 @@ mod trunks;
 
 use std::collections::HashSet;
 use std::net::IpAddr;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Instant;
 
 use ahash::RandomState;
@@ -14,6 +14,7 @@ use tandem_limits::{Lockout, LockoutPolicy};
 use tandem_model::Auth;
 use tandem_sip_proto::digest::{Algorithm, Credentials, Nonce, NonceKeeper, challenge};
 use tandem_sip_proto::{Flow, HeaderName, Message};
+use tandem_tasks::lock;
 
 pub(crate) use self::trunks::TrunkCredentials;
 use crate::config::GatewayConfig;
@@ -88,7 +89,7 @@ impl SharedAuth {
     }
 
     fn lockout(&self) -> MutexGuard<'_, Lockout> {
-        self.lockout.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.lockout)
     }
 
     fn nonces(&self, principal: Principal) -> MutexGuard<'_, NonceKeeper> {
@@ -96,7 +97,7 @@ impl SharedAuth {
             Principal::Trunk => &self.nonces,
             Principal::Account => &self.account_nonces,
         };
-        nonces.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(nonces)
     }
 }
 

@@ -1,10 +1,11 @@
 //! Bounds the requests that are under way.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use http::Uri;
 use http::uri::Authority;
+use tandem_tasks::lock;
 
 /// The most requests of a node. Each has a socket.
 const MAX_REQUESTS: usize = 8_192;
@@ -53,7 +54,7 @@ impl Places {
     }
 
     fn counts(&self) -> MutexGuard<'_, Counts> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }
 

@@ -3,7 +3,7 @@
 mod form;
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -11,6 +11,7 @@ use http::Request;
 use tandem_call_log::{CallRecord, Direction};
 use tandem_coordination::outbound::OutboundRequest;
 use tandem_model::{CallId, StatusEvent, VoicePolicy};
+use tandem_tasks::lock;
 
 use crate::callbacks::Callbacks;
 use crate::services::Services;
@@ -127,6 +128,6 @@ impl Queue {
     }
 
     fn waiting(&self) -> MutexGuard<'_, Option<VecDeque<Request<Bytes>>>> {
-        self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.waiting)
     }
 }

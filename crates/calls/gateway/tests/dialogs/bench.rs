@@ -9,8 +9,8 @@ use bytes::Bytes;
 use tandem_call_log::{CallFilter, CallRecord};
 use tandem_catalog::{Actor, Command, Envelope};
 use tandem_control_plane::{Config, ControlPlane, ControlPlaneOwner, Vault};
+use tandem_coordination::Coordination;
 use tandem_coordination::failover::MovableCalls as _;
-use tandem_coordination::{Coordination, CoordinationOwner};
 use tandem_gateway::{
     AnswerPolicy, Callbacks, EdgeConfig, Gateway, GatewayCommand, GatewayConfig,
     MediaEventForwarder, Mover, Originator, Services,
@@ -28,6 +28,7 @@ use tandem_sip_io::{
 use tandem_sip_proto::digest::{DigestClient, Login};
 use tandem_sip_proto::{Endpoint, Event, HeaderName, Message, Method, RefusedNetworks, Transport};
 use tandem_streams::{StreamLimits, Streams};
+use tandem_tasks::TaskGroup;
 use tandem_test_kit::{SipSocket, media_ports, until};
 
 const HOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
@@ -90,7 +91,7 @@ struct Owners {
     sip: Option<SipIo<GatewayCommand>>,
     resolver: Option<ResolverOwner>,
     media: Option<MediaOwner>,
-    coordination: Option<CoordinationOwner>,
+    tasks: Option<TaskGroup>,
     owner: Option<ControlPlaneOwner>,
     runtime: tokio::runtime::Runtime,
     _dir: tempfile::TempDir,
@@ -133,8 +134,9 @@ impl Bench {
         };
         let opened = runtime.block_on(ControlPlane::open(config, Vault::from_key([7; 32])));
         let (plane, owner) = opened.expect("opens");
-        let started = Coordination::start(plane.clone(), dir.path(), Arc::new(()));
-        let (coordination, coordination_owner) = runtime.block_on(started);
+        let tasks = TaskGroup::on(runtime.handle().clone());
+        let started = Coordination::start(plane.clone(), dir.path(), Arc::new(()), &tasks);
+        let coordination = runtime.block_on(started);
         let pin = pin.map(|pin| plane.vault().seal_pin(&Pin::new(pin).expect("a PIN")));
         let rule = DispatchRuleSpec { pin, ..rule };
         let made = runtime.block_on(plane.execute(
@@ -153,18 +155,15 @@ impl Bench {
             let http = tandem_webhooks::http_client(Networks::public_and(Vec::new()), None);
             http.expect("the public authorities")
         };
-        // The tasks end with the runtime.
-        let (streams, _) = runtime.block_on(async {
-            Streams::new(
-                StreamLimits::default(),
-                http(),
-                SigningKeys::default(),
-                Cluster::alone(rooms.clone()),
-                media.clone(),
-            )
-        });
-        let (callbacks, _) =
-            runtime.block_on(async { Callbacks::start(http(), SigningKeys::default()) });
+        let streams = Streams::new(
+            StreamLimits::default(),
+            http(),
+            SigningKeys::default(),
+            Cluster::alone(rooms.clone()),
+            media.clone(),
+            &tasks,
+        );
+        let callbacks = Callbacks::start(http(), SigningKeys::default(), &tasks);
         let services = Services {
             callbacks,
             streams,
@@ -215,7 +214,7 @@ impl Bench {
                 sip: Some(sip),
                 resolver: Some(resolver_owner),
                 media: Some(media_owner),
-                coordination: Some(coordination_owner),
+                tasks: Some(tasks),
                 owner: Some(owner),
                 runtime,
                 _dir: dir,
@@ -349,8 +348,9 @@ impl Drop for Owners {
         if let Some(media) = self.media.take() {
             media.shutdown();
         }
-        if let Some(coordination) = self.coordination.take() {
-            self.runtime.block_on(coordination.shutdown());
+        if let Some(tasks) = self.tasks.take() {
+            self.runtime
+                .block_on(tasks.shutdown(Duration::from_secs(1)));
         }
         if let Some(owner) = self.owner.take() {
             self.runtime.block_on(owner.shutdown());

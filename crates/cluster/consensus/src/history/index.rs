@@ -1,9 +1,10 @@
 //! Keeps a segment for each file of the journal, and builds them in the background.
 
 use std::io;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use tandem_catalog::Catalog;
+use tandem_tasks::lock;
 
 use super::History;
 use super::segment::Segment;
@@ -73,8 +74,7 @@ impl Index {
     }
 
     fn segments(&self) -> MutexGuard<'_, Segments> {
-        // Poisoning can be ignored: segments are only added when they are complete.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }
 

@@ -1,12 +1,13 @@
 //! Calls other nodes over gRPC.
 
 use std::pin::Pin;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::task::{Context, Poll};
 use std::time::{Duration, Instant};
 
 use futures::stream::BoxStream;
 use futures::{Stream, StreamExt};
+use tandem_tasks::lock;
 use tandem_trust::Trust;
 use tonic::transport::{Channel, Endpoint};
 use tonic::{Request, Status};
@@ -74,8 +75,7 @@ impl Channels {
     }
 
     fn pool(&self) -> MutexGuard<'_, Pool> {
-        // Poisoning can be ignored: each use of the lock is a single operation.
-        self.pool.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.pool)
     }
 }
 

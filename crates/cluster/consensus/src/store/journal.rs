@@ -15,10 +15,11 @@ use std::io::{self, BufReader, Read, Seek, SeekFrom, Write};
 use std::mem;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use bytes::Bytes;
 use tandem_model::Revision;
+use tandem_tasks::lock;
 use tokio::sync::{Notify, watch};
 
 use super::gaps::{Gap, Gaps};
@@ -318,13 +319,11 @@ impl Journal {
     }
 
     fn pending(&self) -> MutexGuard<'_, Pending> {
-        // Poisoning can be ignored: a panic leaves at worst an incomplete record, and the node stops.
-        self.pending.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.pending)
     }
 
     fn current(&self) -> MutexGuard<'_, CurrentFile> {
-        // Poisoning can be ignored: a panic leaves at worst an incomplete record, and the node stops.
-        self.current.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.current)
     }
 }
 

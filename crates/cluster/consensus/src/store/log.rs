@@ -6,13 +6,14 @@ use std::fmt::Debug;
 use std::io;
 use std::ops::{Bound, RangeBounds};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use std::thread::{self, JoinHandle};
 
 use arc_swap::ArcSwapOption;
 use bytes::Bytes;
 use openraft::storage::{IOFlushed, LogState, RaftLogReader, RaftLogStorage};
 use openraft::{EntryPayload, LogIdOptionExt as _, OptionalSend};
+use tandem_tasks::lock;
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task;
 
@@ -65,8 +66,7 @@ impl Shared {
     }
 
     fn tail(&self) -> MutexGuard<'_, Tail> {
-        // Poisoning can be ignored: each method of the tail is a single operation.
-        self.tail.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.tail)
     }
 }
 

@@ -1,7 +1,7 @@
 //! The node's cluster: its leader, its members, and connections to them.
 
 use std::collections::{BTreeMap, HashMap};
-use std::sync::{MutexGuard, PoisonError};
+use std::sync::MutexGuard;
 use std::time::Duration;
 
 use tandem_consensus::peers::{PeerError, Purpose};
@@ -10,6 +10,7 @@ use tandem_consensus::{
     Forwarding, Lead, Leader, Member, MembershipError, NodeId, NotApplied, RepairOrdered,
     SchemaLevel, Status,
 };
+use tandem_tasks::lock;
 use tandem_telemetry::spans;
 use tokio::time::timeout;
 
@@ -232,10 +233,7 @@ impl ControlPlane {
     }
 
     fn reported_levels(&self) -> MutexGuard<'_, HashMap<NodeId, SchemaLevel>> {
-        self.inner
-            .reported_levels
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
+        lock(&self.inner.reported_levels)
     }
 
     fn member_channel(&self, node: NodeId, purpose: Purpose) -> Option<tonic::transport::Channel> {

@@ -1,12 +1,13 @@
 //! Changes the key ring of a node, and tells others about it.
 
 use std::io;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use arc_swap::{ArcSwap, Guard};
 use tandem_catalog::Catalog;
 use tandem_model::{Sealed, VaultKeyId};
+use tandem_tasks::lock;
 use tokio::sync::watch;
 use tokio::time::timeout;
 
@@ -156,6 +157,6 @@ impl KeyHolder {
     }
 
     fn store(&self) -> MutexGuard<'_, Option<KeyStore>> {
-        self.store.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.store)
     }
 }

@@ -21,9 +21,9 @@ use std::time::Duration;
 use tandem_catalog::Command;
 use tandem_catalog::trust::{Fingerprint, Pin};
 use tandem_control_plane::{ExecuteError, NodeId};
+use tandem_tasks::Spawner;
 use tandem_trust::{Issued, PublicKey, Trust};
 use tandem_wire::internal::certificates_service_server::CertificatesServiceServer;
-use tokio::task::JoinSet;
 
 use crate::nodes::Nodes;
 use renewal::{Problem, Renewal};
@@ -44,16 +44,31 @@ pub struct Certificates {
 
 impl Certificates {
     /// Starts the tasks; `None` without TLS between the nodes.
-    pub(crate) fn start(nodes: &Arc<Nodes>, tasks: &mut JoinSet<()>) -> Option<Self> {
+    pub(crate) fn start(nodes: &Arc<Nodes>, tasks: &Spawner) -> Option<Self> {
         let plane = nodes.plane();
         let trust = plane.trust()?;
         let signer = Arc::new(Signer::new(plane.clone(), trust.clone()));
         let problem = Arc::new(Problem::default());
-        tasks.spawn(follower::follow_log(plane.clone(), trust.clone()));
-        tasks.spawn(follower::learn_file_keys(plane.clone(), trust.clone()));
-        tasks.spawn(Renewal::new(Arc::clone(&signer), Arc::clone(&problem)).run());
-        tasks.spawn(key_sharing::run(Arc::clone(nodes), trust.clone()));
-        tasks.spawn(Rotator::new(Arc::clone(&signer), Arc::clone(nodes)).run());
+        tasks.spawn(
+            "follower of authorities",
+            follower::follow_log(plane.clone(), trust.clone()),
+        );
+        tasks.spawn(
+            "keys of certificate files",
+            follower::learn_file_keys(plane.clone(), trust.clone()),
+        );
+        tasks.spawn(
+            "renewal of the certificate",
+            Renewal::new(Arc::clone(&signer), Arc::clone(&problem)).run(),
+        );
+        tasks.spawn(
+            "sharing of the authority's key",
+            key_sharing::run(Arc::clone(nodes), trust.clone()),
+        );
+        tasks.spawn(
+            "rotation of the authority",
+            Rotator::new(Arc::clone(&signer), Arc::clone(nodes)).run(),
+        );
         Some(Self { signer, problem })
     }
 

@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use tandem_control_plane::Leader;
+use tandem_tasks::lock;
 use tandem_trust::{Issued, PublicKey, Trust, WrongClock, connect_to_voter, now};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::certificates_service_client::CertificatesServiceClient;
@@ -15,7 +16,6 @@ use tonic::{Code, Status};
 
 use super::signer::{Renewed, Signer};
 use super::{TICK, on_disk};
-use crate::lock;
 
 /// The pause after the voters have been asked.
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);

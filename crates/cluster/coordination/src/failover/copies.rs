@@ -10,9 +10,8 @@ use tandem_failover::{
     Barrier, CallCopy, Config, End, NodeId, Orphan, Process, Protocol, Saved, Standing,
 };
 use tandem_model::CallId;
+use tandem_tasks::lock;
 use tokio::sync::Notify;
-
-use crate::lock;
 
 /// The maximum size of a call's saved state (its facts), so that each batch fits into a gRPC message.
 const MAX_FACTS_OCTETS: usize = 1 << 20;

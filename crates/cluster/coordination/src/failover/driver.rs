@@ -8,8 +8,8 @@ use tandem_consensus::NodeId;
 use tandem_failover::{
     Decision, LostCall, Orphan, Outgoing, Output, Report, Request, Survey, Topic,
 };
+use tandem_tasks::CancellationToken;
 use tandem_telemetry::instruments;
-use tokio::sync::watch;
 use tokio::task::{JoinError, JoinSet};
 use tokio::time::{sleep, sleep_until};
 
@@ -65,8 +65,8 @@ impl Driver {
         }
     }
 
-    /// Runs until `stop` changes, and then sends the last changes.
-    pub(super) async fn run(mut self, mut stop: watch::Receiver<()>) {
+    /// Runs until `stopping` is cancelled, and then sends the last changes.
+    pub(super) async fn run(mut self, stopping: CancellationToken) {
         let mut liveness = self.replication.nodes().watch_liveness();
         let mut gives_up_at = None;
         loop {
@@ -83,7 +83,7 @@ impl Driver {
                 () = self.replication.copies().changed() => {}
                 () = sleep_until(due_at.into()) => {}
                 Ok(()) = liveness.changed() => self.reads_members_at = Instant::now(),
-                _ = stop.changed(), if gives_up_at.is_none() => gives_up_at = Some(Instant::now() + FLUSH_TIMEOUT),
+                () = stopping.cancelled(), if gives_up_at.is_none() => gives_up_at = Some(Instant::now() + FLUSH_TIMEOUT),
             }
             // Under load another branch is always ready too, and may have won.
             if liveness.has_changed().unwrap_or(false) {

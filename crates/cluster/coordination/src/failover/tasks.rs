@@ -5,11 +5,11 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use tandem_failover::{Config, Protocol, Recovered};
-use tokio::sync::watch;
-use tokio::task::{JoinSet, spawn_blocking};
+use tandem_tasks::TaskGroup;
+use tokio::task::spawn_blocking;
 
 use super::driver::Driver;
-use super::journal::Journal;
+use super::journal::CallFile;
 use super::members::members;
 use super::{FailoverConfig, Replication, Resume, writer};
 
@@ -17,9 +17,7 @@ use super::{FailoverConfig, Replication, Resume, writer};
 pub struct Failover {
     replication: Arc<Replication>,
     config: FailoverConfig,
-    stop: watch::Sender<()>,
-    /// The driver and the writer, which finish their work after `stop`.
-    tasks: JoinSet<()>,
+    tasks: TaskGroup,
 }
 
 impl Failover {
@@ -46,51 +44,37 @@ impl Failover {
         Self {
             replication,
             config,
-            stop: watch::Sender::new(()),
-            tasks: JoinSet::new(),
+            tasks: TaskGroup::current(),
         }
     }
 
     /// Continues the calls of the last process, and begins to copy calls and to watch other gateways. Call it once.
-    pub fn start(&mut self, gateway: Arc<dyn Resume>) {
+    pub fn start(&self, gateway: Arc<dyn Resume>) {
         let replication = Arc::clone(&self.replication);
         let mut driver = Driver::new(Arc::clone(&replication), gateway);
         // A single node adopts its calls in this step. The writer comes later, because it replaces the journal.
         driver.step();
-        self.tasks.spawn(driver.run(self.stop.subscribe()));
-        let journal = Journal::new(
+        self.tasks
+            .spawn_graceful("driver of failover", driver.run(self.tasks.stopping()));
+        let journal = CallFile::new(
             self.config.journal.clone(),
             replication.plane().vault().clone(),
         );
-        let stop = self.stop.subscribe();
-        self.tasks
-            .spawn_blocking(move || writer::run(replication.copies(), journal, &stop));
+        let writer = writer::run(replication, journal, self.tasks.stopping());
+        self.tasks.spawn_graceful("writer of calls", writer);
     }
 
     /// Sends the last changes to the disk and the standbys. Call it after the calls have ended: other processes continue
     /// the remaining ones.
-    pub async fn shutdown(mut self) {
+    pub async fn shutdown(self) {
         // Take-overs stop first, so that no call is adopted after the last copies were written.
         self.replication.copies().protocol().stop_taking_over();
-        self.stop_tasks();
-        std::mem::take(&mut self.tasks).join_all().await;
-    }
-
-    fn stop_tasks(&self) {
-        self.stop.send_replace(());
-        self.replication.copies().wake_writer();
-    }
-}
-
-impl Drop for Failover {
-    /// The writer cannot be aborted, and the runtime would wait for it.
-    fn drop(&mut self) {
-        self.stop_tasks();
+        self.tasks.finish().await;
     }
 }
 
 async fn read_journal(replication: &Replication, config: &FailoverConfig) -> io::Result<Recovered> {
     let path = config.journal.clone();
     let vault = replication.plane().vault().clone();
-    spawn_blocking(move || Journal::read(&path, &vault)).await?
+    spawn_blocking(move || CallFile::read(&path, &vault)).await?
 }

@@ -4,7 +4,7 @@ use tandem_control_plane::Vault;
 use tandem_failover::{Batch, CallCopy, Process};
 use tandem_model::{Region, Residency};
 
-use super::journal::Journal;
+use super::journal::CallFile;
 use super::*;
 
 const OWNER: Process = Process {
@@ -46,7 +46,7 @@ fn outline_survives_its_encoding() {
 fn journal_is_encrypted_and_survives_torn_writes() {
     let dir = tempfile::tempdir().expect("a directory");
     let (path, vault) = (dir.path().join("calls"), Vault::from_key([1; 32]));
-    let mut journal = Journal::new(path.clone(), vault.clone());
+    let mut journal = CallFile::new(path.clone(), vault.clone());
     let copies = CallCopies::new(OWNER);
     let [first, mut whole] = [1, 2].map(|call| {
         copies.end(&id(call - 1));
@@ -56,7 +56,7 @@ fn journal_is_encrypted_and_survives_torn_writes() {
     });
     let read = |octets: &[u8]| {
         fs::write(&path, octets).expect("written");
-        Journal::read(&path, &vault)
+        CallFile::read(&path, &vault)
             .ok()
             .map(|recovered| recovered.copies().keys().cloned().collect())
     };

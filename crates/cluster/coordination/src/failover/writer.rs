@@ -1,27 +1,45 @@
 //! The thread that keeps the journal up to date.
 
+use std::sync::Arc;
 use std::thread::{park, park_timeout, sleep};
 use std::time::{Duration, Instant};
 
+use tandem_tasks::CancellationToken;
 use tandem_telemetry::instruments;
-use tokio::sync::watch;
+use tokio::task::spawn_blocking;
 
-use super::CallCopies;
-use super::journal::Journal;
+use super::journal::CallFile;
+use super::{CallCopies, Replication};
 
 /// The least time between two batches for a place. Short, because a crash in this time loses the end of a call.
 pub(super) const BATCH_PAUSE: Duration = Duration::from_millis(5);
 /// The most time between two writes while calls last, and the pause after a failure.
 const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Blocks until `stop` changes or is dropped, and then writes the last changes.
-/// It has a thread of its own, because a task would wake three threads for each batch.
-pub(super) fn run(copies: &CallCopies, mut journal: Journal, stop: &watch::Receiver<()>) {
+/// Runs until `stopping` is cancelled, and then writes the last changes.
+/// The writer has a thread of its own, because a task would wake three threads for each batch.
+pub(super) async fn run(
+    replication: Arc<Replication>,
+    journal: CallFile,
+    stopping: CancellationToken,
+) {
+    // The thread cannot be aborted, and the runtime would wait for it. So it is also woken if this task is dropped.
+    let waker = scopeguard::guard(Arc::clone(&replication), |replication| {
+        replication.copies().wake_writer()
+    });
+    let token = stopping.clone();
+    let thread = spawn_blocking(move || write_changes(replication.copies(), journal, &token));
+    stopping.cancelled().await;
+    drop(waker);
+    // A panic has been reported by the thread itself.
+    let _ = thread.await;
+}
+
+fn write_changes(copies: &CallCopies, mut journal: CallFile, stopping: &CancellationToken) {
     copies.set_writer(std::thread::current());
-    let is_stopped = || stop.has_changed().unwrap_or(true);
     let mut has_failed = false;
     loop {
-        let is_stopping = is_stopped();
+        let is_stopping = stopping.is_cancelled();
         let written_at = Instant::now();
         let result = copies.while_writing(|| journal.write(copies));
         // Reported once, because the write is tried again every second.
@@ -37,7 +55,7 @@ pub(super) fn run(copies: &CallCopies, mut journal: Journal, stop: &watch::Recei
         if is_stopping && (has_failed || copies.protocol().is_disk_up_to_date()) {
             return;
         }
-        while !is_stopped() && (has_failed || copies.protocol().is_disk_up_to_date()) {
+        while !stopping.is_cancelled() && (has_failed || copies.protocol().is_disk_up_to_date()) {
             match REFRESH_INTERVAL.checked_sub(written_at.elapsed()) {
                 // Without calls, the age of the file does not matter, and it needs no refresh.
                 _ if !has_failed && calls == 0 => park(),

@@ -21,11 +21,11 @@ use tandem_consensus::NodeId;
 use tandem_dispatch::LineGroups;
 use tandem_dispatch::placement::{GatewayState, GatewayView, registrar_of};
 use tandem_model::{OutboundTrunk, TrunkId};
+use tandem_tasks::Spawner;
+use tandem_tasks::lock;
 use tokio::sync::watch;
-use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
-use crate::lock;
 use crate::nodes::{NodeState, Nodes, PULSE_INTERVAL};
 
 use claims::Claim;
@@ -77,11 +77,7 @@ pub struct Lines {
 
 impl Lines {
     /// Reads the saved Contacts from `path`, and adds the tasks that exchange and save claims to `tasks`.
-    pub(crate) async fn start(
-        nodes: Arc<Nodes>,
-        path: PathBuf,
-        tasks: &mut JoinSet<()>,
-    ) -> Arc<Self> {
+    pub(crate) async fn start(nodes: Arc<Nodes>, path: PathBuf, tasks: &Spawner) -> Arc<Self> {
         let saved = file::read(&path).await;
         let table = Table::new(nodes.plane().node_id(), nodes.incarnation(), saved);
         let lines = Arc::new(Self {
@@ -90,9 +86,15 @@ impl Lines {
             is_wanted: AtomicBool::new(false),
             groups: Mutex::default(),
         });
-        tasks.spawn(file::keep_saved(Arc::clone(&lines), path));
+        tasks.spawn(
+            "writer of registered trunks",
+            file::keep_saved(Arc::clone(&lines), path),
+        );
         if lines.nodes.plane().cluster().is_some() {
-            tasks.spawn(exchange::inform_members(Arc::clone(&lines)));
+            tasks.spawn(
+                "sender of registered trunks",
+                exchange::inform_members(Arc::clone(&lines)),
+            );
         }
         lines
     }

@@ -6,8 +6,7 @@ use std::time::Duration;
 
 use tandem_consensus::{NodeId, Status};
 use tandem_model::Timestamp;
-
-use crate::lock;
+use tandem_tasks::lock;
 
 /// The number of measurements that are kept for each member: about four seconds in a small cluster.
 const SAMPLES: usize = 16;

@@ -6,12 +6,12 @@ use std::time::{Duration, Instant};
 
 use tandem_consensus::{NodeId, Status};
 use tandem_control_plane::ControlPlane;
+use tandem_tasks::lock;
 use tokio::sync::watch;
 
 use super::detector::{Detector, Roster, Seat};
 use super::report::Cursor;
 use super::{Incarnation, Links, Liveness, NodeState, Pulse};
-use crate::lock;
 
 /// The last heartbeat, the liveness and the link of each other member.
 pub(super) struct Members {

@@ -23,9 +23,8 @@ use tandem_consensus::{Member, NodeId, SchemaLevel};
 use tandem_control_plane::ControlPlane;
 use tandem_dispatch::placement::{DecidingNode, GatewayState, GatewayView, Load};
 use tandem_model::Region;
+use tandem_tasks::lock;
 use tokio::sync::watch;
-
-use crate::lock;
 
 pub use capacity::Capacity;
 pub use certificate::CertificateReport;

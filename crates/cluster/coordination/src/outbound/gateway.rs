@@ -9,13 +9,13 @@ use futures::FutureExt as _;
 use futures::future::{BoxFuture, Shared};
 use tandem_dispatch::placement::GatewayState;
 use tandem_model::{CallId, ReasonCode};
+use tandem_tasks::lock;
 
 use super::{
     CallChange, CallFailed, MoveError, MoveRequest, NotTaken, OutboundRequest, PlacedCall,
     SaveOutcome, ScriptOutcome, ScriptRefusal, ScriptRequest, TransferError, TransferRequest,
     Transferred,
 };
-use crate::lock;
 use crate::nodes::Nodes;
 use crate::usage::Denied;
 

@@ -1,30 +1,26 @@
 //! Runs each ring of `ring.rs` as a task, so that SIP threads and API requests can start and stop it.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use tandem_model::{BranchRole, ReasonCode};
-use tokio::runtime::Handle;
+use tandem_tasks::Spawner;
 use tokio::sync::oneshot;
-use tokio::task::JoinSet;
 use tracing::Instrument as _;
 
 use super::ring::Ring;
 use super::{
     Branch, CallFailed, Outbound, OutboundRequest, PlaceError, RingStep, RingSteps, Settlement,
 };
-use crate::lock;
 use crate::phones::PhoneRegistry;
 
 /// Rings several callees for one answer.
 pub struct Ringer {
     outbound: Arc<Outbound>,
     phones: Arc<PhoneRegistry>,
-    /// SIP threads have no runtime of their own.
-    runtime: Handle,
     /// A task for each caller whose callees ring. Each has a call at some gateway, so the limits on calls bound them.
-    tasks: Mutex<JoinSet<()>>,
+    tasks: Spawner,
 }
 
 /// Stops the ringing when it is dropped.
@@ -58,13 +54,13 @@ impl RingHandle {
 }
 
 impl Ringer {
-    /// Must be called within a runtime.
-    pub(crate) fn new(outbound: Arc<Outbound>, phones: Arc<PhoneRegistry>) -> Self {
+    /// The shutdown of `tasks` aborts all ringing.
+    #[must_use]
+    pub fn new(outbound: Arc<Outbound>, phones: Arc<PhoneRegistry>, tasks: &Spawner) -> Self {
         Self {
             outbound,
             phones,
-            runtime: Handle::current(),
-            tasks: Mutex::default(),
+            tasks: tasks.clone(),
         }
     }
 
@@ -83,7 +79,7 @@ impl Ringer {
     pub fn dismiss(&self, branch: Branch) {
         let outbound = Arc::clone(&self.outbound);
         let end = Settlement::End(ReasonCode::OtherPartyHangup);
-        self.spawn(async move {
+        self.spawn_for_call(async move {
             outbound.settle(branch.node, &branch.id, end).await;
         });
     }
@@ -91,7 +87,7 @@ impl Ringer {
     /// Runs a short task for a call, from any thread: one that cleans up after a ring, or seeks the next trunk. Shutdown
     /// aborts it.
     pub fn spawn_for_call(&self, task: impl Future<Output = ()> + Send + 'static) {
-        self.spawn(task);
+        self.tasks.spawn("ringing", task.in_current_span());
     }
 
     /// Places a call to the phones of an account. Resolves when they ring; with the answer, if the request waits for it.
@@ -124,12 +120,6 @@ impl Ringer {
         }
     }
 
-    /// Aborts all ringing.
-    pub(crate) async fn shutdown(&self) {
-        let mut tasks = std::mem::take(&mut *lock(&self.tasks));
-        tasks.shutdown().await;
-    }
-
     fn spawn_ring(
         &self,
         steps: RingSteps,
@@ -139,17 +129,10 @@ impl Ringer {
     ) {
         let outbound = Arc::clone(&self.outbound);
         let phones = Arc::clone(&self.phones);
-        self.spawn(async move {
+        self.spawn_for_call(async move {
             Ring::new(&outbound, &phones, stop, lead)
                 .run(steps, report)
                 .await;
         });
-    }
-
-    fn spawn(&self, task: impl Future<Output = ()> + Send + 'static) {
-        let mut tasks = lock(&self.tasks);
-        // A `JoinSet` keeps finished tasks until they are joined.
-        while tasks.try_join_next().is_some() {}
-        tasks.spawn_on(task.in_current_span(), &self.runtime);
     }
 }

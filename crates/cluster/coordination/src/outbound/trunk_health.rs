@@ -10,9 +10,8 @@ use tandem_call_log::trunks::{TargetHealth, TrunkStates};
 use tandem_catalog::Catalog;
 use tandem_dispatch::{AttemptOutcome, CircuitBreaker};
 use tandem_model::{OutboundTrunk, ReasonCode, TrunkId};
+use tandem_tasks::lock;
 use tandem_telemetry::instruments;
-
-use crate::lock;
 
 /// The circuit breakers of this gateway, together with the results of its OPTIONS requests.
 pub struct TrunkHealth {

@@ -16,11 +16,11 @@ use std::time::{Duration, Instant};
 use futures::StreamExt as _;
 use tandem_consensus::NodeId;
 use tandem_model::{CallId, ReasonCode, TrunkId};
+use tandem_tasks::Spawner;
 use tandem_telemetry::instruments;
 use tandem_wire::internal::pacing_client::PacingClient;
 use tandem_wire::internal::{EndTurnRequest, TakeTurnRequest, TurnOutcome};
 use tokio::sync::mpsc;
-use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 use tokio_stream::wrappers::ReceiverStream;
 
@@ -89,11 +89,14 @@ impl Drop for Waiting {
 
 impl Pacer {
     /// Adds the tasks that grant and end turns to `tasks`.
-    pub(crate) fn start(nodes: Arc<Nodes>, tasks: &mut JoinSet<()>) -> Arc<Self> {
+    pub(crate) fn start(nodes: Arc<Nodes>, tasks: &Spawner) -> Arc<Self> {
         let queues = Arc::new(Queues::new(Arc::clone(&nodes)));
-        tasks.spawn(Arc::clone(&queues).grant_turns());
+        tasks.spawn("pacing", Arc::clone(&queues).grant_turns());
         if nodes.plane().cluster().is_some() {
-            tasks.spawn(Arc::clone(&queues).follow_gateways());
+            tasks.spawn(
+                "coordinators of pacing",
+                Arc::clone(&queues).follow_gateways(),
+            );
         }
         let (ends, ended) = mpsc::channel(MAX_ENDS);
         let pacer = Arc::new(Self {
@@ -102,7 +105,7 @@ impl Pacer {
             ends,
         });
         let reporter = Arc::clone(&pacer);
-        tasks.spawn(async move {
+        tasks.spawn("reports of pacing", async move {
             let report = |(node, end)| reporter.report_end(node, end);
             let ended = ReceiverStream::new(ended);
             ended.for_each_concurrent(MAX_ENDS, report).await;

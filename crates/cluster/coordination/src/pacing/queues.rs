@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use tandem_catalog::Catalog;
 use tandem_model::{CallId, Revision, TrunkId};
+use tandem_tasks::lock;
 use tandem_trust::check_sender;
 use tandem_wire::internal::pacing_server::{Pacing, PacingServer};
 use tandem_wire::internal::{
@@ -17,7 +18,6 @@ use tonic::{Request, Response, Status};
 
 use super::coordinators::Coordinators;
 use super::queue::{Queue, Waiter};
-use crate::lock;
 use crate::nodes::{Nodes, PULSE_INTERVAL};
 
 /// The sleep of the task while no queue exists. A new call wakes it.

@@ -10,6 +10,7 @@ mod service;
 mod to_wire;
 mod writer;
 
+use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -18,18 +19,18 @@ use tandem_consensus::NodeId;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{Account, AccountId, CallId, Revision};
 use tandem_registrar::{Cursor, Directory, Exchange, LocationService, Record};
+use tandem_tasks::Spawner;
+use tandem_tasks::lock;
 use tandem_telemetry::now;
 use tokio::sync::{Notify, watch};
 use tokio::time::timeout;
 
-use crate::lock;
 use crate::nodes::Nodes;
 
 pub use service::PhonesService;
 pub use tandem_registrar::{
     AccountDialog, Binding, DialogRole, DialogState, Lookup, MessageSummary, Presence,
 };
-pub(crate) use writer::PhoneWriter;
 
 /// How long a record stays current after a look-up for a call or a list.
 const LOOKUP_LEASE: Duration = Duration::from_secs(10);
@@ -71,7 +72,14 @@ impl Directory for CatalogDirectory {
 }
 
 impl PhoneRegistry {
-    pub(crate) fn new(nodes: Arc<Nodes>) -> Self {
+    /// Reads the saved records from `dir`, which must exist, and starts the task that saves them.
+    pub async fn start(nodes: Arc<Nodes>, dir: &Path, tasks: &Spawner) -> Arc<Self> {
+        let registry = Arc::new(Self::new(nodes));
+        writer::start(&registry, dir.join("phones.journal"), tasks).await;
+        registry
+    }
+
+    fn new(nodes: Arc<Nodes>) -> Self {
         let plane = nodes.plane().clone();
         let locations = LocationService::new(plane.node_id(), rand::random());
         Self {

@@ -4,71 +4,55 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use tandem_tasks::{CancellationToken, Spawner};
 use tokio::sync::watch;
-use tokio::task::{JoinHandle, spawn_blocking};
+use tokio::task::spawn_blocking;
 use tokio::time::{sleep, timeout};
 
 use super::PhoneRegistry;
-use super::journal::Journal;
+use super::journal::PhoneFile;
 
 /// The least time between two writes, in which further changes collect. New registrations wait for the next write.
 const WRITE_PAUSE: Duration = Duration::from_millis(2);
 /// The pause after a failed write.
 const RETRY_PAUSE: Duration = Duration::from_secs(1);
 
-/// Owns the task. Dropping it stops the task too, but does not wait for the last write.
-pub(crate) struct PhoneWriter {
-    stop: watch::Sender<()>,
-    task: JoinHandle<()>,
-}
-
-impl PhoneWriter {
-    /// Restores the records of this node's last process from `path`, and then writes each change there.
-    pub(crate) async fn start(registry: &Arc<PhoneRegistry>, path: PathBuf) -> Self {
-        // Subscribed first, so that restored records cause a write, which compacts the file.
-        let changed = registry.changed.subscribe();
-        let restore = {
-            let registry = Arc::clone(registry);
-            let path = path.clone();
-            move || Journal::restore(&path, &registry)
-        };
-        if let Err(error) = spawn_blocking(restore)
-            .await
-            .unwrap_or_else(|panic| Err(panic.into()))
-        {
-            tracing::error!(%error, "not all stored registrations can be read: some phones are unreachable until they register again");
-        }
-        let (stop, stopped) = watch::channel(());
-        let task = tokio::spawn(run(
-            Arc::clone(registry),
-            Journal::new(path),
-            changed,
-            stopped,
-        ));
-        Self { stop, task }
+/// Restores the records of this node's last process from `path`, and starts the task that writes each change there.
+pub(super) async fn start(registry: &Arc<PhoneRegistry>, path: PathBuf, tasks: &Spawner) {
+    // Subscribed first, so that restored records cause a write, which compacts the file.
+    let changed = registry.changed.subscribe();
+    let restore = {
+        let registry = Arc::clone(registry);
+        let path = path.clone();
+        move || PhoneFile::restore(&path, &registry)
+    };
+    if let Err(error) = spawn_blocking(restore)
+        .await
+        .unwrap_or_else(|panic| Err(panic.into()))
+    {
+        tracing::error!(%error, "not all stored registrations can be read: some phones are unreachable until they register again");
     }
-
-    /// Writes the last changes.
-    pub(crate) async fn shutdown(self) {
-        drop(self.stop);
-        if let Err(error) = self.task.await {
-            tracing::error!(%error, "the writer of registrations has failed");
-        }
-    }
+    let writer = run(
+        Arc::clone(registry),
+        PhoneFile::new(path),
+        changed,
+        tasks.stopping(),
+    );
+    tasks.spawn_graceful("writer of registrations", writer);
 }
 
 async fn run(
     registry: Arc<PhoneRegistry>,
-    mut journal: Journal,
+    mut journal: PhoneFile,
     mut changed: watch::Receiver<()>,
-    mut stopped: watch::Receiver<()>,
+    stopping: CancellationToken,
 ) {
     let mut has_failed = false;
     let mut is_stopping = false;
     while !is_stopping {
         tokio::select! {
             biased;
-            _ = stopped.changed() => {
+            () = stopping.cancelled() => {
                 if !changed.has_changed().unwrap_or(false) {
                     return;
                 }
@@ -97,7 +81,7 @@ async fn run(
                 // No acknowledgement waits for a disk that fails.
                 registry.stored.send_replace(u64::MAX);
                 changed.mark_changed();
-                let _ = timeout(RETRY_PAUSE, stopped.changed()).await;
+                let _ = timeout(RETRY_PAUSE, stopping.cancelled()).await;
             }
         }
     }

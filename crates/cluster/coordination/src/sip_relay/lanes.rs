@@ -6,13 +6,11 @@ use std::net::IpAddr;
 use std::sync::Mutex;
 use std::time::Duration;
 
-use tokio::runtime::Handle;
+use tandem_tasks::Spawner;
+use tandem_tasks::lock;
 use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::TrySendError;
-use tokio::task::JoinSet;
 use tokio::time::timeout;
-
-use crate::lock;
 
 /// The most lanes in one direction.
 const MAX_LANES: usize = 8192;
@@ -25,15 +23,8 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(32);
 
 /// The lanes of one direction, by a key `K`.
 pub(super) struct Lanes<K, T> {
-    /// SIP threads have no runtime of their own.
-    runtime: Handle,
-    state: Mutex<State<K, T>>,
-}
-
-struct State<K, T> {
-    lanes: HashMap<K, Lane<T>>,
-    tasks: JoinSet<()>,
-    is_shut_down: bool,
+    tasks: Spawner,
+    lanes: Mutex<HashMap<K, Lane<T>>>,
 }
 
 struct Lane<T> {
@@ -45,14 +36,10 @@ struct Lane<T> {
 pub(super) struct Items<T>(mpsc::Receiver<T>);
 
 impl<K: Clone + Eq + Hash, T> Lanes<K, T> {
-    pub(super) fn new() -> Self {
+    pub(super) fn new(tasks: &Spawner) -> Self {
         Self {
-            runtime: Handle::current(),
-            state: Mutex::new(State {
-                lanes: HashMap::new(),
-                tasks: JoinSet::new(),
-                is_shut_down: false,
-            }),
+            tasks: tasks.clone(),
+            lanes: Mutex::default(),
         }
     }
 
@@ -67,54 +54,38 @@ impl<K: Clone + Eq + Hash, T> Lanes<K, T> {
     where
         F: Future<Output = ()> + Send + 'static,
     {
-        let mut state = lock(&self.state);
-        if let Some(lane) = state.lanes.get(key) {
+        let mut lanes = lock(&self.lanes);
+        if let Some(lane) = lanes.get(key) {
             match lane.items.try_send(item) {
                 Ok(()) => return true,
                 Err(TrySendError::Full(_)) => return false,
                 Err(TrySendError::Closed(returned)) => item = returned,
             }
         }
-        if !state.make_room(source) {
+        if !make_room(&mut lanes, source) {
             return false;
         }
         let (items, receiver) = mpsc::channel(MAX_QUEUED);
+        // After the shutdown this drops the receiver, and the item is refused.
+        let task = run(Items(receiver));
+        self.tasks.spawn("relay of SIP", task);
         let is_queued = items.try_send(item).is_ok();
-        state.lanes.insert(key.clone(), Lane { source, items });
-        state.tasks.spawn_on(run(Items(receiver)), &self.runtime);
+        lanes.insert(key.clone(), Lane { source, items });
         is_queued
     }
 
     pub(super) fn is_open(&self, key: &K) -> bool {
-        let state = lock(&self.state);
-        state
-            .lanes
+        lock(&self.lanes)
             .get(key)
             .is_some_and(|lane| !lane.items.is_closed())
     }
-
-    /// Aborts all tasks, and refuses further items.
-    pub(super) async fn shutdown(&self) {
-        let mut tasks = {
-            let mut state = lock(&self.state);
-            state.is_shut_down = true;
-            std::mem::take(&mut state.tasks)
-        };
-        tasks.shutdown().await;
-    }
 }
 
-impl<K, T> State<K, T> {
-    /// Drops ended lanes, and returns whether this source may have another one.
-    fn make_room(&mut self, source: IpAddr) -> bool {
-        // A `JoinSet` keeps finished tasks until they are joined.
-        while self.tasks.try_join_next().is_some() {}
-        self.lanes.retain(|_, lane| !lane.items.is_closed());
-        let of_source = self.lanes.values().filter(|lane| lane.source == source);
-        !self.is_shut_down
-            && self.lanes.len() < MAX_LANES
-            && of_source.count() < MAX_LANES_OF_SOURCE
-    }
+/// Drops ended lanes, and returns whether this source may have another one.
+fn make_room<K, T>(lanes: &mut HashMap<K, Lane<T>>, source: IpAddr) -> bool {
+    lanes.retain(|_, lane| !lane.items.is_closed());
+    let of_source = lanes.values().filter(|lane| lane.source == source).count();
+    lanes.len() < MAX_LANES && of_source < MAX_LANES_OF_SOURCE
 }
 
 impl<T> Items<T> {
@@ -135,7 +106,8 @@ mod tests {
 
     #[tokio::test]
     async fn lanes_and_sources_have_their_own_limits() {
-        let lanes = Lanes::new();
+        let tasks = tandem_tasks::TaskGroup::current();
+        let lanes = Lanes::new(&tasks);
         let push = |key: usize, host: u8| {
             lanes.push(
                 &key,
@@ -152,7 +124,7 @@ mod tests {
         assert!((1..MAX_LANES_OF_SOURCE).all(|key| push(key, 1)));
         assert!(!push(MAX_LANES_OF_SOURCE, 1));
         assert!(push(MAX_LANES_OF_SOURCE, 2));
-        lanes.shutdown().await;
+        tasks.finish().await;
         assert!(!push(0, 2));
     }
 }

@@ -22,6 +22,7 @@ use futures::future::BoxFuture;
 use tandem_consensus::NodeId;
 use tandem_model::{CallId, Region, Residency};
 use tandem_sip_proto::{Flow, Message, Method, Transmit};
+use tandem_tasks::Spawner;
 use tandem_wire::internal::RelayReply;
 use tandem_wire::internal::sip_relay_client::SipRelayClient;
 use tokio::time::timeout;
@@ -63,15 +64,16 @@ struct Ends {
 }
 
 impl SipRelay {
-    /// Must be called within a runtime.
-    pub(crate) fn new(nodes: Arc<Nodes>) -> Self {
+    /// The shutdown of `tasks` drops the messages that are on their way.
+    #[must_use]
+    pub fn new(nodes: Arc<Nodes>, tasks: &Spawner) -> Self {
         Self {
             ends: Arc::new(Ends {
                 nodes,
                 threads: OnceLock::new(),
             }),
-            to_calls: Lanes::new(),
-            to_phones: Lanes::new(),
+            to_calls: Lanes::new(tasks),
+            to_phones: Lanes::new(tasks),
         }
     }
 
@@ -117,12 +119,6 @@ impl SipRelay {
             Region::try_new(&status.member.region)
                 .is_ok_and(|region| residency.allows(Some(&region)))
         })
-    }
-
-    /// Drops the messages that are on their way.
-    pub(crate) async fn shutdown(&self) {
-        self.to_calls.shutdown().await;
-        self.to_phones.shutdown().await;
     }
 
     fn queue_for_call(&self, call: &CallId, flow: Flow, item: to_call::Item) -> bool {

@@ -1,23 +1,23 @@
 //! Exchanges counts with the other nodes, and ends calls whose minutes are used up.
 
+use std::path::Path;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use futures::future::join_all;
 use tandem_consensus::NodeId;
 use tandem_model::{CallId, Quota, ReasonCode};
+use tandem_tasks::Spawner;
 use tandem_wire::internal::UsageReport;
 use tandem_wire::internal::usage_client::UsageClient;
 use tandem_wire::internal::usage_server::{self, UsageServer};
-use tokio::sync::watch;
-use tokio::task::JoinSet;
 use tokio::time::{MissedTickBehavior, interval, sleep, timeout};
 use tonic::{Request, Response, Status};
 
 use super::informed::{Informed, Processes};
 use super::ledger::Report;
 use super::{Budget, Denied, QuotaOwner, Usage, from_wire, now_ms, to_wire};
-use crate::nodes::HEARTBEAT_EXPIRY;
+use crate::nodes::{HEARTBEAT_EXPIRY, Nodes};
 
 /// How long a node may take to answer, beside the time to connect. After that its last known counts apply.
 const EXCHANGE_TIMEOUT: Duration = Duration::from_millis(500);
@@ -31,40 +31,6 @@ const CATCH_UP_INTERVAL: Duration = Duration::from_secs(3);
 const MAX_RETRIES: u32 = 4;
 /// The longest pause before such a try, beside two round trips.
 const RETRY_PAUSE: Duration = Duration::from_millis(50);
-
-/// Owns the tasks that send, count and save.
-pub(crate) struct UsageOwner {
-    periodic: JoinSet<()>,
-    saving: JoinSet<()>,
-    stop: watch::Sender<()>,
-}
-
-impl UsageOwner {
-    /// `cut_off` ends a call whose minutes are used up. It is called each second until the call has ended.
-    pub(crate) fn start(
-        usage: &Arc<Usage>,
-        cut_off: impl Fn(&CallId, ReasonCode) + Send + 'static,
-    ) -> Self {
-        let (stop, stopped) = watch::channel(());
-        let mut periodic = JoinSet::new();
-        periodic.spawn(count_minutes(Arc::clone(usage), cut_off));
-        if usage.nodes.plane().cluster().is_some() {
-            periodic.spawn(send_changes(Arc::clone(usage)));
-        }
-        let saving = JoinSet::from_iter([Arc::clone(usage).keep_saved(stopped)]);
-        Self {
-            periodic,
-            saving,
-            stop,
-        }
-    }
-
-    pub(crate) async fn shutdown(mut self) {
-        self.periodic.shutdown().await;
-        drop(self.stop);
-        self.saving.join_all().await;
-    }
-}
 
 /// Sends nothing while no count changes and all nodes have the last report.
 async fn send_changes(usage: Arc<Usage>) {
@@ -99,6 +65,32 @@ async fn count_minutes(usage: Arc<Usage>, cut_off: impl Fn(&CallId, ReasonCode))
 }
 
 impl Usage {
+    /// Reads the saved counts from `dir`, which must exist, and starts the tasks that save and exchange them.
+    pub async fn start(nodes: Arc<Nodes>, dir: &Path, tasks: &Spawner) -> Arc<Self> {
+        let usage = Arc::new(Self::open(nodes, dir.join("usage")).await);
+        tasks.spawn_graceful(
+            "writer of usage",
+            Arc::clone(&usage).keep_saved(tasks.stopping()),
+        );
+        if usage.nodes.plane().cluster().is_some() {
+            tasks.spawn("sender of usage", send_changes(Arc::clone(&usage)));
+        }
+        usage
+    }
+
+    /// Starts to count talk time. `cut_off` ends a call whose minutes are used up, and is called each second until the
+    /// call has ended.
+    pub fn enforce_minutes(
+        self: &Arc<Self>,
+        cut_off: impl Fn(&CallId, ReasonCode) + Send + 'static,
+        tasks: &Spawner,
+    ) {
+        tasks.spawn(
+            "counter of minutes",
+            count_minutes(Arc::clone(self), cut_off),
+        );
+    }
+
     /// Counts a new call like [`Usage::admit`], and waits until the disk and all reachable nodes have the count.
     ///
     /// A node counts first and reads the others afterwards. Of two calls that compete for the last place, at least one

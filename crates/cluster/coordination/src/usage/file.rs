@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use prost::Message as _;
+use tandem_tasks::CancellationToken;
 use tandem_wire::internal::UsageReport;
 use tokio::sync::{Notify, watch};
 use tokio::task::spawn_blocking;
@@ -69,8 +70,8 @@ impl Usage {
         let _ = timeout(SAVE_TIMEOUT, attempted.wait_for(|at| *at >= changes)).await;
     }
 
-    /// Writes changes until the sender of `stop` is dropped, and once more then.
-    pub(super) async fn keep_saved(self: Arc<Self>, mut stop: watch::Receiver<()>) {
+    /// Writes changes until `stopping` is cancelled, and once more then.
+    pub(super) async fn keep_saved(self: Arc<Self>, stopping: CancellationToken) {
         let mut saved = 0;
         let mut has_failed = false;
         let mut is_last = false;
@@ -78,7 +79,7 @@ impl Usage {
             tokio::select! {
                 () = sleep(SAVE_INTERVAL) => {}
                 () = self.file.hurried.notified() => {}
-                _ = stop.changed() => is_last = true,
+                () = stopping.cancelled() => is_last = true,
             }
             let changes = self.ledger().changes();
             if changes == saved {

@@ -15,9 +15,10 @@ mod tests;
 mod to_wire;
 
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 
 use tandem_model::{ACCOUNTS_TRUNK, CallId};
+use tandem_tasks::lock;
 use tandem_telemetry::instruments;
 use tokio::sync::Notify;
 
@@ -25,7 +26,6 @@ use crate::nodes::Nodes;
 
 pub use budget::{Budget, CallOwner, Denied, QuotaOwner};
 pub use count::Totals;
-pub(crate) use exchange::UsageOwner;
 pub use exchange::UsageService;
 use file::UsageFile;
 use ledger::Ledger;
@@ -174,8 +174,7 @@ impl Usage {
     }
 
     fn ledger(&self) -> MutexGuard<'_, Ledger> {
-        // After a panic, at worst one call is miscounted.
-        self.ledger.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.ledger)
     }
 }
 

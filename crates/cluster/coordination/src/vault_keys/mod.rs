@@ -13,9 +13,9 @@ use std::sync::Arc;
 use futures::future::join_all;
 use tandem_control_plane::{ControlPlane, NodeId};
 use tandem_model::VaultKeyId;
+use tandem_tasks::Spawner;
 use tandem_wire::internal::vault_keys_server::VaultKeysServer;
 use tokio::sync::Mutex;
-use tokio::task::JoinSet;
 
 use self::client::KeyClient;
 pub use self::client::NodeKeys;
@@ -31,11 +31,17 @@ pub struct VaultKeys {
 }
 
 impl VaultKeys {
-    pub(crate) fn start(plane: ControlPlane, tasks: &mut JoinSet<()>) -> Arc<Self> {
+    pub(crate) fn start(plane: ControlPlane, tasks: &Spawner) -> Arc<Self> {
         // Subscribed before the task runs, because the log only waits for a key while a task would fetch it.
         let changes = plane.vault().holder().changes();
-        tasks.spawn(fetch::keep_keys(plane.clone(), changes));
-        tasks.spawn(rotation::complete_rotations(plane.clone()));
+        tasks.spawn(
+            "fetcher of vault keys",
+            fetch::keep_keys(plane.clone(), changes),
+        );
+        tasks.spawn(
+            "rotation of the vault key",
+            rotation::complete_rotations(plane.clone()),
+        );
         Arc::new(Self {
             plane,
             rotating: Mutex::new(()),

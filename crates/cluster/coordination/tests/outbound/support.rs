@@ -11,6 +11,7 @@ use tandem_control_plane::{
     Channels, ClusterConfig, Config, ControlPlane, ControlPlaneOwner, Leader, Member,
     MembershipError, Roles, Timing, Vault,
 };
+use tandem_coordination::Coordination;
 use tandem_coordination::nodes::NodeFacts;
 use tandem_coordination::outbound::{
     Begun, CallFailed, CallPlaced, Dial, GatewayBusy, MoveError, MoveRequest, NotTaken, Originate,
@@ -19,12 +20,12 @@ use tandem_coordination::outbound::{
     Transferred,
 };
 use tandem_coordination::usage::CallOwner;
-use tandem_coordination::{Coordination, CoordinationOwner};
 use tandem_model::{
     Auth, CallId, CallOrigin, CountryCode, CountryRouteSpec, Destination, DispatchRuleId,
     MediaConfig, OutboundTrunkSpec, ParticipantSid, PhoneNumber, Region, Revision, RoomName,
     RoutePolicy, Sealed, SipTransport, TrunkId,
 };
+use tandem_tasks::TaskGroup;
 use tandem_test_kit::{TIMEOUT, wait_until_async};
 use tempfile::TempDir;
 use tokio::net::TcpListener;
@@ -141,7 +142,7 @@ pub(crate) struct Node {
     /// The placement results of requests to this node.
     pub(crate) placed: Arc<Placed>,
     owner: ControlPlaneOwner,
-    coordination_owner: CoordinationOwner,
+    tasks: TaskGroup,
     /// The runtime that serves other nodes. Dropping it closes their connections.
     between: Option<Runtime>,
     _dir: TempDir,
@@ -179,8 +180,9 @@ impl Node {
         };
         let opened = ControlPlane::join(config, Vault::from_key([7; 32]), cluster).await;
         let (plane, owner) = opened.expect("opens");
-        let (coordination, coordination_owner) =
-            Coordination::start(plane.clone(), dir.path(), Arc::clone(&placed) as _).await;
+        let tasks = TaskGroup::current();
+        let coordination =
+            Coordination::start(plane.clone(), dir.path(), Arc::clone(&placed) as _, &tasks).await;
         coordination.nodes().introduce(NodeFacts {
             region: Region::try_new(region).ok(),
             countries: Vec::new(),
@@ -214,7 +216,7 @@ impl Node {
             own,
             placed,
             owner,
-            coordination_owner,
+            tasks,
             between: Some(between),
             _dir: dir,
         }
@@ -231,7 +233,7 @@ impl Node {
         self.vanish();
         drop(self.plane);
         drop(self.coordination);
-        self.coordination_owner.shutdown().await;
+        self.tasks.finish().await;
         self.owner.shutdown().await;
     }
 }

@@ -1,9 +1,10 @@
 //! The requests of nodes, as signs of life. A node that is still joining sends no heartbeats.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use tandem_consensus::NodeId;
+use tandem_tasks::lock;
 
 /// Has at most one entry for each enrolled node.
 #[derive(Default)]
@@ -31,7 +32,7 @@ impl Requests {
 
     fn lock(&self) -> MutexGuard<'_, BTreeMap<NodeId, Arc<()>>> {
         // The map is valid after each operation.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }
 

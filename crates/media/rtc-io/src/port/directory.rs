@@ -1,8 +1,9 @@
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
+use tandem_tasks::lock;
 
 use super::route::Route;
 use crate::stun::{is_response, is_stun, receiver_ufrag};
@@ -64,7 +65,7 @@ impl Directory {
     }
 
     fn locked(&self) -> MutexGuard<'_, Entries> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }
 

@@ -1,5 +1,7 @@
 use std::ops::Range;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
+
+use tandem_tasks::lock;
 
 use super::route::Route;
 
@@ -41,7 +43,7 @@ impl Inbox {
     }
 
     fn locked(&self) -> MutexGuard<'_, Batch> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }
 

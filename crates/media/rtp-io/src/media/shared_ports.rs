@@ -1,7 +1,9 @@
 use std::collections::HashMap;
 use std::net::{IpAddr, SocketAddr};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
+
+use tandem_tasks::lock;
 
 use crate::command::Command;
 use crate::queue::Sender;
@@ -47,10 +49,7 @@ impl SharedPorts {
     }
 
     fn on(&self, ip: IpAddr) -> Option<Arc<SharedPort>> {
-        let mut ports = self
-            .by_address
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner);
+        let mut ports = lock(&self.by_address);
         if !ports.contains_key(&ip) && ports.len() < MAX_ADDRESSES {
             let address = SocketAddr::new(ip, self.port);
             let port = SharedPort::bind(address, self.quarantine, self.dscp).map(Arc::new);

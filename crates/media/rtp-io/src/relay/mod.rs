@@ -9,13 +9,14 @@ use std::io;
 use std::net::{SocketAddr, UdpSocket};
 use std::os::fd::AsRawFd as _;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
 use nix::sys::socket::{MsgFlags, SockaddrStorage, recv, sendto, setsockopt, sockopt};
 use seal::{MAX_AUDIO_PACKET_LEN, MAX_DATAGRAM_LEN, Opener, Sealer, session_of};
 use tandem_rtp_proto::Codec;
+use tandem_tasks::lock;
 
 use crate::priority::raise_priority;
 use crate::{LegId, MediaEvents};
@@ -290,7 +291,7 @@ impl RelaySocket {
     }
 
     fn locked(&self) -> MutexGuard<'_, HashMap<u64, Session, RandomState>> {
-        self.sessions.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.sessions)
     }
 }
 

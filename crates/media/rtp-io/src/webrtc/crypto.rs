@@ -1,10 +1,11 @@
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 
 use rtc_crypto::{
     ActiveKeyExchange, AeadAlgorithm, AeadCipher, CbcAlgorithm, CbcCipher, CryptoAlgorithm,
     CryptoError, HashAlgorithm, HmacAlgorithm, KeyExchangeAlgorithm, Mac, PublicKey,
     PublicKeyEncoding, RTCCrypto, RTCCryptoProvider, RTCRandom, SignatureScheme,
 };
+use tandem_tasks::lock;
 
 use super::PROVIDER;
 
@@ -56,7 +57,7 @@ impl RTCCrypto for HandshakeCrypto {
             message: message.to_vec(),
             signature: signature.to_vec(),
         };
-        let mut verified = self.verified.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut verified = lock(&self.verified);
         if verified.take_if(|earlier| *earlier == signed).is_none() {
             default_crypto().verify_signature(scheme, key, message, signature)?;
             *verified = Some(signed);

@@ -9,6 +9,7 @@ use bytes::BytesMut;
 use rustls::crypto::ring::default_provider;
 use rustls::pki_types::PrivateKeyDer;
 use rustls::{ClientConfig, RootCertStore, ServerConfig};
+use tandem_tasks::TaskGroup;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, duplex};
 use tokio::net::{TcpStream, UdpSocket};
 use tokio::time::{self, Instant};
@@ -20,7 +21,7 @@ use crate::limits::Limits;
 use crate::server::start_with_limits;
 use crate::session::ALLOCATION_LIFETIME;
 use crate::shared::Shared;
-use crate::{Lease, Turn, TurnConfig, TurnOwner, tls};
+use crate::{Lease, Turn, TurnConfig, tls};
 
 /// Timeouts that no slow machine reaches. Tests of timeouts pause the clock.
 const LIMITS: Limits = Limits {
@@ -40,7 +41,7 @@ async fn in_time<T>(future: impl Future<Output = T>) -> T {
 
 struct Server {
     turn: Turn,
-    owner: TurnOwner,
+    owner: TaskGroup,
     media: UdpSocket,
     connector: TlsConnector,
     lease_by_participant: RefCell<HashMap<String, Lease>>,
@@ -305,7 +306,7 @@ async fn disconnecting_deletes_the_allocation() {
 async fn shutdown_ends_allocations_and_connections() {
     let server = Server::start(LIMITS).await;
     let [_udp, mut tls] = server.allocated_clients().await;
-    in_time(server.owner.shutdown()).await;
+    in_time(server.owner.finish()).await;
     assert_eq!(server.turn.allocations(), 0);
     assert_eq!(tls.receive().await, None);
 }

@@ -6,9 +6,10 @@ mod search;
 use std::cmp::Reverse;
 use std::collections::HashMap;
 use std::hash::{BuildHasher, RandomState};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 
 use tandem_model::{CallId, ReasonCode, RoomName, Timestamp};
+use tandem_tasks::lock;
 
 use crate::ended::EndedCalls;
 use crate::events::{EventSender, RecordSnapshot};
@@ -352,11 +353,6 @@ impl CallLog {
     fn stores(&self) -> impl Iterator<Item = &Mutex<EndedCalls>> {
         [&self.inner.ended, &self.inner.refused, &self.inner.flood].into_iter()
     }
-}
-
-/// Locks a mutex even after a panic: at worst, the record that was being changed is wrong.
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 #[cfg(test)]

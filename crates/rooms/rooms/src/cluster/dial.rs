@@ -1,8 +1,9 @@
 use std::collections::HashMap;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
+use tandem_tasks::lock;
 use tandem_wire::internal::rooms_client::RoomsClient;
 use tonic::metadata::MetadataMap;
 use tonic::transport::{Channel, Endpoint};
@@ -68,19 +69,19 @@ impl Connections {
     }
 
     pub(crate) fn close_idle(&self) {
-        let mut connections = self.by_node.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut connections = lock(&self.by_node);
         connections.retain(|_, connection| connection.used_at.elapsed() < IDLE_TIMEOUT);
     }
 
     /// Whether a connection to a node is open, or being opened.
     pub(crate) fn has(&self, node: u64) -> bool {
-        let connections = self.by_node.lock().unwrap_or_else(PoisonError::into_inner);
+        let connections = lock(&self.by_node);
         connections.contains_key(&node)
     }
 
     /// A client for a node. Must be called within the Tokio runtime.
     pub(crate) fn client(&self, node: &RoomNode) -> Result<RoomsClient<Channel>, String> {
-        let mut connections = self.by_node.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut connections = lock(&self.by_node);
         let generation = self.dial.generation();
         if let Some(connection) = connections.get_mut(&node.id)
             && connection.address == node.address

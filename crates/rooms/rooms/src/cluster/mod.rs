@@ -19,7 +19,7 @@ mod service;
 mod to_wire;
 
 use std::collections::{BTreeMap, HashMap};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use ahash::RandomState;
@@ -30,6 +30,7 @@ use relayed::Resumable;
 use tandem_model::{Residency, RoomName, Timestamp};
 use tandem_rtp_io::{LegId, Media, Relay};
 use tandem_rtp_proto::Codec;
+use tandem_tasks::lock;
 use tandem_wire::internal::rooms_server::RoomsServer;
 use tokio::runtime::Handle;
 use tokio::sync::{Notify, watch};
@@ -342,7 +343,7 @@ impl Cluster {
 impl LocalNode {
     /// May be held while a room is locked for a moment, but never the other way round.
     fn locator(&self) -> MutexGuard<'_, Locator> {
-        self.locator.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.locator)
     }
 
     fn view(&self) -> Arc<View> {
@@ -355,9 +356,7 @@ impl LocalNode {
     }
 
     fn remote_handles(&self) -> MutexGuard<'_, HashMap<u64, ParticipantHandle, RandomState>> {
-        self.remote_handles
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
+        lock(&self.remote_handles)
     }
 }
 

@@ -2,12 +2,13 @@
 
 use std::collections::HashMap;
 use std::ops::ControlFlow::{self, Break, Continue};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
 use tandem_model::{BRIDGE_ATTRIBUTE, OtherParty, ReasonCode, RoomName, Timestamp};
 use tandem_rtp_io::{LegId, MediaEvent, MediaEvents, NoSession, RelayKeys, RelaySession};
+use tandem_tasks::lock;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::room_notice::Notice;
 use tokio::sync::{mpsc, watch};
@@ -132,7 +133,7 @@ impl Resumable {
     }
 
     fn locked(&self) -> MutexGuard<'_, HashMap<Box<str>, ResumeTarget, RandomState>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }
 

@@ -13,7 +13,7 @@ pub(crate) mod to_wire;
 mod webhooks;
 
 use std::collections::{BTreeSet, HashMap};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
@@ -21,15 +21,16 @@ use tandem_agents::{Availability, Dispatcher, JobKind, Output, Worker, WorkerSta
 use tandem_api_base::auth::Keys;
 use tandem_api_base::events::event::Report;
 use tandem_api_base::events::queue::EventQueue;
-use tandem_api_base::shutdown::until;
 use tandem_api_base::warnings::KnownWorkers;
 use tandem_coordination::Coordination;
 use tandem_model::{AgentDispatch, JobId, Region, RoomName, WorkerId};
 use tandem_rooms::{JobsUpdate, Rooms};
+use tandem_tasks::CancellationToken;
+use tandem_tasks::lock;
 use tandem_telemetry::instruments;
 use tandem_wire::livekit::{JobStatus, JobType};
 use tandem_wire::livekit_rtc as wire;
-use tokio::sync::{mpsc, watch};
+use tokio::sync::mpsc;
 use wire::server_message::Message;
 use wire::worker_message::Message as WorkerMessage;
 
@@ -99,8 +100,8 @@ impl Agents {
         }
     }
 
-    /// Follows the rooms of this node until `stopped` is set.
-    pub async fn run(self, stopped: watch::Receiver<bool>) {
+    /// Follows the rooms of this node until `stopping` is cancelled.
+    pub async fn run(self, stopping: CancellationToken) {
         let mut ticks = tokio::time::interval(TICK);
         let mut surveys = tokio::time::interval(SITES_INTERVAL);
         loop {
@@ -110,7 +111,7 @@ impl Agents {
                 },
                 _ = ticks.tick() => self.change(State::tick),
                 _ = surveys.tick() => self.update_sites(),
-                () = until(stopped.clone()) => return,
+                () = stopping.cancelled() => return,
             }
         }
     }
@@ -210,7 +211,7 @@ impl Agents {
 
     /// Changes the dispatcher and carries out its outputs. Lock order: this state first, then rooms.
     fn change<T>(&self, change: impl FnOnce(&mut State, Instant) -> T) -> T {
-        let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut state = lock(&self.state);
         let result = change(&mut state, Instant::now());
         while let Some(output) = state.dispatcher.poll_output() {
             match output {

@@ -2,12 +2,13 @@
 //! rejoin.
 
 use std::hash::Hash;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use tandem_limits::RecentMap;
 use tandem_model::RoomName;
 use tandem_rooms::Budget;
+use tandem_tasks::lock;
 
 /// The most identities, and the most rooms, whose budgets are remembered. A running session keeps its budgets even if
 /// the table has forgotten them.
@@ -110,7 +111,7 @@ impl Budgets {
     }
 
     fn allowance(&self, room: &RoomName, identity: &str, now: Instant) -> Allowance {
-        let mut tables = locked(&self.0);
+        let mut tables = lock(&self.0);
         let key = (room.clone(), identity.into());
         Allowance {
             own: tables
@@ -138,7 +139,7 @@ impl Allowance {
     /// Counts work that has been done.
     pub(super) fn spend(&self, resource: Resource, amount: usize, now: Instant) {
         // A room beyond its budget refuses nobody: a hard limit would let one guest lock the others out.
-        let room_has_it = locked(&self.room.0)[resource as usize].try_spend(amount, now);
+        let room_has_it = lock(&self.room.0)[resource as usize].try_spend(amount, now);
         // One large request of an ordinary client must not stop its pings for long, only because others crowd its room.
         let max_surcharge = resource.limit().of_identity as usize;
         let surcharge = if room_has_it {
@@ -146,18 +147,13 @@ impl Allowance {
         } else {
             max_surcharge.min(amount * (CROWDED_FACTOR - 1))
         };
-        locked(&self.own.0)[resource as usize].spend(amount + surcharge, now);
+        lock(&self.own.0)[resource as usize].spend(amount + surcharge, now);
     }
 
     /// The time until which the identity must cause no more of this work; `None` while it is within its budget.
     pub(super) fn overdrawn_until(&self, resource: Resource, now: Instant) -> Option<Instant> {
-        locked(&self.own.0)[resource as usize].overdrawn_until(now)
+        lock(&self.own.0)[resource as usize].overdrawn_until(now)
     }
-}
-
-/// A panic cannot leave an inconsistent value: each change is one assignment.
-fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 #[cfg(test)]

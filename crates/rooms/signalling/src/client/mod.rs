@@ -25,7 +25,7 @@ mod watchdog;
 
 use std::collections::HashMap;
 use std::net::IpAddr;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Instant;
 
 use futures::future::BoxFuture;
@@ -36,17 +36,18 @@ use tandem_api_base::Handles;
 use tandem_api_base::auth::Keys;
 use tandem_api_base::key_lookup::KeyLookup;
 use tandem_api_base::keys::{KeyLease, KeyLeases};
-use tandem_api_base::shutdown::until;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{ReasonCode, Residency, Role, RoomName};
 use tandem_rooms::{
     Client, ClientFeatures, Cluster, EntryNode, Join, ParticipantInfo, ParticipantSink, PeerId,
     Replaces, Rtc,
 };
+use tandem_tasks::CancellationToken;
+use tandem_tasks::lock;
 use tandem_wire::livekit::DisconnectReason;
 use tandem_wire::livekit_rtc as wire;
+use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::SendError;
-use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 use wire::leave_request::Action;
 
@@ -92,7 +93,7 @@ pub(crate) struct Signal {
     relayed: RelayedParticipants,
     ice_servers: Option<IceServers>,
     started: mpsc::Sender<BoxFuture<'static, ()>>,
-    stopped: watch::Receiver<bool>,
+    stopping: CancellationToken,
     sessions: Arc<Mutex<HashMap<Box<str>, RunningSession>>>,
     budgets: Arc<Budgets>,
 }
@@ -151,7 +152,7 @@ impl Signal {
         handles: &Handles,
         config: SignallingConfig,
         agents: Agents,
-        stopped: watch::Receiver<bool>,
+        stopping: CancellationToken,
     ) -> (Self, SignalOwner) {
         let (started, inbox) = mpsc::channel(START_BOUND);
         let signal = Self {
@@ -165,7 +166,7 @@ impl Signal {
             relayed: config.relayed,
             ice_servers: config.ice_servers,
             started,
-            stopped,
+            stopping,
             sessions: Arc::default(),
             budgets: Arc::new(Budgets::new()),
         };
@@ -384,7 +385,7 @@ impl Signal {
     /// Serves a client on its connection.
     async fn serve(&self, accepted: Accepted, transport: Transport) {
         let served: BoxFuture<'static, ()> = match accepted {
-            Accepted::Joined(session) => Box::pin(session.run(transport, self.stopped.clone())),
+            Accepted::Joined(session) => Box::pin(session.run(transport, self.stopping.clone())),
             Accepted::Elsewhere(node) => Box::pin(node.relay(transport)),
             Accepted::Returns { sid, joiner } => {
                 return self.resume(&sid, &joiner, transport).await;
@@ -409,7 +410,7 @@ impl Signal {
         &self,
         served: impl Future<Output = ()> + Send + 'static,
     ) -> BoxFuture<'static, ()> {
-        let stopped = until(self.stopped.clone());
+        let stopped = self.stopping.clone().cancelled_owned();
         Box::pin(async {
             tokio::select! {
                 () = served => {}
@@ -446,7 +447,7 @@ impl Signal {
     }
 
     fn sessions(&self) -> MutexGuard<'_, HashMap<Box<str>, RunningSession>> {
-        self.sessions.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.sessions)
     }
 }
 
@@ -497,15 +498,15 @@ fn join(
 }
 
 impl SignalOwner {
-    /// Runs all sessions until `stopped` is set, and then waits while they tell their clients to leave.
-    pub(crate) async fn run(mut self, mut stopped: watch::Receiver<bool>) {
+    /// Runs all sessions until `stopping` is cancelled, and then waits while they tell their clients to leave.
+    pub(crate) async fn run(mut self, stopping: CancellationToken) {
         let mut sessions = JoinSet::new();
         loop {
             let started = tokio::select! {
                 started = self.0.recv() => started,
                 // A `JoinSet` keeps finished tasks until they are joined.
                 Some(_) = sessions.join_next() => continue,
-                _ = stopped.wait_for(|stopped| *stopped) => None,
+                () = stopping.cancelled() => None,
             };
             let Some(session) = started else {
                 break;

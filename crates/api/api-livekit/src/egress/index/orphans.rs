@@ -6,6 +6,7 @@ use tandem_api_base::context::Context;
 use tandem_api_base::forward::other_nodes::is_unknown_call;
 use tandem_api_base::{ApiError, Code};
 use tandem_recorder::{FilePart, Filter, ForeignFiles, Recording, RecordingError, RecordingId};
+use tandem_tasks::Backoff;
 use tandem_wire::internal::FindRecordingsRequest;
 
 use super::found::{Entry, Owner};
@@ -88,15 +89,14 @@ impl Orphans {
 
     /// Removes this node's entries of the recordings that others have deleted while it was away or cut off. Never returns.
     pub(in crate::egress) async fn follow_deletions(&self) {
-        let mut pause = FIRST_PAUSE;
+        let mut backoff = Backoff::new(FIRST_PAUSE, EXPIRY_INTERVAL);
         loop {
             let deleted = self.index.deleted_orphans().await;
             for id in deleted.iter().filter_map(|id| RecordingId::parse(id)) {
                 // Most are of other nodes. After a fault, the next round tries again.
                 let _ = self.index.recorder.delete(id).await;
             }
-            tokio::time::sleep(pause).await;
-            pause = EXPIRY_INTERVAL.min(2 * pause);
+            backoff.wait().await;
         }
     }
 

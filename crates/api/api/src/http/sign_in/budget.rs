@@ -1,11 +1,12 @@
 //! Limits the requests that strangers can make a node send to its provider.
 
 use std::net::IpAddr;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 use std::time::Instant;
 
 use tandem_api_base::{ApiError, Code};
 use tandem_limits::{Rate, RecentMap, Source, TokenBucket};
+use tandem_tasks::lock;
 use tokio::sync::{Semaphore, SemaphorePermit};
 
 /// The steps of one source, which may be the proxy of a whole company.
@@ -33,7 +34,7 @@ impl Budget {
     /// Admits a step for as long as the permit lives. Fails with `resource_exhausted`.
     pub(super) fn take(&self, client: Option<IpAddr>) -> Result<SemaphorePermit<'_>, ApiError> {
         // After a panic, at worst one step is miscounted.
-        let mut sources = self.sources.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut sources = lock(&self.sources);
         let is_within_rate = client.is_none_or(|client| {
             let bucket = sources.entry(Source::from(client));
             bucket.take(RATE, Instant::now())

@@ -1,9 +1,10 @@
 //! Holds the copies of other nodes, and adopts them when their leases end.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use tandem_control_plane::ControlPlane;
+use tandem_tasks::lock;
 use tandem_telemetry::instruments;
 use tandem_trust::check_sender;
 use tandem_webhooks::{CopyBatch, HeldCopies, Lease, StoreError, Webhooks};
@@ -43,7 +44,7 @@ impl CopiesService {
     }
 
     fn held(&self) -> MutexGuard<'_, HeldCopies> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }
 

@@ -1,10 +1,11 @@
 //! The bounded queue of the stream between a client's node and its room's node.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use futures::{Stream, StreamExt as _};
 use tandem_rooms::{Outbox, PeerCommand, PeerEvent, RelayedEvent};
+use tandem_tasks::lock;
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
@@ -51,7 +52,7 @@ pub(super) fn outbox<T: Message>() -> (StreamOutbox<T>, impl Stream<Item = T>) {
 
 impl<T: Message> Outbox<T> for StreamOutbox<T> {
     fn post(&self, message: T) {
-        let mut sender = self.sender.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut sender = lock(&self.sender);
         if self.waiting.load(Ordering::Relaxed) + message.cost() > MAX_DATA {
             return webrtc_limited(WebrtcLimit::DataBuffer);
         }

@@ -10,16 +10,16 @@ use std::time::Duration;
 use prost::Message as _;
 use tandem_api_base::keys::KeyLease;
 use tandem_api_base::messages::to_wire::{departed, disconnect_reason, participant, room};
-use tandem_api_base::shutdown::until;
 use tandem_model::{RoomSid, TrackId};
 use tandem_rooms::{
     Channel, Departure, Offerer, ParticipantHandle, ParticipantInfo, ParticipantKind, PeerCommand,
     PeerEvent, PeerId, Quality, RoomInfo, RoomUpdate, Rooms, Rtc, Sender,
 };
+use tandem_tasks::CancellationToken;
 use tandem_telemetry::instruments::{self, WebrtcLimit};
 use tandem_wire::livekit::DisconnectReason;
 use tandem_wire::livekit_rtc as wire;
-use tokio::sync::{mpsc, watch};
+use tokio::sync::mpsc;
 use tokio::time::{Instant, interval_at, sleep, sleep_until, timeout};
 use wire::leave_request::Action;
 use wire::signal_request::Message as Request;
@@ -178,7 +178,7 @@ impl Drop for Session {
 
 impl Session {
     /// Serves the client until it leaves, is removed or is lost.
-    pub(crate) async fn run(mut self, transport: Transport, stopped: watch::Receiver<bool>) {
+    pub(crate) async fn run(mut self, transport: Transport, stopping: CancellationToken) {
         instruments::webrtc_began();
         tracing::debug!(room = %self.room_sid, participant = %self.own.sid, "a client has joined");
         let mut connection = Connection::new(transport, self.allowance.clone());
@@ -193,7 +193,7 @@ impl Session {
             // After a stall of this node, the client should still learn its reason.
             biased;
             Err(end) = self.serve(&mut connection) => end,
-            () = until(stopped) => End::Leave(DisconnectReason::ServerShutdown, Action::Reconnect),
+            () = stopping.cancelled() => End::Leave(DisconnectReason::ServerShutdown, Action::Reconnect),
             _ = lease.ended() => End::Leave(DisconnectReason::ParticipantRemoved, Action::Disconnect),
             () = removed_long_ago => End::Gone,
         };
