@@ -117,18 +117,19 @@ def rotate_authority(world, load):
     # Each node is asked with the certificate of the next one.
     pairs = list(zip(world.voters, world.voters[1:] + world.voters[:1]))
     for server, client in pairs:
-        assert peer_status(server, old[client]) == GRPC_OK, f"{server} refuses the certificate of {client}"
+        assert peer_status(server, client, old[client]) == GRPC_OK, f"{server} refuses the certificate of {client}"
     with timed("authority rotate"):
         world.voters[2].run("cluster", "authority", "rotate")
     load.go_on()
     for server, client in pairs:
-        assert peer_status(server, old[client]) == GRPC_PERMISSION_DENIED, f"{server} accepts the old certificate of {client}"
+        assert peer_status(server, client, old[client]) == GRPC_PERMISSION_DENIED, f"{server} accepts the old certificate of {client}"
 
 
-def peer_status(node, certificate):
+def peer_status(node, client, certificate):
     """Asks for a node's rooms at the port between nodes, and returns the status of gRPC."""
+    sender = client.status()["node_id"]
     command = ["curl", "-sS", "--noproxy", "*", "--http2", "--insecure", "--cert", certificate, "--data-binary", "@-"]
-    command += ["-H", "content-type: application/grpc", "-H", "te: trailers", "-H", "tandem-cluster: tandem", "-D", "-", "-o", "/dev/null"]
+    command += ["-H", "content-type: application/grpc", "-H", "te: trailers", "-H", "tandem-cluster: tandem", "-H", f"tandem-node: {sender}", "-D", "-", "-o", "/dev/null"]
     empty_message = bytes(5)
     with node.inside():
         done = subprocess.run([*command, f"https://{node.ip}:7883/tandem.internal.v1.Rooms/ListRooms"], input=empty_message,

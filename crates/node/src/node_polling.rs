@@ -48,7 +48,6 @@ fn room_nodes(coordination: &Coordination) -> Vec<RoomNode> {
         };
         RoomNode {
             id,
-            address: status.member.address,
             // A member without a region has an empty name for it.
             region: Region::try_new(&status.member.region).ok(),
             round_trip: nodes.links().round_trip(id),

@@ -41,7 +41,7 @@ use self::signals::{Request, Signals, StartSignals};
 use self::state::State;
 use crate::admission::Admission;
 use crate::capture::SipCapture;
-use crate::peers::{Credentials, Peers};
+use crate::peers::{ClusterPort, Credentials};
 use crate::periodic::{NodeParts, PERIOD, run_periodic_tasks};
 
 /// How long the last BYEs and requests may take at shutdown.
@@ -113,7 +113,7 @@ struct Node {
     state: State,
     rooms: RoomHost,
     /// `None` without a cluster.
-    peers: Option<Peers>,
+    peers: Option<ClusterPort>,
     membership: Membership,
     periodic_tasks: TaskGroup,
 }
@@ -134,14 +134,7 @@ impl Node {
         tracing::debug!(?threads, "starting the threads");
         let media = MediaEngine::start(&config.rtp, threads.media)?;
         let tls = sip_tls(config).context("sip.tls")?;
-        let rooms = RoomHost::start(
-            config,
-            &credentials,
-            state.plane(),
-            media.handle(),
-            tls.as_ref(),
-        )
-        .await?;
+        let rooms = RoomHost::start(config, state.plane(), media.handle(), tls.as_ref()).await?;
         let capture = SipCapture::start(&config.capture).context("the capture")?;
         let http = || config.webhooks.http_client().context("webhooks.ca");
         let keys = config.webhooks.signing_keys(&config.api);
@@ -172,15 +165,7 @@ impl Node {
         )
         .await?;
         let joining = tandem_enrolment::Admission::new(coordination);
-        let peers = Peers::start(
-            config,
-            &credentials,
-            coordination,
-            rooms.all(),
-            &api,
-            &joining,
-        )
-        .await?;
+        let peers = ClusterPort::start(config, coordination, rooms.all(), &api, &joining).await?;
         let membership = Membership::start(config, managed, coordination, joining).await?;
         // The leader reaches this node through the server for other nodes, so that must run first.
         state.wait_for_recovery().await;

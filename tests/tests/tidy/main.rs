@@ -261,6 +261,29 @@ fn no_stubs_and_no_unbounded_queues() {
 }
 
 #[test]
+fn only_peers_opens_channels_between_nodes() {
+    // `trust` connects nodes that are no members yet, and `telemetry` exports spans.
+    let allowed = ["cluster/peers", "cluster/trust", "base/telemetry"]
+        .map(|name| root().join("crates").join(name));
+    let forbidden = [
+        "tonic::transport::Endpoint",
+        "Endpoint::from_",
+        "\"tandem-cluster\"",
+        "check_sender",
+    ];
+    let wrong: Vec<_> = sources()
+        .into_iter()
+        .filter(|path| path.starts_with(root().join("crates")))
+        .filter(|path| !allowed.iter().any(|folder| path.starts_with(folder)))
+        .filter(|path| {
+            let code = production(&fs::read_to_string(path).expect("text")).join("\n");
+            forbidden.iter().any(|name| code.contains(name))
+        })
+        .collect();
+    assert!(wrong.is_empty(), "use tandem_peers::Peers in {wrong:#?}");
+}
+
+#[test]
 fn every_crate_has_docs() {
     for path in sources() {
         if path.ends_with("src/lib.rs") {

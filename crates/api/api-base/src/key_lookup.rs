@@ -131,13 +131,13 @@ impl KeyLookup {
     }
 
     async fn ask_leader(&self) -> Option<Revision> {
-        let Leader::At { address, .. } = self.plane.leader() else {
+        let Leader::At { node, .. } = self.plane.leader() else {
             self.plane.lead().await.ok()?;
             return Some(self.plane.revision());
         };
         let call = Call::protobuf(&Context::default(), &GetLeaderRevisionRequest {});
         let method = (ADMIN_SERVICE, "GetLeaderRevision");
-        let reply = self.forwarder.to_node(&address, method, &call).await;
+        let reply = self.forwarder.to_node(node, method, &call).await;
         let answer: GetLeaderRevisionResponse = reply.ok()?.read().ok()?;
         Some(Revision(answer.revision))
     }

@@ -8,7 +8,6 @@ use tandem_api_admin::{AdminMethods, CallStreams};
 use tandem_api_base::ApiError;
 use tandem_api_base::audit::AuditMethods;
 use tandem_api_base::call::{Call, MethodName, Reply};
-use tandem_api_base::forward::Forwarder;
 use tandem_api_base::forward::answer::{EventStream, LocalMethods};
 use tandem_api_base::key_lookup::KeyLookup;
 use tandem_api_base::keys::KeyRing;
@@ -41,7 +40,6 @@ pub static METHODS: LazyLock<Vec<MethodName<'static>>> = LazyLock::new(|| {
 
 /// The methods that other nodes can call on this one.
 pub(crate) struct NodeMethods {
-    pub(crate) forwarder: Forwarder,
     pub(crate) key_ring: KeyRing,
     pub(crate) key_lookup: KeyLookup,
     pub(crate) dispatcher: Arc<Dispatcher>,
@@ -51,10 +49,6 @@ pub(crate) struct NodeMethods {
 }
 
 impl LocalMethods for NodeMethods {
-    fn cluster_name(&self) -> Option<&str> {
-        self.forwarder.cluster_name()
-    }
-
     fn call_locally<'a>(
         &'a self,
         service: &'a str,
@@ -85,11 +79,12 @@ impl LocalMethods for NodeMethods {
 
     fn serve_client(
         &self,
+        sender: u64,
         first: Option<Frame>,
         from: Streaming<SignalFrame>,
         to: mpsc::Sender<Result<SignalFrame, Status>>,
     ) -> BoxFuture<'_, Result<(), Status>> {
-        Box::pin(self.signalling.serve_for_node(first, from, to))
+        Box::pin(self.signalling.serve_for_node(sender, first, from, to))
     }
 
     fn serve_peer(

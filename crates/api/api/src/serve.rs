@@ -246,7 +246,6 @@ async fn start(
     listeners.serve(&config, state, signalling.routes(), limiter, &tasks)?;
 
     let served: Arc<dyn LocalMethods> = Arc::new(NodeMethods {
-        forwarder: handles.forwarder,
         key_ring: handles.key_ring,
         key_lookup: handles.key_lookup,
         dispatcher,

@@ -105,16 +105,11 @@ fn write_if_changed(path: &Path, content: &[u8]) -> bool {
 
 /// Generates the protocol between nodes. It has no JSON form, and its descriptors are not published.
 fn generate_internal(proto: &Path, dir: &Path) {
-    let files = [
-        "calls.proto",
-        "forward.proto",
-        "handover.proto",
-        "media.proto",
-        "nodes.proto",
-        "records.proto",
-        "webhooks.proto",
-    ]
-    .map(|name| format!("tandem/internal/v1/{name}"));
+    let mut files: Vec<_> = fs::read_dir(proto.join("tandem/internal/v1"))
+        .expect("a folder")
+        .map(|entry| entry.expect("an entry").path())
+        .collect();
+    files.sort();
     let descriptors = protox::compile(files, [proto]);
     let mut config = tonic_prost_build::Config::new();
     config.btree_map(["."]).bytes(["."]).out_dir(dir);

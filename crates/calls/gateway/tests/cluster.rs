@@ -15,7 +15,8 @@ use tandem_model::{
     DispatchRuleSpec, MediaEncryption, RoomName, RoomOptions, RuleAttributes, RuleKind, RuleScope,
     SigningKeys,
 };
-use tandem_rooms::{Cluster, PlainDial, RoomDefaults, RoomNode, RoomNodeState, Rooms};
+use tandem_peers::Peers;
+use tandem_rooms::{Cluster, RoomDefaults, RoomNode, RoomNodeState, Rooms};
 use tandem_rtp_io::{
     MediaConfig, MediaOwner, PortRange, Relay, RelayConfig, RelayOwner, start as start_media,
 };
@@ -37,7 +38,8 @@ struct Node {
     id: u64,
     sip: SipIo<GatewayCommand>,
     cluster: Cluster,
-    peers: SocketAddr,
+    address: SocketAddr,
+    peers: Peers,
     runtime: Option<tokio::runtime::Runtime>,
     owners: Option<(MediaOwner, RelayOwner)>,
 }
@@ -57,11 +59,11 @@ impl Node {
         };
         let (relay, relay_owner) = Relay::start(config, media.clone()).expect("a port");
         let rooms = Rooms::new(Arc::new(media.clone()), RoomDefaults::default());
-        let (cluster, peers) = runtime.block_on(async {
-            let dial = Box::new(PlainDial);
-            let cluster = Cluster::new(id, rooms.clone(), media.clone(), relay, dial);
+        let peers = Peers::new("test", id, None);
+        let (cluster, address) = runtime.block_on(async {
+            let cluster = Cluster::new(&peers, rooms.clone(), media.clone(), relay);
             let listener = TcpListener::bind(ANY).await.expect("a port");
-            let peers = listener.local_addr().expect("an address");
+            let address = listener.local_addr().expect("an address");
             let service = cluster.service().expect("it is among others");
             let server = Server::builder()
                 .add_service(service)
@@ -69,7 +71,7 @@ impl Node {
             tokio::spawn(server);
             let reporting = cluster.clone();
             tokio::spawn(async move { reporting.keep_reporting().await });
-            (cluster, peers)
+            (cluster, address)
         });
         let http = || {
             let http = tandem_webhooks::http_client(Networks::public_and(Vec::new()), None);
@@ -114,6 +116,7 @@ impl Node {
             id,
             sip,
             cluster,
+            address,
             peers,
             runtime: Some(runtime),
             owners: Some((media_owner, relay_owner)),
@@ -172,9 +175,14 @@ impl Net {
             .map(|id| Node::start(id, &coordination, &tasks))
             .collect();
         for node in &nodes {
+            node.peers.set_members(|| {
+                nodes
+                    .iter()
+                    .map(|node| (node.id, node.address.to_string()))
+                    .collect()
+            });
             let known = nodes.iter().map(|node| RoomNode {
                 id: node.id,
-                address: node.peers.to_string(),
                 region: None,
                 round_trip: Duration::ZERO,
                 has_rooms: true,

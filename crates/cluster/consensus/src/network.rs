@@ -24,7 +24,7 @@ use tokio::time::{Instant, sleep, sleep_until, timeout};
 use crate::heartbeat::LearnerHeartbeats;
 use crate::member::Member;
 use crate::pace::Pace;
-use crate::peers::{Hello, Peer, PeerError, Peers, Purpose, SCHEMA, wire};
+use crate::peers::{Hello, Peer, PeerError, Purpose, SCHEMA, Transport, wire};
 use crate::raft_codec;
 use crate::snapshot::SnapshotFile;
 use crate::tie_break::TieBreak;
@@ -56,7 +56,7 @@ const RETRIES: [Duration; 3] = [
 /// Creates connections to the members.
 #[derive(Clone)]
 pub(crate) struct Network {
-    peers: Arc<dyn Peers>,
+    peers: Arc<dyn Transport>,
     cluster: Arc<str>,
     node: NodeId,
     pace: Arc<Pace>,
@@ -70,7 +70,12 @@ pub(crate) struct Network {
 type Metrics = WatchReceiverOf<TypeConfig, RaftServerMetrics<TypeConfig>>;
 
 impl Network {
-    pub(crate) fn new(peers: Arc<dyn Peers>, cluster: &str, node: NodeId, pace: Arc<Pace>) -> Self {
+    pub(crate) fn new(
+        peers: Arc<dyn Transport>,
+        cluster: &str,
+        node: NodeId,
+        pace: Arc<Pace>,
+    ) -> Self {
         Self {
             peers,
             cluster: cluster.into(),

@@ -20,7 +20,7 @@ use crate::member::Member;
 use crate::network::Network;
 use crate::own_state::OwnState;
 use crate::pace::{Pace, SLOW_FACTOR};
-use crate::peers::Peers;
+use crate::peers::Transport;
 use crate::runtime::Scope;
 use crate::schema::MemberLevels;
 use crate::state_machine::{Observer, Published, Raft, Snapshots, StateMachine};
@@ -35,7 +35,7 @@ const LEAD_TIMEOUT: Duration = Duration::from_secs(60);
 pub(crate) struct Opening {
     pub(crate) config: ConsensusConfig,
     pub(crate) observer: Arc<dyn Observer>,
-    pub(crate) peers: Arc<dyn Peers>,
+    pub(crate) peers: Arc<dyn Transport>,
     pub(crate) simulated_disk: Option<Arc<dyn SimulatedDisk>>,
     pub(crate) open: OpenGuard,
 }

@@ -1,12 +1,13 @@
 //! The interface between nodes, independent of the transport.
 //!
-//! [`Peers`] is the client side: the `rpc` module implements it over gRPC, and the tests in memory. On the server side,
+//! [`Transport`] is the client side: the `rpc` module implements it over gRPC, and the tests in memory. On the server side,
 //! a node's `Service` returns the same [`Peer`] trait after it has checked the caller's [`Hello`].
 
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use futures::stream::BoxStream;
+pub use tandem_peers::Purpose;
 
 use crate::member::Member;
 use crate::types::{DiskId, NodeId};
@@ -54,26 +55,8 @@ pub enum PeerError {
     Failed(String),
 }
 
-/// The purpose of a connection. Each purpose has its own connection, so that requests do not queue behind those of
-/// another.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Purpose {
-    /// Entries of the log.
-    Log,
-    /// Heartbeats and votes.
-    Heartbeat,
-    /// Snapshots and the journal.
-    Transfer,
-    /// The requests of other services.
-    Bulk,
-    /// The control of WebRTC connections on the other node. Its clients must join again if this connection breaks.
-    WebRtc,
-    /// The streams of agent workers in a large cluster. They reach every node and are mostly idle, so pings are rare.
-    Workers,
-}
-
 /// Creates connections to the other members.
-pub trait Peers: Send + Sync + 'static {
+pub trait Transport: Send + Sync + 'static {
     /// The peer that `hello` names. Connections are opened by the first call, and again after a failure.
     fn peer(&self, hello: Hello, member: &Member, purpose: Purpose) -> Arc<dyn Peer>;
 }
@@ -121,7 +104,7 @@ pub trait Peer: Send + Sync + 'static {
 #[derive(Clone, Copy, Debug)]
 pub struct NoPeers;
 
-impl Peers for NoPeers {
+impl Transport for NoPeers {
     fn peer(&self, hello: Hello, _member: &Member, _purpose: Purpose) -> Arc<dyn Peer> {
         Arc::new(NoPeer(hello.to))
     }

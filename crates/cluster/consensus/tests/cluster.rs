@@ -6,10 +6,10 @@ use futures::StreamExt;
 use support::cluster::{Cluster, Net};
 use support::{create_trunk, record_once, trunk};
 use tandem_catalog::Catalog;
-use tandem_consensus::peers::{Hello, PeerError, Peers, Purpose, SCHEMA, wire};
-use tandem_consensus::rpc::Channels;
+use tandem_consensus::peers::{Hello, PeerError, Purpose, SCHEMA, Transport, wire};
 use tandem_consensus::{Leader, MembershipError, NotApplied, Role, SubmitError, Unknown};
 use tandem_model::{EventId, Revision};
+use tandem_peers::Channels;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn replication_in_memory() {

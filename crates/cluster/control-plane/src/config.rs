@@ -3,9 +3,9 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use tandem_consensus::rpc::Channels;
 use tandem_consensus::{Member, NodeId, Timing};
 use tandem_dispatch::CallsWithoutTrunk;
+use tandem_trust::Trust;
 
 use crate::Metrics;
 
@@ -40,6 +40,6 @@ pub struct ClusterConfig {
     pub timing: Timing,
     /// The region that should lead; `None` for any.
     pub leader_region: Option<String>,
-    /// Connections to other nodes.
-    pub channels: Channels,
+    /// The node's certificate and the nodes that it accepts; `None` without TLS between the nodes.
+    pub trust: Option<Trust>,
 }

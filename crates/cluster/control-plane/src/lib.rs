@@ -20,7 +20,7 @@ pub use changes::Changes;
 pub use config::{ClusterConfig, Config};
 pub use control_plane::{Behind, ControlPlane, ControlPlaneOwner, ExecuteError, Receipt, Request};
 pub use stored_keys::StoredKeys;
-pub use tandem_consensus::rpc::{Channels, RaftServer};
+pub use tandem_consensus::rpc::RaftServer;
 pub use tandem_consensus::{
     Backup, BackupError, CONTACT_TIMEOUT, Decided, Distance, ForwardError, JournalError, Leader,
     Member, MemberStatus, MembershipError, NodeId, NotApplied, RestoreError, Role, Roles, Status,

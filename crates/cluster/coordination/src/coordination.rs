@@ -65,7 +65,7 @@ impl Coordination {
         tasks: &Spawner,
     ) -> Self {
         let vault_keys = VaultKeys::start(plane.clone(), tasks);
-        let nodes = Arc::new(Nodes::new(plane.clone()));
+        let nodes = Nodes::start(plane.clone(), tasks);
         let certificates = Certificates::start(&nodes, tasks);
         let usage = Usage::start(Arc::clone(&nodes), dir, tasks).await;
         let phones = PhoneRegistry::start(Arc::clone(&nodes), dir, tasks).await;

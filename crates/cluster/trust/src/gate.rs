@@ -90,7 +90,7 @@ where
 
 async fn admit(trust: Trust, request: http::Request<Body>) -> Result<http::Request<Body>, Status> {
     let path = request.uri().path().to_owned();
-    if OPEN_SERVICES.iter().any(|open| path.starts_with(open)) {
+    if is_open_to_strangers(&path) {
         return Ok(request);
     }
     let client = request.extensions().get::<Client>().cloned();
@@ -169,7 +169,13 @@ impl hyper::body::Body for CheckedBody {
     }
 }
 
-/// Checks the id that a message gives for its sender. Without certificates that name their node, any id passes.
+/// Whether the method with this path serves nodes that are no members, or have no valid certificate.
+#[must_use]
+pub fn is_open_to_strangers(path: &str) -> bool {
+    OPEN_SERVICES.iter().any(|open| path.starts_with(open))
+}
+
+/// Checks the id that a request gives for its sender. Without certificates that name their node, any id passes.
 ///
 /// # Errors
 /// `PERMISSION_DENIED` if the caller is another node.

@@ -30,7 +30,7 @@ pub use authority::AuthorityKey;
 pub use certificate::{Claims, NodeCertificate, now};
 pub use connect::{ConnectError, PeerStream, connect_pinned, connect_to_voter};
 pub use directory::Directory;
-pub use gate::{Gate, GateLayer, caller_key, check_sender, check_voter};
+pub use gate::{Gate, GateLayer, caller_key, check_sender, check_voter, is_open_to_strangers};
 pub use identity::{CertificateFiles, InvalidFiles};
 pub use issued::{InvalidIssued, Issued, Signing, WrongClock};
 pub use key::{InvalidKey, NodeKey, PublicKey};

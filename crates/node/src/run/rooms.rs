@@ -16,7 +16,7 @@ use tandem_tasks::TaskGroup;
 use tandem_turn::{Turn, TurnConfig};
 
 use super::{SHUTDOWN_TIMEOUT, livekit};
-use crate::peers::{Credentials, relay_config};
+use crate::peers::relay_config;
 
 /// The rooms of this node, access to the rooms of all nodes, and the servers that carry their media.
 pub(super) struct RoomHost {
@@ -36,7 +36,6 @@ pub(super) struct RoomThreads {
 impl RoomHost {
     pub(super) async fn start(
         config: &Config,
-        credentials: &Credentials,
         plane: &ControlPlane,
         media: &Media,
         tls: Option<&Tls>,
@@ -50,8 +49,7 @@ impl RoomHost {
             let (relay, owner) = Relay::start(relay_config(cluster)?, media.clone())
                 .with_context(|| format!("cluster.listen {} over UDP", cluster.listen))?;
             relay_owner = Some(owner);
-            let dial = Box::new(credentials.dial(cluster));
-            Cluster::new(config.node.id, here.clone(), media.clone(), relay, dial)
+            Cluster::new(plane.peers(), here.clone(), media.clone(), relay)
         } else {
             Cluster::alone(here.clone())
         };

@@ -73,6 +73,11 @@ impl HeldCopies {
         Ok(())
     }
 
+    /// Drops the copies of a node, because another node has them or delivers them.
+    pub fn release(&mut self, owner: u64) {
+        self.by_owner.remove(&owner);
+    }
+
     /// Removes the copies whose leases have ended. An owner without copies needs no lease, and keeps its series.
     pub fn take_orphans(&mut self, now: Instant) -> Vec<Orphans> {
         let is_lost = |_: &u64, held: &mut Held| {

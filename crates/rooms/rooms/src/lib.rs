@@ -25,10 +25,9 @@ pub use changed_call::{ChangedCall, ChangedCalls};
 pub use changed_rooms::ChangedRooms;
 pub use checkpoint::Checkpoint;
 pub use cluster::{
-    Backend, BackendError, Change, Cluster, Dial, ENTER_TIMEOUT, Entering, Listing,
-    NodeUnreachable, ParticipantLink, PlainDial, REQUEST_TIMEOUT, RelayedAudio, RemoteParticipant,
-    RoomMover, RoomNode, RoomNodeState, STREAM_BOUND, Service, decode_restrictions, decode_room,
-    encode_restrictions, encode_room,
+    Backend, BackendError, Change, Cluster, ENTER_TIMEOUT, Entering, Listing, NodeUnreachable,
+    ParticipantLink, REQUEST_TIMEOUT, RelayedAudio, RemoteParticipant, RoomMover, RoomNode,
+    RoomNodeState, Service, decode_restrictions, decode_room, encode_restrictions, encode_room,
 };
 pub use entry_node::{EntryNode, Sharing};
 pub use join::{Client, Join, Joined, LISTENER_ATTRIBUTE, ParticipantHandle, Replaces};

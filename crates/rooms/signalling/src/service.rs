@@ -50,12 +50,13 @@ impl Signalling {
             .route("/agent", for_workers)
     }
 
-    /// Serves a client or a worker that is connected to another node. The `first` frame says which of them it is.
+    /// Serves a client or a worker that is connected to the node `sender`. The `first` frame says which of them it is.
     ///
     /// # Errors
     /// A status with the reason for the client.
     pub fn serve_for_node(
         &self,
+        sender: u64,
         first: Option<Frame>,
         from: Streaming<SignalFrame>,
         to: mpsc::Sender<Result<SignalFrame, Status>>,
@@ -66,8 +67,8 @@ impl Signalling {
         };
         Box::pin(async move {
             match first {
-                Some(Frame::Join(join)) => self.clients.serve_for_node(join, node).await,
-                Some(Frame::Worker(join)) => self.workers.serve_for_node(join, node).await,
+                Some(Frame::Join(join)) => self.clients.serve_for_node(sender, join, node).await,
+                Some(Frame::Worker(join)) => self.workers.serve_for_node(sender, join, node).await,
                 Some(Frame::Message(_)) | None => Err(Status::invalid_argument(
                     "the first frame must be `join` or `worker`",
                 )),

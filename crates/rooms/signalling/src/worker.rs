@@ -15,11 +15,11 @@ use prost::Message as _;
 use serde::Deserialize;
 use serde_json::Value;
 use tandem_api_base::Handles;
-use tandem_api_base::forward::Forwarder;
 use tandem_api_base::messages::limits::MAX_NAME_LEN;
 use tandem_control_plane::ControlPlane;
 use tandem_coordination::nodes::Nodes;
 use tandem_model::WorkerId;
+use tandem_peers::Purpose;
 use tandem_wire::internal::WorkerJoin;
 use tandem_wire::livekit::JobType;
 use tandem_wire::{Bounded as _, livekit_rtc as wire};
@@ -49,7 +49,6 @@ const PING_INTERVAL: Duration = Duration::from_secs(1);
 pub(crate) struct Workers {
     plane: ControlPlane,
     members: Arc<Nodes>,
-    forwarder: Forwarder,
     agents: Agents,
     /// Checks the tokens of workers, and runs their connections beside those of the clients.
     signal: Signal,
@@ -60,7 +59,6 @@ impl Workers {
         Self {
             plane: handles.plane.clone(),
             members: Arc::clone(handles.coordination.nodes()),
-            forwarder: handles.forwarder.clone(),
             agents,
             signal,
         }
@@ -69,15 +67,13 @@ impl Workers {
     /// Offers this node's jobs to a worker that is connected to another node.
     ///
     /// # Errors
-    /// The request is malformed or from another cluster, or the worker cannot be registered.
+    /// The request is malformed, or the worker cannot be registered.
     pub(crate) async fn serve_for_node(
         &self,
+        node_id: u64,
         join: WorkerJoin,
         mut node: Transport,
     ) -> Result<(), Status> {
-        if join.cluster != self.forwarder.cluster_name().unwrap_or_default() {
-            return Err(Status::unavailable("the other node is in another cluster"));
-        }
         let (Ok(id), Ok(request)) = (
             WorkerId::try_new(join.id),
             wire::RegisterWorkerRequest::decode(join.request),
@@ -93,7 +89,7 @@ impl Workers {
                 Registration {
                     id,
                     key: join.key,
-                    node: join.node,
+                    node: Some(node_id),
                     request,
                 },
                 sender,
@@ -202,8 +198,8 @@ struct WorkerSocket {
     workers: Workers,
     socket: WebSocket,
     heard_at: Instant,
-    /// The streams to the other nodes, by their addresses.
-    nodes: BTreeMap<String, WorkerRelay>,
+    /// The streams to the other nodes, by their ids.
+    nodes: BTreeMap<u64, WorkerRelay>,
     streams: JoinSet<()>,
 }
 
@@ -317,32 +313,25 @@ impl WorkerSocket {
     fn connect_nodes(&mut self, registration: &Registration, worker: &mpsc::Sender<Bytes>) {
         // A `JoinSet` keeps finished tasks, and a node that is down adds one with every ping.
         while self.streams.try_join_next().is_some() {}
-        let addresses = self.workers.forwarder.other_addresses();
+        let purpose = if self.workers.members.is_small_cluster() {
+            Purpose::Bulk
+        } else {
+            Purpose::Workers
+        };
+        let peers = self.workers.members.peers().for_purpose(purpose);
+        let others = peers.others();
         self.nodes
-            .retain(|address, node| addresses.contains(address) && !node.is_closed());
-        for address in addresses {
-            self.nodes.entry(address.clone()).or_insert_with(|| {
+            .retain(|id, node| others.contains(id) && !node.is_closed());
+        for id in others {
+            self.nodes.entry(id).or_insert_with(|| {
                 let join = WorkerJoin {
                     id: registration.id.to_string(),
                     key: registration.key.clone(),
-                    node: registration.node,
                     request: registration.request.encode_to_vec().into(),
-                    cluster: self
-                        .workers
-                        .forwarder
-                        .cluster_name()
-                        .unwrap_or_default()
-                        .to_owned(),
                 };
                 let (node, stream) = WorkerRelay::new(join, worker.clone());
-                let plane = &self.workers.plane;
-                let channel = if self.workers.members.is_small_cluster() {
-                    plane.channel(&address)
-                } else {
-                    plane.workers_channel(&address)
-                };
                 // Without a channel the stream is dropped, and the node is tried again with the next ping.
-                if let Ok(channel) = channel {
+                if let Ok(channel) = peers.channel(id) {
                     self.streams.spawn(stream.run(channel));
                 }
                 node

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use bytes::Bytes;
+use tandem_peers::PeerChannel;
 use tandem_wire::internal::forward_client::ForwardClient;
 use tandem_wire::internal::signal_frame::Frame;
 use tandem_wire::internal::{SignalFrame, WorkerJoin};
@@ -14,7 +15,6 @@ use tandem_wire::livekit_rtc::UpdateWorkerStatus;
 use tandem_wire::livekit_rtc::worker_message::Message as WorkerMessage;
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
-use tonic::transport::Channel;
 
 /// Messages that may wait for the worker, or for another node. A new worker is offered all waiting jobs at once.
 pub(crate) const MESSAGE_BOUND: usize = 1_024;
@@ -90,7 +90,7 @@ impl WorkerRelay {
 
 impl RelayStream {
     /// Failures are not logged: the stream is opened again with every ping for as long as the node is down.
-    pub(crate) async fn run(self, channel: Channel) {
+    pub(crate) async fn run(self, channel: PeerChannel) {
         let mut client = ForwardClient::new(channel);
         let Ok(response) = client.signal(ReceiverStream::new(self.frames)).await else {
             return;

@@ -32,8 +32,8 @@ pub(super) struct Merge {
     forwarder: Forwarder,
     context: Context,
     cursor: Cursor,
-    /// The other members; without an address if they are known to be down.
-    address_by_node: BTreeMap<u64, Option<String>>,
+    /// The other members, each with whether it may be running.
+    others: BTreeMap<u64, bool>,
     /// Tasks, so that the answers for a stalled reader do not fill the window of the connection between two nodes.
     reads: JoinSet<Read>,
     /// The nodes in `reads`.
@@ -56,7 +56,7 @@ impl Merge {
             forwarder,
             context: context.clone(),
             cursor,
-            address_by_node: BTreeMap::new(),
+            others: BTreeMap::new(),
             reads: JoinSet::new(),
             asked: BTreeSet::new(),
             retries,
@@ -114,8 +114,8 @@ impl Merge {
 
     /// Asks every member that has no open request.
     fn ask_members(&mut self, response: &mut wire::WatchCallsResponse) {
-        self.address_by_node = self.forwarder.other_members();
-        let mut members: BTreeSet<_> = self.address_by_node.keys().copied().collect();
+        self.others = self.forwarder.other_members();
+        let mut members: BTreeSet<_> = self.others.keys().copied().collect();
         members.insert(self.local.node_id());
         // The open request of a former member may still bring its last events.
         let is_kept = |node| members.contains(&node) || self.asked.contains(&node);
@@ -139,12 +139,12 @@ impl Merge {
             return;
         }
         let forwarder = self.forwarder.clone();
-        let address = self.address_by_node.get(&node).cloned().flatten();
+        let running = Some(node).filter(|node| self.others.get(node) == Some(&true));
         let call = Call::protobuf(&self.context, &wire::ReadCallEventsRequest { start });
         // Without a position, the node does not wait for events.
         let limit = NODE_TIMEOUT + start.map_or(Duration::ZERO, |_| MAX_WAIT);
         self.reads.spawn(async move {
-            let read = timeout(limit, read_remote(&forwarder, address, &call)).await;
+            let read = timeout(limit, read_remote(&forwarder, running, &call)).await;
             let batch = read.ok().flatten();
             Read { node, batch }
         });
@@ -168,10 +168,9 @@ impl Merge {
 
 async fn read_remote(
     forwarder: &Forwarder,
-    address: Option<String>,
+    node: Option<u64>,
     call: &Call,
 ) -> Option<wire::ReadCallEventsResponse> {
-    let address = address?;
-    let reply = forwarder.to_node(&address, (ADMIN_SERVICE, "ReadCallEvents"), call);
+    let reply = forwarder.to_node(node?, (ADMIN_SERVICE, "ReadCallEvents"), call);
     reply.await.ok()?.read().ok()
 }

@@ -83,11 +83,11 @@ impl CallLogService {
             let lists = replies
                 .into_iter()
                 .flat_map(Reply::read::<wire::ListCallsResponse>);
-            // A release without `listed_at` ignores filters and pages.
-            let lists: Vec<_> = lists.filter(|list| list.listed_at.is_some()).collect();
+            let lists: Vec<_> = lists.collect();
             let missing = self
-                .forwarder
-                .other_addresses()
+                .plane
+                .peers()
+                .others()
                 .len()
                 .saturating_sub(lists.len());
             answer.unreachable_nodes = missing.try_into().unwrap_or(u32::MAX);
@@ -122,7 +122,7 @@ fn listed(call: &StoredCall, table: Table, caller: &Caller) -> wire::Call {
     as_seen_by(caller, listed)
 }
 
-/// Reads a time of a [`wire::Call`]. Nodes of older releases send only this text.
+/// Reads a time of a [`wire::Call`].
 pub(super) fn unix_nanos(rfc3339: &str) -> u64 {
     // RFC 3339 is also the JSON form of a protobuf timestamp.
     time(serde_json::from_value(rfc3339.into()).unwrap_or_default()).unix_nanos

@@ -49,23 +49,20 @@ impl ClusterService {
         method: &str,
     ) -> Result<(), ApiError> {
         let node_id = request.node_id;
-        let member = self.plane.status().members.remove(&node_id);
         // A forwarded request for another node has reached a reused address.
-        let member = member.filter(|_| !context.is_forwarded);
-        let address = member
-            .ok_or(MembershipError::NoMember(node_id))?
-            .member
-            .address;
+        if context.is_forwarded || self.plane.membership_with(node_id).is_none() {
+            return Err(MembershipError::NoMember(node_id).into());
+        }
         let call = Call::protobuf(context, &request);
         let unconfirmed = |error: ApiError| {
             let text = format!(
-                "node {node_id} did not confirm the request; check that it runs this release: {}",
+                "node {node_id} did not confirm the request: {}",
                 error.message
             );
             ApiError::new(error.code, text)
         };
         self.forwarder
-            .to_node(&address, (ADMIN_SERVICE, method), &call)
+            .to_node(node_id, (ADMIN_SERVICE, method), &call)
             .await
             .map_err(unconfirmed)?;
         // The response shows the members' states, which would otherwise be those from before the change.

@@ -80,7 +80,7 @@ impl ClusterService {
 
     /// The leader's view: only the leader knows how far the others have replicated the log.
     async fn status_of_leader(&self, context: &Context) -> Option<wire::ClusterStatusResponse> {
-        let Leader::At { node, address } = self.plane.leader() else {
+        let Leader::At { node, .. } = self.plane.leader() else {
             return None;
         };
         // A forwarded request is never forwarded again, or two nodes that take each other for the leader would loop.
@@ -90,9 +90,9 @@ impl ClusterService {
         let call = Call::protobuf(context, &wire::ClusterStatusRequest {});
         let asked = self
             .forwarder
-            .to_leader(&address, (ADMIN_SERVICE, "ClusterStatus"), &call);
-        let links = self.nodes.links();
-        let time_limit = LEADER_TIMEOUT + 2 * links.round_trip(node) + links.connect_time(node);
+            .to_leader(node, (ADMIN_SERVICE, "ClusterStatus"), &call);
+        let time_limit = LEADER_TIMEOUT + 2 * self.nodes.links().round_trip(node);
+        let time_limit = self.plane.peers().with_connect_time(node, time_limit);
         let reply = timeout(time_limit, asked).await.ok()?.ok()?;
         reply.read().ok()
     }

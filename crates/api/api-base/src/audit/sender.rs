@@ -103,7 +103,7 @@ impl Sender {
         if self.plane.has_recorded(&envelope.event_id) {
             return Ok(());
         }
-        let Leader::At { address, .. } = self.plane.leader() else {
+        let Leader::At { node, .. } = self.plane.leader() else {
             return submit(&self.plane, envelope).await.map(drop);
         };
         let request = RecordAuditRequest {
@@ -111,7 +111,7 @@ impl Sender {
         };
         let call = Call::protobuf(&Context::default(), &request);
         let method = (ADMIN_SERVICE, "RecordAudit");
-        let reply = self.forwarder.to_leader(&address, method, &call).await?;
+        let reply = self.forwarder.to_leader(node, method, &call).await?;
         let revision = reply.revision.unwrap_or_default();
         let applied = self.plane.wait_for(revision, ATTEMPT_TIMEOUT).await;
         applied

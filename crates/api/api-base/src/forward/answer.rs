@@ -18,9 +18,6 @@ use crate::traced::traced;
 ///
 /// It boxes its futures itself, because `#[async_trait]` would double the time to compile the crate that implements it.
 pub trait LocalMethods: Send + Sync {
-    /// The name of the node's cluster; `None` if the node is alone.
-    fn cluster_name(&self) -> Option<&str>;
-
     /// Serves one method without forwarding it; `None` if the method does not exist.
     fn call_locally<'a>(
         &'a self,
@@ -29,12 +26,13 @@ pub trait LocalMethods: Send + Sync {
         call: Call,
     ) -> BoxFuture<'a, Option<Result<Reply, ApiError>>>;
 
-    /// Serves a WebRTC client or an agent worker that is connected to another node.
+    /// Serves a WebRTC client or an agent worker that is connected to the node `sender`.
     ///
     /// # Errors
     /// A status with the reason for the client.
     fn serve_client(
         &self,
+        sender: u64,
         first: Option<wire::signal_frame::Frame>,
         from: Streaming<wire::SignalFrame>,
         to: mpsc::Sender<Result<wire::SignalFrame, Status>>,
@@ -68,7 +66,7 @@ async fn call(
     let service = std::mem::take(&mut request.service);
     let method = std::mem::take(&mut request.method);
     let traceparent = request.headers.remove(TRACEPARENT).unwrap_or_default();
-    let call = read_request(request, methods.cluster_name())?;
+    let call = read_request(request)?;
     traced(spans::request(&traceparent), async {
         let served = methods.call_locally(&service, &method, call).await;
         served.unwrap_or_else(|| Err(unreadable("method")))

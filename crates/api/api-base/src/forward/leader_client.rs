@@ -11,7 +11,7 @@ use std::collections::HashMap;
 
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
-use tandem_control_plane::ControlPlane;
+use tandem_peers::{NodeId, Peers};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::forward_client::ForwardClient;
 use tokio::sync::{mpsc, oneshot};
@@ -37,20 +37,16 @@ type Answer = Result<wire::CallResponse, ApiError>;
 pub(crate) struct LeaderClient(mpsc::Sender<PendingRequest>);
 
 struct PendingRequest {
-    address: String,
+    node: NodeId,
     call: wire::CallRequest,
     answer: oneshot::Sender<Answer>,
 }
 
 impl LeaderClient {
-    /// Sends a request to the node at this address, and waits for the answer.
-    pub(crate) async fn send(&self, address: &str, call: wire::CallRequest) -> Answer {
+    /// Sends a request to a node, and waits for the answer.
+    pub(crate) async fn send(&self, node: NodeId, call: wire::CallRequest) -> Answer {
         let (answer, answered) = oneshot::channel();
-        let request = PendingRequest {
-            address: address.to_owned(),
-            call,
-            answer,
-        };
+        let request = PendingRequest { node, call, answer };
         self.0
             .send(request)
             .await
@@ -63,14 +59,14 @@ impl LeaderClient {
 
 /// The task that sends requests to one node at a time: the one to which the newest request is addressed.
 pub(crate) struct LeaderConnection {
-    plane: ControlPlane,
+    peers: Peers,
     requests: mpsc::Receiver<PendingRequest>,
     stream: Option<LeaderStream>,
 }
 
-/// The stream to the node at `address`.
+/// The stream to one node.
 struct LeaderStream {
-    address: String,
+    node: NodeId,
     batches: mpsc::Sender<wire::CallBatch>,
     answers: Answers,
     waiting: HashMap<u64, oneshot::Sender<Answer>>,
@@ -83,10 +79,10 @@ enum Answers {
 }
 
 impl LeaderConnection {
-    pub(crate) fn new(plane: ControlPlane) -> (LeaderClient, Self) {
+    pub(crate) fn new(peers: Peers) -> (LeaderClient, Self) {
         let (sender, requests) = mpsc::channel(QUEUE);
         let connection = Self {
-            plane,
+            peers,
             requests,
             stream: None,
         };
@@ -116,11 +112,11 @@ impl LeaderConnection {
         if self
             .stream
             .as_ref()
-            .is_none_or(|stream| stream.address != newest.address)
+            .is_none_or(|stream| stream.node != newest.node)
         {
             // Requests to the former leader fail with an unknown outcome.
             self.stream = None;
-            match LeaderStream::open(&self.plane, &newest.address) {
+            match LeaderStream::open(&self.peers, newest.node) {
                 Ok(stream) => self.stream = Some(stream),
                 Err(error) => {
                     for request in requests.drain(..) {
@@ -159,10 +155,8 @@ impl PendingRequest {
 }
 
 impl LeaderStream {
-    fn open(plane: &ControlPlane, address: &str) -> Result<Self, ApiError> {
-        let channel = plane
-            .channel(address)
-            .map_err(|error| ApiError::not_applied(error.to_string()))?;
+    fn open(peers: &Peers, node: NodeId) -> Result<Self, ApiError> {
+        let channel = peers.channel(node).map_err(|status| unreachable(&status))?;
         let mut client = ForwardClient::new(channel).max_decoding_message_size(MAX_ANSWER_LEN);
         let (batches, outgoing) = mpsc::channel(MAX_BATCHES);
         // Not awaited here: batches queue up while the stream opens, and a dead node must not block this task.
@@ -171,7 +165,7 @@ impl LeaderStream {
             opened.map(tonic::Response::into_inner)
         };
         Ok(Self {
-            address: address.to_owned(),
+            node,
             batches,
             answers: Answers::Opening(opening.boxed()),
             waiting: HashMap::new(),
@@ -190,7 +184,7 @@ impl LeaderStream {
             if request.answer.is_closed() {
                 continue;
             }
-            if request.address != self.address {
+            if request.node != self.node {
                 request.refuse(ApiError::not_applied("another node has become the leader"));
                 continue;
             }

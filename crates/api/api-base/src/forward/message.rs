@@ -1,11 +1,11 @@
 //! Requests and answers as the nodes exchange them.
 
 use std::collections::BTreeMap;
-use std::error::Error as _;
 use std::sync::Arc;
 
 use tandem_catalog::Origin;
 use tandem_model::{EventId, Revision};
+use tandem_peers::is_unsent;
 use tandem_telemetry::spans::{self, TRACEPARENT};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::call_response::Outcome;
@@ -20,7 +20,6 @@ use crate::{ApiError, Code};
 /// The longest answer accepted from another node, in bytes. A write returns an object that fitted into a request.
 pub(super) const MAX_ANSWER_LEN: usize = 64 << 20;
 
-const CLUSTER: &str = "tandem-cluster";
 const EVENT_ID: &str = "tandem-event-id";
 const MAY_BE_REPEAT: &str = "tandem-may-be-repeat";
 const ORIGIN: &str = "tandem-origin";
@@ -33,7 +32,6 @@ const EXPECTED: &str = "tandem-expected-revision";
 pub(super) fn request(
     name: MethodName<'_>,
     call: &Call,
-    cluster: Option<&str>,
 ) -> Result<(Encoding, wire::CallRequest), ApiError> {
     let (service, method) = name;
     let encoding = call.encoding.clone()?;
@@ -43,16 +41,15 @@ pub(super) fn request(
         content_type: encoding.name().to_owned(),
         body: call.body.clone(),
         claims: Some(call.context.caller.to_wire()),
-        headers: headers(&call.context, cluster),
+        headers: headers(&call.context),
     };
     Ok((encoding, request))
 }
 
-fn headers(context: &Context, cluster: Option<&str>) -> BTreeMap<String, String> {
+fn headers(context: &Context) -> BTreeMap<String, String> {
     let expected = context.expected_revision;
     let comment = Some(&*context.comment).filter(|comment| !comment.is_empty());
     let headers = [
-        (CLUSTER, cluster.map(str::to_owned)),
         (EVENT_ID, context.event_id.as_ref().map(ToString::to_string)),
         (EXPECTED, expected.map(|revision| revision.to_string())),
         (MAY_BE_REPEAT, context.has_idempotency_key.then(String::new)),
@@ -69,18 +66,9 @@ fn headers(context: &Context, cluster: Option<&str>) -> BTreeMap<String, String>
 /// Reads a forwarded request. Its body stays encoded.
 ///
 /// # Errors
-/// `unauthenticated` for a request from another cluster, whose claims are not valid here; [`unreadable`] otherwise.
-pub(super) fn read_request(
-    request: wire::CallRequest,
-    cluster: Option<&str>,
-) -> Result<Call, ApiError> {
+/// [`unreadable`].
+pub(super) fn read_request(request: wire::CallRequest) -> Result<Call, ApiError> {
     let header = |name: &str| request.headers.get(name);
-    if header(CLUSTER).map(String::as_str) != cluster {
-        return Err(ApiError::new(
-            Code::Unauthenticated,
-            "this node belongs to another cluster",
-        ));
-    }
     let event_id = header(EVENT_ID).map(EventId::try_new).transpose();
     let expected_revision = header(EXPECTED).map(|text| text.parse()).transpose();
     let mut caller = Caller::from_wire(request.claims.unwrap_or_default());
@@ -152,12 +140,8 @@ pub(super) fn read_answer(
 /// Without a connection the request was not sent. After any other failure its outcome is unknown.
 pub(super) fn unreachable(status: &Status) -> ApiError {
     let text = format!("the node cannot be reached: {}", status.message());
-    let mut source = status.source();
-    while let Some(error) = source {
-        if error.is::<tonic::ConnectError>() {
-            return ApiError::not_applied(text);
-        }
-        source = error.source();
+    if is_unsent(status) {
+        return ApiError::not_applied(text);
     }
     ApiError::unknown(text)
 }

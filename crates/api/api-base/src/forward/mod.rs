@@ -27,7 +27,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use tandem_control_plane::{ControlPlane, Decided, ForwardError, Leader, Undecided};
+use tandem_control_plane::{ControlPlane, Decided, ForwardError, Leader, NodeId, Undecided};
 use tandem_coordination::nodes::Nodes;
 use tandem_model::KeyLimits;
 use tandem_wire::internal as wire;
@@ -70,7 +70,7 @@ impl Forwarder {
         configured_limits: BTreeMap<String, KeyLimits>,
         timeout: Duration,
     ) -> (Self, BoxFuture<'static, ()>) {
-        let (leader_client, connection) = LeaderConnection::new(plane.clone());
+        let (leader_client, connection) = LeaderConnection::new(plane.peers().clone());
         (
             Self {
                 plane,
@@ -102,9 +102,8 @@ impl Forwarder {
         let call = &call;
         let here = &here;
         let again = || async move { decided(here(call.clone()).await) };
-        let forward = |_, address: String| async move {
-            decided(self.to_any_release(&address, method, call, here).await)
-        };
+        let forward =
+            |node| async move { decided(self.to_any_release(node, method, call, here).await) };
         let time_limit = self.time_limit(method, call);
         self.plane
             .forwarding()
@@ -124,7 +123,7 @@ impl Forwarder {
     /// Like [`Self::to_leader`], but keeps a write from a leader that cannot read it.
     async fn to_any_release<F: Future<Output = Result<Reply, ApiError>>>(
         &self,
-        address: &str,
+        node: NodeId,
         method: MethodName<'_>,
         call: &Call,
         here: impl Fn(Call) -> F,
@@ -132,21 +131,21 @@ impl Forwarder {
         if self.plane.older_leader().is_some() {
             check_readable(call.clone(), here).await?;
         }
-        self.to_leader(address, method, call).await
+        self.to_leader(node, method, call).await
     }
 
     /// Forwards a request to the leader, which does not forward it again. Short requests are sent in batches.
     pub async fn to_leader(
         &self,
-        address: &str,
+        node: NodeId,
         method: MethodName<'_>,
         call: &Call,
     ) -> Result<Reply, ApiError> {
         let (encoding, request) = self.forwarded(method, call)?;
         let response = if request.body.len() <= MAX_BATCHED_LEN {
-            self.leader_client.send(address, request).await?
+            self.leader_client.send(node, request).await?
         } else {
-            self.call_unary(address, request).await?
+            self.call_unary(node, request).await?
         };
         read_answer(encoding, response)
     }
@@ -154,12 +153,12 @@ impl Forwarder {
     /// Forwards a request to a node that need not lead. The stream to the leader stays open.
     pub async fn to_node(
         &self,
-        address: &str,
+        node: NodeId,
         method: MethodName<'_>,
         call: &Call,
     ) -> Result<Reply, ApiError> {
         let (encoding, request) = self.forwarded(method, call)?;
-        let response = self.call_unary(address, request).await?;
+        let response = self.call_unary(node, request).await?;
         read_answer(encoding, response)
     }
 
@@ -169,7 +168,7 @@ impl Forwarder {
         method: MethodName<'_>,
         call: &Call,
     ) -> Result<(Encoding, wire::CallRequest), ApiError> {
-        let (encoding, mut request) = request(method, call, self.cluster_name())?;
+        let (encoding, mut request) = request(method, call)?;
         if let Some(limits) = self.configured_limits.get(call.context.caller.key()) {
             key_limits::write(limits, &mut request.headers);
         }
@@ -178,24 +177,21 @@ impl Forwarder {
 
     async fn call_unary(
         &self,
-        address: &str,
+        node: NodeId,
         request: wire::CallRequest,
     ) -> Result<wire::CallResponse, ApiError> {
-        let channel = self
-            .plane
-            .channel(address)
-            .map_err(|error| ApiError::not_applied(error.to_string()))?;
-        let mut client = ForwardClient::new(channel).max_decoding_message_size(MAX_ANSWER_LEN);
-        let response = client
-            .call(request)
+        let call = |channel| async {
+            ForwardClient::new(channel)
+                .max_decoding_message_size(MAX_ANSWER_LEN)
+                .call(request)
+                .await
+        };
+        // The method decides how long it may take: a transfer, for example, waits for an answer.
+        self.plane
+            .peers()
+            .call(node, Duration::MAX, call)
             .await
-            .map_err(|status| unreachable(&status))?;
-        Ok(response.into_inner())
-    }
-
-    /// The name of the node's cluster; `None` if the node is alone.
-    pub fn cluster_name(&self) -> Option<&str> {
-        self.plane.cluster().map(|cluster| cluster.name.as_str())
+            .map_err(|status| unreachable(&status))
     }
 }
 

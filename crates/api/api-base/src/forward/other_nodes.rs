@@ -19,7 +19,7 @@ use crate::call::{Call, MethodName, Reply};
 use crate::context::Context;
 use crate::{ApiError, Code, Outcome};
 
-/// How long to wait for the answer of one node. A new connection to another continent takes about half of it.
+/// How long to wait for the answer of one node.
 const NODE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How long to wait for a node that must plan a draft or read a past revision first.
@@ -32,7 +32,7 @@ pub(crate) const UNKNOWN_CALL: &str = "unknown-call";
 pub const NO_ROOM: &str = "requested room does not exist";
 
 impl Forwarder {
-    /// The ids and addresses of the other nodes, and those that are known to be down. Empty for a forwarded request, which
+    /// The other nodes, apart from those that are known to be down. Empty for a forwarded request, which
     /// is not forwarded again.
     fn other_nodes(&self, context: &Context) -> OtherNodes {
         let mut others = OtherNodes::default();
@@ -40,12 +40,10 @@ impl Forwarder {
             return others;
         }
         let liveness = self.nodes.watch_liveness().borrow().clone();
-        let mut members = self.plane.status().members;
-        members.remove(&self.plane.node_id());
-        for (node, status) in members {
+        for node in self.plane.peers().others() {
             let verdict = liveness.get(&node);
             if verdict.is_none_or(|verdict| verdict.state == NodeState::Alive) {
-                others.address_by_node.insert(node, status.member.address);
+                others.alive.push(node);
             } else {
                 others.down.push(node);
             }
@@ -53,21 +51,13 @@ impl Forwarder {
         others
     }
 
-    /// The ids of the other members, each with its address unless it is known to be down.
-    pub fn other_members(&self) -> BTreeMap<u64, Option<String>> {
+    /// The ids of the other members, each with whether it may be running.
+    pub fn other_members(&self) -> BTreeMap<u64, bool> {
         let others = self.other_nodes(&Context::default());
-        let alive = others.address_by_node.into_iter();
-        let alive = alive.map(|(node, address)| (node, Some(address)));
-        let down = others.down.into_iter().map(|node| (node, None));
-        alive.chain(down).collect()
-    }
-
-    /// The addresses of all members but this node.
-    pub fn other_addresses(&self) -> Vec<String> {
-        let own = self.plane.node_id();
-        let members = self.plane.status().members;
-        let other_nodes = members.into_iter().filter(|(node, _)| *node != own);
-        other_nodes.map(|(_, other)| other.member.address).collect()
+        let alive = others.alive.into_iter().map(|node| (node, true));
+        alive
+            .chain(others.down.into_iter().map(|node| (node, false)))
+            .collect()
     }
 
     /// [`Self::ask_other_nodes`] for work that can take seconds. A node that fails, is late or is down gives `None`.
@@ -89,8 +79,8 @@ impl Forwarder {
         let others = self.other_nodes(&call.context);
         let mut missing = others.down;
         let mut answers = FuturesUnordered::new();
-        for (node, address) in others.address_by_node {
-            answers.push(async move { (node, self.to_node(&address, method, call).await) });
+        for node in others.alive {
+            answers.push(async move { (node, self.to_node(node, method, call).await) });
         }
         while let Some((node, answer)) = answers.next().await {
             match answer {
@@ -134,9 +124,10 @@ impl Forwarder {
         let others = self.other_nodes(&call.context);
         missing.add(others.down.iter().copied());
         let mut asked = Vec::new();
-        for (node, address) in others.address_by_node {
+        for node in others.alive {
             asked.push(async move {
-                match timeout(limit, self.to_node(&address, method, call)).await {
+                let limit = self.plane.peers().with_connect_time(node, limit);
+                match timeout(limit, self.to_node(node, method, call)).await {
                     Ok(Ok(reply)) => return Some(reply),
                     // The node has answered, and has no part.
                     Ok(Err(error)) if error.code == Code::NotFound => {}
@@ -153,7 +144,7 @@ impl Forwarder {
 
 #[derive(Default)]
 struct OtherNodes {
-    address_by_node: BTreeMap<u64, String>,
+    alive: Vec<u64>,
     down: Vec<u64>,
 }
 

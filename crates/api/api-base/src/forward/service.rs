@@ -4,7 +4,7 @@ use std::sync::Weak;
 
 use futures::StreamExt as _;
 use futures::stream::BoxStream;
-use tandem_trust::check_sender;
+use tandem_peers::Sender;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::forward_server::Forward;
 use tokio::sync::mpsc;
@@ -48,15 +48,13 @@ impl Forward for ForwardService {
     ) -> Result<Response<Self::SignalStream>, Status> {
         let first = request.get_mut().message().await?;
         let first = first.and_then(|first| first.frame);
-        if let Some(sender) = first.as_ref().and_then(sender) {
-            check_sender(&request, sender)?;
-        }
+        let sender = Sender::of(&request)?;
         let from = request.into_inner();
         let Some(methods) = self.methods.upgrade() else {
             return Err(Status::unavailable("the node of the room is shutting down"));
         };
         let (to, frames) = mpsc::channel(SIGNAL_BOUND);
-        methods.serve_client(first, from, to).await?;
+        methods.serve_client(sender.node, first, from, to).await?;
         Ok(Response::new(ReceiverStream::new(frames)))
     }
 
@@ -85,14 +83,5 @@ impl Forward for ForwardService {
     ) -> Result<Response<Self::CallsStream>, Status> {
         let answers = stream::serve(self.methods.clone(), request.into_inner());
         Ok(Response::new(answers.boxed()))
-    }
-}
-
-/// The node that the first frame of a stream names as its sender.
-fn sender(first: &wire::signal_frame::Frame) -> Option<u64> {
-    match first {
-        wire::signal_frame::Frame::Join(join) => Some(join.from),
-        wire::signal_frame::Frame::Worker(worker) => worker.node,
-        wire::signal_frame::Frame::Message(_) => None,
     }
 }

@@ -24,7 +24,7 @@ use self::holders::Place;
 use self::sender::Sender;
 pub(crate) use self::service::CopiesService;
 
-/// How long a holder may take for one request. A new connection across an ocean needs about a second of that.
+/// How long a holder may take for one request.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Owns the tasks that send this node's copies, and the one that adopts those of lost nodes.
@@ -81,23 +81,14 @@ async fn store(
     holder: u64,
     request: wire::StoreWebhooksRequest,
 ) -> Result<(), Status> {
-    let channel = plane
-        .channel_to(holder)
-        .ok_or_else(|| Status::not_found("the node is no member"))?;
-    let mut client = WebhookCopiesClient::new(channel);
-    let stored = timeout(REQUEST_TIMEOUT, client.store(plane.to_node(request))).await;
-    stored.map_err(|_| Status::deadline_exceeded("no answer"))??;
+    let store = |channel| async { WebhookCopiesClient::new(channel).store(request).await };
+    plane.peers().call(holder, REQUEST_TIMEOUT, store).await?;
     Ok(())
 }
 
 /// Tells a holder to drop the copies of `owner`. If that fails, the holder repeats the events when their lease ends.
 async fn release(plane: &ControlPlane, holder: u64, owner: u64) {
-    let request = wire::StoreWebhooksRequest {
-        owner,
-        is_first: true,
-        ..wire::StoreWebhooksRequest::default()
-    };
-    if let Err(status) = store(plane, holder, request).await {
-        tracing::debug!(node = holder, owner, code = ?status.code(), "copies of webhook events were not released");
-    }
+    let request = wire::ReleaseWebhooksRequest { owner };
+    let release = |channel| async { WebhookCopiesClient::new(channel).release(request).await };
+    let _ = plane.peers().call(holder, REQUEST_TIMEOUT, release).await;
 }

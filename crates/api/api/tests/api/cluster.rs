@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use tandem_api::Options;
 use tandem_consensus::SchemaLevel;
 use tandem_control_plane::{
-    Channels, ClusterConfig, Config, ControlPlane, Leader, Member, Roles, Timing, Vault,
+    ClusterConfig, Config, ControlPlane, Leader, Member, Roles, Timing, Vault,
 };
 use tandem_test_kit::{TIMEOUT, wait_until_async};
 use tandem_wire::internal as wire;
@@ -73,7 +73,7 @@ impl Node {
             own: own.clone(),
             timing: STEADY,
             leader_region: None,
-            channels: Channels::new(None),
+            trust: None,
         };
         let opened = ControlPlane::join(config, Vault::from_key([7; 32]), cluster).await;
         let options = Options {
@@ -537,31 +537,26 @@ async fn forwarded_requests_are_not_forwarded_again() {
     let follower = nodes.at(nodes.follower());
     let address = format!("http://{}", follower.own.address);
     let mut client = ForwardClient::connect(address).await.expect("connects");
-    let mut call = async |cluster: &str| {
-        let request = wire::CallRequest {
-            service: "livekit.SIP".to_owned(),
-            method: "CreateSIPInboundTrunk".to_owned(),
-            content_type: "application/json".to_owned(),
-            body: trunk(1).to_string().into(),
-            claims: Some(wire::Claims {
-                key: "devkey".to_owned(),
-                sip_admin: true,
-                ..wire::Claims::default()
-            }),
-            headers: [("tandem-cluster".to_owned(), cluster.to_owned())].into(),
-        };
-        let answered = client.call(request).await.expect("answered").into_inner();
-        match answered.outcome {
-            Some(Outcome::Error(error)) => error,
-            other => panic!("{other:?}"),
-        }
+    let request = wire::CallRequest {
+        service: "livekit.SIP".to_owned(),
+        method: "CreateSIPInboundTrunk".to_owned(),
+        content_type: "application/json".to_owned(),
+        body: trunk(1).to_string().into(),
+        claims: Some(wire::Claims {
+            key: "devkey".to_owned(),
+            sip_admin: true,
+            ..wire::Claims::default()
+        }),
+        ..wire::CallRequest::default()
     };
-    let refused = call("test").await;
+    let answered = client.call(request).await.expect("answered").into_inner();
+    let Some(Outcome::Error(refused)) = answered.outcome else {
+        panic!("{answered:?}");
+    };
     assert_eq!(
         (&*refused.code, &*refused.meta["applied"]),
         ("unavailable", "no")
     );
-    assert_eq!(call("another").await.code, "unauthenticated");
     nodes.stop_all().await;
 }
 

@@ -19,9 +19,6 @@ pub struct Go {}
 /// A complete description of the call, without references to stored objects.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct PlaceRequest {
-    /// The requesting node.
-    #[prost(uint64, tag = "1")]
-    pub from: u64,
     /// The id of the call. Repeated requests with the same id place one call.
     #[prost(string, tag = "2")]
     pub call_id: ::prost::alloc::string::String,
@@ -844,467 +841,47 @@ pub mod calls_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
-/// From the room's node to the client's node.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct PeerCommand {
-    #[prost(
-        oneof = "peer_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16"
-    )]
-    pub command: ::core::option::Option<peer_command::Command>,
-}
-/// Nested message and enum types in `PeerCommand`.
-pub mod peer_command {
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-    pub struct Open {
-        /// The name of the cluster.
-        #[prost(string, tag = "1")]
-        pub cluster: ::prost::alloc::string::String,
-        /// The client's IP address.
-        #[prost(string, tag = "2")]
-        pub client: ::prost::alloc::string::String,
-        /// Whether the server sends the offers.
-        #[prost(bool, tag = "3")]
-        pub is_offering: bool,
-        /// The relay session of the tracks, with the UDP address of the room's node and keys of 16 octets.
-        #[prost(fixed64, tag = "4")]
-        pub session: u64,
-        #[prost(string, tag = "5")]
-        pub relay_address: ::prost::alloc::string::String,
-        #[prost(bytes = "bytes", tag = "6")]
-        pub key_up: ::prost::bytes::Bytes,
-        #[prost(bytes = "bytes", tag = "7")]
-        pub key_down: ::prost::bytes::Bytes,
-        /// `MediaNode.turn_lease`, which the client's node keeps while it has this connection.
-        #[prost(string, tag = "8")]
-        pub turn_lease: ::prost::alloc::string::String,
-        /// The same for all connections of a room, which the client's node keeps on one thread. 0 from earlier releases.
-        #[prost(fixed64, tag = "9")]
-        pub room_key: u64,
-    }
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-    pub struct Track {
-        #[prost(string, tag = "1")]
-        pub id: ::prost::alloc::string::String,
-        /// The sid of the participant.
-        #[prost(string, tag = "2")]
-        pub publisher: ::prost::alloc::string::String,
-        #[prost(bool, tag = "3")]
-        pub is_video: bool,
-        /// The id in the offers of the publisher. Only in `publish`.
-        #[prost(string, tag = "4")]
-        pub client_id: ::prost::alloc::string::String,
-        /// Whether its payloads have end-to-end encryption.
-        #[prost(bool, tag = "5")]
-        pub is_encrypted: bool,
-    }
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-    pub struct TrackFlag {
-        #[prost(string, tag = "1")]
-        pub track: ::prost::alloc::string::String,
-        #[prost(bool, tag = "2")]
-        pub is_set: bool,
-    }
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-    pub struct BitrateLimit {
-        #[prost(string, tag = "1")]
-        pub track: ::prost::alloc::string::String,
-        /// In bit/s. Absent to lift the limit.
-        #[prost(uint32, optional, tag = "2")]
-        pub bitrate: ::core::option::Option<u32>,
-    }
-    #[derive(Clone, PartialEq, ::prost::Oneof)]
-    pub enum Command {
-        /// The first message of a stream.
-        #[prost(message, tag = "1")]
-        Open(Open),
-        #[prost(message, tag = "2")]
-        Offer(super::PeerDescription),
-        #[prost(message, tag = "3")]
-        Answer(super::PeerDescription),
-        #[prost(bool, tag = "4")]
-        RestartIce(bool),
-        #[prost(message, tag = "5")]
-        Publish(Track),
-        /// The id of a track, as in the other strings.
-        #[prost(string, tag = "6")]
-        Unpublish(::prost::alloc::string::String),
-        #[prost(message, tag = "7")]
-        SetMuted(TrackFlag),
-        #[prost(string, tag = "8")]
-        RequestPicture(::prost::alloc::string::String),
-        #[prost(message, tag = "9")]
-        LimitBitrate(BitrateLimit),
-        #[prost(message, tag = "10")]
-        Subscribe(Track),
-        #[prost(string, tag = "11")]
-        Unsubscribe(::prost::alloc::string::String),
-        #[prost(message, tag = "12")]
-        SetPaused(TrackFlag),
-        #[prost(message, tag = "13")]
-        Send(super::PeerData),
-        #[prost(bool, tag = "14")]
-        SlowDown(bool),
-        #[prost(bool, tag = "15")]
-        ExpectTraffic(bool),
-        #[prost(uint32, tag = "16")]
-        PauseDataMs(u32),
-    }
-}
-/// From the client's node to the room's node.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct PeerEvent {
-    #[prost(oneof = "peer_event::Event", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12")]
-    pub event: ::core::option::Option<peer_event::Event>,
-}
-/// Nested message and enum types in `PeerEvent`.
-pub mod peer_event {
-    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-    pub struct Sections {
-        #[prost(uint32, tag = "1")]
-        pub audio: u32,
-        #[prost(uint32, tag = "2")]
-        pub video: u32,
-    }
-    #[derive(Clone, PartialEq, ::prost::Message)]
-    pub struct Speaker {
-        #[prost(string, tag = "1")]
-        pub participant: ::prost::alloc::string::String,
-        /// 0 to 1, linear.
-        #[prost(float, tag = "2")]
-        pub level: f32,
-        #[prost(bool, tag = "3")]
-        pub is_active: bool,
-    }
-    #[derive(Clone, PartialEq, ::prost::Message)]
-    pub struct Speakers {
-        #[prost(message, repeated, tag = "1")]
-        pub speakers: ::prost::alloc::vec::Vec<Speaker>,
-    }
-    #[derive(Clone, PartialEq, ::prost::Message)]
-    pub struct Qualities {
-        #[prost(btree_map = "string, enumeration(Quality)", tag = "1")]
-        pub by_participant: ::prost::alloc::collections::BTreeMap<
-            ::prost::alloc::string::String,
-            i32,
-        >,
-    }
-    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-    pub struct VideoBitrate {
-        /// In bit/s. Absent if no limit is known.
-        #[prost(uint32, optional, tag = "1")]
-        pub bitrate: ::core::option::Option<u32>,
-    }
-    #[derive(
-        Clone,
-        Copy,
-        Debug,
-        PartialEq,
-        Eq,
-        Hash,
-        PartialOrd,
-        Ord,
-        ::prost::Enumeration
-    )]
-    #[repr(i32)]
-    pub enum Quality {
-        Excellent = 0,
-        Good = 1,
-        Poor = 2,
-    }
-    impl Quality {
-        /// String value of the enum field names used in the ProtoBuf definition.
-        ///
-        /// The values are not transformed in any way and thus are considered stable
-        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
-        pub fn as_str_name(&self) -> &'static str {
-            match self {
-                Self::Excellent => "EXCELLENT",
-                Self::Good => "GOOD",
-                Self::Poor => "POOR",
-            }
-        }
-        /// Creates an enum from field names used in the ProtoBuf definition.
-        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
-            match value {
-                "EXCELLENT" => Some(Self::Excellent),
-                "GOOD" => Some(Self::Good),
-                "POOR" => Some(Self::Poor),
-                _ => None,
-            }
-        }
-    }
-    #[derive(Clone, PartialEq, ::prost::Oneof)]
-    pub enum Event {
-        #[prost(message, tag = "1")]
-        Answered(super::PeerDescription),
-        #[prost(message, tag = "2")]
-        Offered(super::PeerDescription),
-        /// The reason.
-        #[prost(string, tag = "3")]
-        Rejected(::prost::alloc::string::String),
-        #[prost(message, tag = "4")]
-        SectionsNeeded(Sections),
-        #[prost(bool, tag = "5")]
-        Connected(bool),
-        #[prost(bool, tag = "6")]
-        Failed(bool),
-        #[prost(message, tag = "7")]
-        Data(super::PeerData),
-        #[prost(message, tag = "8")]
-        Speakers(Speakers),
-        #[prost(message, tag = "9")]
-        Quality(Qualities),
-        /// The id of a track.
-        #[prost(string, tag = "10")]
-        PictureLost(::prost::alloc::string::String),
-        #[prost(message, tag = "11")]
-        VideoBitrate(VideoBitrate),
-        /// A PeerData.from.
-        #[prost(uint64, tag = "12")]
-        Congested(u64),
-    }
-}
-/// An offer or an answer.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct PeerDescription {
-    #[prost(uint32, tag = "1")]
-    pub id: u32,
-    #[prost(string, tag = "2")]
-    pub sdp: ::prost::alloc::string::String,
-    /// In descriptions of the server: the media sections in which the client receives tracks.
-    #[prost(btree_map = "string, string", tag = "3")]
-    pub track_by_mid: ::prost::alloc::collections::BTreeMap<
-        ::prost::alloc::string::String,
-        ::prost::alloc::string::String,
-    >,
-    /// In answers of the server: the tracks that the client sends.
-    #[prost(message, repeated, tag = "4")]
-    pub published: ::prost::alloc::vec::Vec<peer_description::OfferedTrack>,
-    /// In offers of the client: whether the answer is to have `usedtx`.
-    #[prost(bool, tag = "5")]
-    pub requests_dtx: bool,
-}
-/// Nested message and enum types in `PeerDescription`.
-pub mod peer_description {
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-    pub struct OfferedTrack {
-        #[prost(string, tag = "1")]
-        pub client_id: ::prost::alloc::string::String,
-        #[prost(bool, tag = "2")]
-        pub is_video: bool,
-    }
-}
-/// A message on a data channel.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct PeerData {
-    #[prost(bool, tag = "1")]
-    pub is_reliable: bool,
+pub struct RenewRequest {
+    /// The caller.
+    #[prost(uint64, tag = "1")]
+    pub node: u64,
+    /// The SubjectPublicKeyInfo of the key that is to replace the caller's. Empty if it has made none.
     #[prost(bytes = "bytes", tag = "2")]
-    pub octets: ::prost::bytes::Bytes,
-    /// In commands: the connection of the sender, as the room's node numbers it.
-    #[prost(uint64, optional, tag = "3")]
-    pub from: ::core::option::Option<u64>,
+    pub next_key: ::prost::bytes::Bytes,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SignalFrame {
-    #[prost(oneof = "signal_frame::Frame", tags = "1, 2, 3")]
-    pub frame: ::core::option::Option<signal_frame::Frame>,
-}
-/// Nested message and enum types in `SignalFrame`.
-pub mod signal_frame {
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
-    pub enum Frame {
-        /// The first frame of a stream.
-        #[prost(message, tag = "1")]
-        Join(super::SignalJoin),
-        /// A message of LiveKit's signalling.
-        #[prost(bytes, tag = "2")]
-        Message(::prost::bytes::Bytes),
-        /// The first frame of a worker's stream.
-        #[prost(message, tag = "3")]
-        Worker(super::WorkerJoin),
-    }
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct WorkerJoin {
-    #[prost(string, tag = "1")]
-    pub id: ::prost::alloc::string::String,
-    /// The API key of the worker's token, which the forwarding node has verified.
-    #[prost(string, tag = "2")]
-    pub key: ::prost::alloc::string::String,
-    /// A livekit.RegisterWorkerRequest.
-    #[prost(bytes = "bytes", tag = "3")]
-    pub request: ::prost::bytes::Bytes,
-    /// The name of the cluster.
-    #[prost(string, tag = "4")]
-    pub cluster: ::prost::alloc::string::String,
-    /// The node with the worker's WebSocket. Absent from earlier releases.
-    #[prost(uint64, optional, tag = "50")]
-    pub node: ::core::option::Option<u64>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SignalJoin {
-    /// The claims of the client's token as JSON, which the forwarding node has verified.
-    #[prost(string, tag = "1")]
-    pub claims: ::prost::alloc::string::String,
-    /// A livekit.JoinRequest.
-    #[prost(bytes = "bytes", tag = "2")]
-    pub request: ::prost::bytes::Bytes,
-    /// The client's IP address.
-    #[prost(string, tag = "3")]
-    pub client: ::prost::alloc::string::String,
-    /// The name of the cluster.
-    #[prost(string, tag = "4")]
-    pub cluster: ::prost::alloc::string::String,
-    /// Whether the client publishes on one connection, and receives on another.
-    #[prost(bool, tag = "5")]
-    pub has_two_connections: bool,
-    /// The forwarding node, if it offers to carry the client's media. Otherwise that goes directly to the room's node.
-    #[prost(message, optional, tag = "6")]
-    pub media_node: ::core::option::Option<MediaNode>,
-    /// The forwarding node. 0 from nodes with an earlier release.
-    #[prost(uint64, tag = "40")]
-    pub from: u64,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct MediaNode {
-    #[prost(uint64, tag = "1")]
-    pub id: u64,
-    /// The UDP address of its relay port.
-    #[prost(string, tag = "2")]
-    pub relay_address: ::prost::alloc::string::String,
-    /// A livekit.ICEServer for the client; empty without a TURN server.
-    #[prost(bytes = "bytes", tag = "3")]
-    pub ice_server: ::prost::bytes::Bytes,
-    /// The name of the client's lease at that TURN server.
-    #[prost(string, tag = "4")]
-    pub turn_lease: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct CallBatch {
-    #[prost(message, repeated, tag = "1")]
-    pub calls: ::prost::alloc::vec::Vec<NumberedCall>,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct NumberedCall {
-    /// Unique within the stream. The answer has the same number.
-    #[prost(uint64, tag = "1")]
-    pub number: u64,
-    #[prost(message, optional, tag = "2")]
-    pub call: ::core::option::Option<CallRequest>,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct AnswerBatch {
-    #[prost(message, repeated, tag = "1")]
-    pub answers: ::prost::alloc::vec::Vec<NumberedAnswer>,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct NumberedAnswer {
-    #[prost(uint64, tag = "1")]
-    pub number: u64,
-    #[prost(message, optional, tag = "2")]
-    pub answer: ::core::option::Option<CallResponse>,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct CallRequest {
-    /// The service, such as "livekit.SIP".
-    #[prost(string, tag = "1")]
-    pub service: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub method: ::prost::alloc::string::String,
-    /// The encoding of the request and the answer: "application/json" or "application/protobuf".
-    #[prost(string, tag = "3")]
-    pub content_type: ::prost::alloc::string::String,
-    #[prost(bytes = "bytes", tag = "4")]
-    pub body: ::prost::bytes::Bytes,
-    #[prost(message, optional, tag = "5")]
-    pub claims: ::core::option::Option<Claims>,
-    /// Header names are lowercase.
-    #[prost(btree_map = "string, string", tag = "6")]
-    pub headers: ::prost::alloc::collections::BTreeMap<
-        ::prost::alloc::string::String,
-        ::prost::alloc::string::String,
-    >,
-}
-/// The claims of the caller's token, which the forwarding node has verified.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Claims {
-    /// The API key. Empty for an anonymous caller.
-    #[prost(string, tag = "1")]
-    pub key: ::prost::alloc::string::String,
-    #[prost(bool, tag = "2")]
-    pub sip_admin: bool,
-    #[prost(bool, tag = "3")]
-    pub sip_call: bool,
-    #[prost(bool, tag = "4")]
-    pub room_create: bool,
-    #[prost(bool, tag = "5")]
-    pub room_list: bool,
-    #[prost(bool, tag = "6")]
-    pub room_admin: bool,
-    #[prost(string, tag = "7")]
-    pub room: ::prost::alloc::string::String,
-    #[prost(string, tag = "8")]
-    pub destination_room: ::prost::alloc::string::String,
-    #[prost(bool, tag = "9")]
-    pub room_record: bool,
-    #[prost(bool, tag = "10")]
-    pub sip_read: bool,
-    /// The trunks and destinations that sip_call is limited to. Empty for all.
-    #[prost(string, repeated, tag = "11")]
-    pub sip_trunks: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(string, repeated, tag = "12")]
-    pub sip_destinations: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// The role that bounds all grants. Empty from a release without roles, whose keys are all admin.
-    #[prost(string, tag = "110")]
-    pub role: ::prost::alloc::string::String,
-    /// Replaces sip_admin for roles below admin, because a release without roles would not bound it.
-    #[prost(bool, tag = "111")]
-    pub bounded_sip_admin: bool,
-    /// Extends room_admin to every room.
-    #[prost(bool, tag = "112")]
-    pub all_rooms: bool,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct CallResponse {
-    #[prost(oneof = "call_response::Outcome", tags = "1, 2")]
-    pub outcome: ::core::option::Option<call_response::Outcome>,
-}
-/// Nested message and enum types in `CallResponse`.
-pub mod call_response {
-    #[derive(Clone, PartialEq, ::prost::Oneof)]
-    pub enum Outcome {
-        #[prost(message, tag = "1")]
-        Answer(super::Answer),
-        #[prost(message, tag = "2")]
-        Error(super::Error),
-    }
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Answer {
+pub struct RenewResponse {
+    /// The certificate and the authorities. Empty if the authority has been replaced, and the caller must send a next key.
     #[prost(bytes = "bytes", tag = "1")]
-    pub body: ::prost::bytes::Bytes,
-    #[prost(uint64, optional, tag = "2")]
-    pub revision: ::core::option::Option<u64>,
-    #[prost(string, repeated, tag = "3")]
-    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    pub issued: ::prost::bytes::Bytes,
 }
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct Error {
-    /// The Twirp error code.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StoreAuthorityKeyRequest {
+    /// PKCS #8 in PEM.
     #[prost(string, tag = "1")]
-    pub code: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub message: ::prost::alloc::string::String,
-    #[prost(btree_map = "string, string", tag = "3")]
-    pub meta: ::prost::alloc::collections::BTreeMap<
-        ::prost::alloc::string::String,
-        ::prost::alloc::string::String,
-    >,
+    pub key: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StoreAuthorityKeyResponse {}
+/// The part of a heartbeat that concerns certificates.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CertificateReport {
+    /// The SHA-256 of the public key of the authority that has signed the node's certificate. Empty for a file.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub authority: ::prost::bytes::Bytes,
+    /// Seconds since 1970.
+    #[prost(uint64, tag = "2")]
+    pub expires_at_s: u64,
+    /// The epoch of the authorities that the node accepts.
+    #[prost(uint64, tag = "3")]
+    pub epoch: u64,
+    /// Whether the node has the private key of the newest of them.
+    #[prost(bool, tag = "4")]
+    pub has_newest_key: bool,
 }
 /// Generated client implementations.
-pub mod forward_client {
+pub mod certificates_service_client {
     #![allow(
         unused_variables,
         dead_code,
@@ -1315,10 +892,10 @@ pub mod forward_client {
     use tonic::codegen::*;
     use tonic::codegen::http::Uri;
     #[derive(Debug, Clone)]
-    pub struct ForwardClient<T> {
+    pub struct CertificatesServiceClient<T> {
         inner: tonic::client::Grpc<T>,
     }
-    impl ForwardClient<tonic::transport::Channel> {
+    impl CertificatesServiceClient<tonic::transport::Channel> {
         /// Attempt to create a new client by connecting to a given endpoint.
         pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
         where
@@ -1329,7 +906,7 @@ pub mod forward_client {
             Ok(Self::new(conn))
         }
     }
-    impl<T> ForwardClient<T>
+    impl<T> CertificatesServiceClient<T>
     where
         T: tonic::client::GrpcService<tonic::body::Body>,
         T::Error: Into<StdError>,
@@ -1347,7 +924,7 @@ pub mod forward_client {
         pub fn with_interceptor<F>(
             inner: T,
             interceptor: F,
-        ) -> ForwardClient<InterceptedService<T, F>>
+        ) -> CertificatesServiceClient<InterceptedService<T, F>>
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
@@ -1361,7 +938,7 @@ pub mod forward_client {
                 http::Request<tonic::body::Body>,
             >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
         {
-            ForwardClient::new(InterceptedService::new(inner, interceptor))
+            CertificatesServiceClient::new(InterceptedService::new(inner, interceptor))
         }
         /// Compress requests with the given encoding.
         ///
@@ -1394,11 +971,11 @@ pub mod forward_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// Serves a request of another node. A forwarded request is never forwarded again.
-        pub async fn call(
+        /// Signs a certificate for a member. Only voters answer.
+        pub async fn renew(
             &mut self,
-            request: impl tonic::IntoRequest<super::CallRequest>,
-        ) -> std::result::Result<tonic::Response<super::CallResponse>, tonic::Status> {
+            request: impl tonic::IntoRequest<super::RenewRequest>,
+        ) -> std::result::Result<tonic::Response<super::RenewResponse>, tonic::Status> {
             self.inner
                 .ready()
                 .await
@@ -1409,19 +986,21 @@ pub mod forward_client {
                 })?;
             let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
-                "/tandem.internal.v1.Forward/Call",
+                "/tandem.internal.v1.CertificatesService/Renew",
             );
             let mut req = request.into_request();
             req.extensions_mut()
-                .insert(GrpcMethod::new("tandem.internal.v1.Forward", "Call"));
+                .insert(
+                    GrpcMethod::new("tandem.internal.v1.CertificatesService", "Renew"),
+                );
             self.inner.unary(req, path, codec).await
         }
-        /// Serves many requests over one stream. Each is answered as soon as it is decided.
-        pub async fn calls(
+        /// Gives the called voter the private key of an authority that its log names.
+        pub async fn store_authority_key(
             &mut self,
-            request: impl tonic::IntoStreamingRequest<Message = super::CallBatch>,
+            request: impl tonic::IntoRequest<super::StoreAuthorityKeyRequest>,
         ) -> std::result::Result<
-            tonic::Response<tonic::codec::Streaming<super::AnswerBatch>>,
+            tonic::Response<super::StoreAuthorityKeyResponse>,
             tonic::Status,
         > {
             self.inner
@@ -1434,69 +1013,22 @@ pub mod forward_client {
                 })?;
             let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
-                "/tandem.internal.v1.Forward/Calls",
+                "/tandem.internal.v1.CertificatesService/StoreAuthorityKey",
             );
-            let mut req = request.into_streaming_request();
+            let mut req = request.into_request();
             req.extensions_mut()
-                .insert(GrpcMethod::new("tandem.internal.v1.Forward", "Calls"));
-            self.inner.streaming(req, path, codec).await
-        }
-        /// Connects a WebRTC client to its room on this node. A refusal is a status: UNAUTHENTICATED, INVALID_ARGUMENT or
-        /// UNAVAILABLE. Also connects an agent worker to the jobs of this node.
-        pub async fn signal(
-            &mut self,
-            request: impl tonic::IntoStreamingRequest<Message = super::SignalFrame>,
-        ) -> std::result::Result<
-            tonic::Response<tonic::codec::Streaming<super::SignalFrame>>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/tandem.internal.v1.Forward/Signal",
-            );
-            let mut req = request.into_streaming_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("tandem.internal.v1.Forward", "Signal"));
-            self.inner.streaming(req, path, codec).await
-        }
-        /// Opens a WebRTC connection on this node, which has offered that in SignalJoin.media_node. The room's node calls.
-        /// The connection lasts as long as the stream, also if the client's signalling resumes at another node.
-        pub async fn peer(
-            &mut self,
-            request: impl tonic::IntoStreamingRequest<Message = super::PeerCommand>,
-        ) -> std::result::Result<
-            tonic::Response<tonic::codec::Streaming<super::PeerEvent>>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/tandem.internal.v1.Forward/Peer",
-            );
-            let mut req = request.into_streaming_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("tandem.internal.v1.Forward", "Peer"));
-            self.inner.streaming(req, path, codec).await
+                .insert(
+                    GrpcMethod::new(
+                        "tandem.internal.v1.CertificatesService",
+                        "StoreAuthorityKey",
+                    ),
+                );
+            self.inner.unary(req, path, codec).await
         }
     }
 }
 /// Generated server implementations.
-pub mod forward_server {
+pub mod certificates_service_server {
     #![allow(
         unused_variables,
         dead_code,
@@ -1505,58 +1037,31 @@ pub mod forward_server {
         clippy::let_unit_value,
     )]
     use tonic::codegen::*;
-    /// Generated trait containing gRPC methods that should be implemented for use with ForwardServer.
-    pub trait Forward: std::marker::Send + std::marker::Sync + 'static {
-        /// Serves a request of another node. A forwarded request is never forwarded again.
-        fn call(
+    /// Generated trait containing gRPC methods that should be implemented for use with CertificatesServiceServer.
+    pub trait CertificatesService: std::marker::Send + std::marker::Sync + 'static {
+        /// Signs a certificate for a member. Only voters answer.
+        fn renew(
             &self,
-            request: tonic::Request<super::CallRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<super::CallResponse>, tonic::Status>> + Send;
-        /// Server streaming response type for the Calls method.
-        type CallsStream: tonic::codegen::tokio_stream::Stream<
-                Item = std::result::Result<super::AnswerBatch, tonic::Status>,
-            >
-            + std::marker::Send
-            + 'static;
-        /// Serves many requests over one stream. Each is answered as soon as it is decided.
-        fn calls(
+            request: tonic::Request<super::RenewRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::RenewResponse>, tonic::Status>> + Send;
+        /// Gives the called voter the private key of an authority that its log names.
+        fn store_authority_key(
             &self,
-            request: tonic::Request<tonic::Streaming<super::CallBatch>>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<Self::CallsStream>, tonic::Status>> + Send;
-        /// Server streaming response type for the Signal method.
-        type SignalStream: tonic::codegen::tokio_stream::Stream<
-                Item = std::result::Result<super::SignalFrame, tonic::Status>,
-            >
-            + std::marker::Send
-            + 'static;
-        /// Connects a WebRTC client to its room on this node. A refusal is a status: UNAUTHENTICATED, INVALID_ARGUMENT or
-        /// UNAVAILABLE. Also connects an agent worker to the jobs of this node.
-        fn signal(
-            &self,
-            request: tonic::Request<tonic::Streaming<super::SignalFrame>>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<Self::SignalStream>, tonic::Status>> + Send;
-        /// Server streaming response type for the Peer method.
-        type PeerStream: tonic::codegen::tokio_stream::Stream<
-                Item = std::result::Result<super::PeerEvent, tonic::Status>,
-            >
-            + std::marker::Send
-            + 'static;
-        /// Opens a WebRTC connection on this node, which has offered that in SignalJoin.media_node. The room's node calls.
-        /// The connection lasts as long as the stream, also if the client's signalling resumes at another node.
-        fn peer(
-            &self,
-            request: tonic::Request<tonic::Streaming<super::PeerCommand>>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<Self::PeerStream>, tonic::Status>> + Send;
+            request: tonic::Request<super::StoreAuthorityKeyRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<super::StoreAuthorityKeyResponse>,
+            tonic::Status,
+        >> + Send;
     }
     #[derive(Debug)]
-    pub struct ForwardServer<T> {
+    pub struct CertificatesServiceServer<T> {
         inner: Arc<T>,
         accept_compression_encodings: EnabledCompressionEncodings,
         send_compression_encodings: EnabledCompressionEncodings,
         max_decoding_message_size: Option<usize>,
         max_encoding_message_size: Option<usize>,
     }
-    impl<T> ForwardServer<T> {
+    impl<T> CertificatesServiceServer<T> {
         pub fn new(inner: T) -> Self {
             Self::from_arc(Arc::new(inner))
         }
@@ -1607,9 +1112,9 @@ pub mod forward_server {
             self
         }
     }
-    impl<T, B> tonic::codegen::Service<http::Request<B>> for ForwardServer<T>
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for CertificatesServiceServer<T>
     where
-        T: Forward,
+        T: CertificatesService,
         B: Body + std::marker::Send + 'static,
         B::Error: Into<StdError> + std::marker::Send + 'static,
     {
@@ -1624,23 +1129,24 @@ pub mod forward_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/tandem.internal.v1.Forward/Call" => {
+                "/tandem.internal.v1.CertificatesService/Renew" => {
                     #[allow(non_camel_case_types)]
-                    struct CallSvc<T: Forward>(pub Arc<T>);
-                    impl<T: Forward> tonic::server::UnaryService<super::CallRequest>
-                    for CallSvc<T> {
-                        type Response = super::CallResponse;
+                    struct RenewSvc<T: CertificatesService>(pub Arc<T>);
+                    impl<
+                        T: CertificatesService,
+                    > tonic::server::UnaryService<super::RenewRequest> for RenewSvc<T> {
+                        type Response = super::RenewResponse;
                         type Future = BoxFuture<
                             tonic::Response<Self::Response>,
                             tonic::Status,
                         >;
                         fn call(
                             &mut self,
-                            request: tonic::Request<super::CallRequest>,
+                            request: tonic::Request<super::RenewRequest>,
                         ) -> Self::Future {
                             let inner = Arc::clone(&self.0);
                             let fut = async move {
-                                <T as Forward>::call(&inner, request).await
+                                <T as CertificatesService>::renew(&inner, request).await
                             };
                             Box::pin(fut)
                         }
@@ -1651,7 +1157,7 @@ pub mod forward_server {
                     let max_encoding_message_size = self.max_encoding_message_size;
                     let inner = self.inner.clone();
                     let fut = async move {
-                        let method = CallSvc(inner);
+                        let method = RenewSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -1667,24 +1173,29 @@ pub mod forward_server {
                     };
                     Box::pin(fut)
                 }
-                "/tandem.internal.v1.Forward/Calls" => {
+                "/tandem.internal.v1.CertificatesService/StoreAuthorityKey" => {
                     #[allow(non_camel_case_types)]
-                    struct CallsSvc<T: Forward>(pub Arc<T>);
-                    impl<T: Forward> tonic::server::StreamingService<super::CallBatch>
-                    for CallsSvc<T> {
-                        type Response = super::AnswerBatch;
-                        type ResponseStream = T::CallsStream;
+                    struct StoreAuthorityKeySvc<T: CertificatesService>(pub Arc<T>);
+                    impl<
+                        T: CertificatesService,
+                    > tonic::server::UnaryService<super::StoreAuthorityKeyRequest>
+                    for StoreAuthorityKeySvc<T> {
+                        type Response = super::StoreAuthorityKeyResponse;
                         type Future = BoxFuture<
-                            tonic::Response<Self::ResponseStream>,
+                            tonic::Response<Self::Response>,
                             tonic::Status,
                         >;
                         fn call(
                             &mut self,
-                            request: tonic::Request<tonic::Streaming<super::CallBatch>>,
+                            request: tonic::Request<super::StoreAuthorityKeyRequest>,
                         ) -> Self::Future {
                             let inner = Arc::clone(&self.0);
                             let fut = async move {
-                                <T as Forward>::calls(&inner, request).await
+                                <T as CertificatesService>::store_authority_key(
+                                        &inner,
+                                        request,
+                                    )
+                                    .await
                             };
                             Box::pin(fut)
                         }
@@ -1695,7 +1206,7 @@ pub mod forward_server {
                     let max_encoding_message_size = self.max_encoding_message_size;
                     let inner = self.inner.clone();
                     let fut = async move {
-                        let method = CallsSvc(inner);
+                        let method = StoreAuthorityKeySvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -1706,95 +1217,7 @@ pub mod forward_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.streaming(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/tandem.internal.v1.Forward/Signal" => {
-                    #[allow(non_camel_case_types)]
-                    struct SignalSvc<T: Forward>(pub Arc<T>);
-                    impl<T: Forward> tonic::server::StreamingService<super::SignalFrame>
-                    for SignalSvc<T> {
-                        type Response = super::SignalFrame;
-                        type ResponseStream = T::SignalStream;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::ResponseStream>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<tonic::Streaming<super::SignalFrame>>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Forward>::signal(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SignalSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.streaming(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/tandem.internal.v1.Forward/Peer" => {
-                    #[allow(non_camel_case_types)]
-                    struct PeerSvc<T: Forward>(pub Arc<T>);
-                    impl<T: Forward> tonic::server::StreamingService<super::PeerCommand>
-                    for PeerSvc<T> {
-                        type Response = super::PeerEvent;
-                        type ResponseStream = T::PeerStream;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::ResponseStream>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<tonic::Streaming<super::PeerCommand>>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Forward>::peer(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = PeerSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.streaming(method, req).await;
+                        let res = grpc.unary(method, req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -1821,7 +1244,7 @@ pub mod forward_server {
             }
         }
     }
-    impl<T> Clone for ForwardServer<T> {
+    impl<T> Clone for CertificatesServiceServer<T> {
         fn clone(&self) -> Self {
             let inner = self.inner.clone();
             Self {
@@ -1834,8 +1257,517 @@ pub mod forward_server {
         }
     }
     /// Generated gRPC service name
-    pub const SERVICE_NAME: &str = "tandem.internal.v1.Forward";
-    impl<T> tonic::server::NamedService for ForwardServer<T> {
+    pub const SERVICE_NAME: &str = "tandem.internal.v1.CertificatesService";
+    impl<T> tonic::server::NamedService for CertificatesServiceServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FindLeaderRequest {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FindLeaderReply {
+    /// The leader's port between nodes, as host:port. Empty if the node that answers leads.
+    #[prost(string, tag = "1")]
+    pub address: ::prost::alloc::string::String,
+    /// The wall clock of the node that answers.
+    #[prost(fixed64, tag = "2")]
+    pub time_unix_nanos: u64,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EnrolRequest {
+    #[prost(string, tag = "1")]
+    pub token_id: ::prost::alloc::string::String,
+    #[prost(bytes = "bytes", tag = "2")]
+    pub token_secret: ::prost::bytes::Bytes,
+    /// Random, and the same in all requests of one data directory.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub node_secret: ::prost::bytes::Bytes,
+    /// The key that the certificate is for.
+    #[prost(bytes = "bytes", tag = "4")]
+    pub public_key: ::prost::bytes::Bytes,
+    /// Whether the node has had an id.
+    #[prost(bool, tag = "5")]
+    pub is_returning: bool,
+    /// Whether the node's configuration has the role "voter".
+    #[prost(bool, tag = "6")]
+    pub needs_vote: bool,
+    /// The number of fields of tandem.events.v1 that the node can read.
+    #[prost(uint32, tag = "7")]
+    pub schema_level: u32,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EnrolReply {
+    /// The certificate, which names cluster, node and roles, with the authorities.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub issued: ::prost::bytes::Bytes,
+    /// 64 hexadecimal digits.
+    #[prost(string, tag = "2")]
+    pub vault_key: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AnnounceRequest {
+    #[prost(uint64, tag = "1")]
+    pub node: u64,
+    #[prost(bytes = "bytes", tag = "2")]
+    pub node_secret: ::prost::bytes::Bytes,
+    /// The port between nodes and the API, as host:port.
+    #[prost(string, tag = "3")]
+    pub address: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub http: ::prost::alloc::string::String,
+    #[prost(string, tag = "5")]
+    pub region: ::prost::alloc::string::String,
+    #[prost(bool, tag = "6")]
+    pub is_voter: bool,
+    #[prost(bool, tag = "7")]
+    pub is_gateway: bool,
+    #[prost(bool, tag = "8")]
+    pub has_rooms: bool,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AnnounceReply {
+    /// The node was removed because it stayed away, and must enrol again.
+    #[prost(bool, tag = "1")]
+    pub needs_token: bool,
+}
+/// Generated client implementations.
+pub mod enrolment_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// A refusal has the code PERMISSION_DENIED. After any other error, the client tries again.
+    #[derive(Debug, Clone)]
+    pub struct EnrolmentClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl EnrolmentClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> EnrolmentClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> EnrolmentClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            EnrolmentClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Names the leader, which alone serves the other methods.
+        pub async fn find_leader(
+            &mut self,
+            request: impl tonic::IntoRequest<super::FindLeaderRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::FindLeaderReply>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Enrolment/FindLeader",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Enrolment", "FindLeader"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Gives a node with a token its id, its certificate and the vault key.
+        pub async fn enrol(
+            &mut self,
+            request: impl tonic::IntoRequest<super::EnrolRequest>,
+        ) -> std::result::Result<tonic::Response<super::EnrolReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Enrolment/Enrol",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Enrolment", "Enrol"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Makes an enrolled node that runs a member, or updates its addresses, region and roles.
+        pub async fn announce(
+            &mut self,
+            request: impl tonic::IntoRequest<super::AnnounceRequest>,
+        ) -> std::result::Result<tonic::Response<super::AnnounceReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Enrolment/Announce",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Enrolment", "Announce"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod enrolment_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with EnrolmentServer.
+    pub trait Enrolment: std::marker::Send + std::marker::Sync + 'static {
+        /// Names the leader, which alone serves the other methods.
+        fn find_leader(
+            &self,
+            request: tonic::Request<super::FindLeaderRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::FindLeaderReply>, tonic::Status>> + Send;
+        /// Gives a node with a token its id, its certificate and the vault key.
+        fn enrol(
+            &self,
+            request: tonic::Request<super::EnrolRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::EnrolReply>, tonic::Status>> + Send;
+        /// Makes an enrolled node that runs a member, or updates its addresses, region and roles.
+        fn announce(
+            &self,
+            request: tonic::Request<super::AnnounceRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::AnnounceReply>, tonic::Status>> + Send;
+    }
+    /// A refusal has the code PERMISSION_DENIED. After any other error, the client tries again.
+    #[derive(Debug)]
+    pub struct EnrolmentServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> EnrolmentServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for EnrolmentServer<T>
+    where
+        T: Enrolment,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/tandem.internal.v1.Enrolment/FindLeader" => {
+                    #[allow(non_camel_case_types)]
+                    struct FindLeaderSvc<T: Enrolment>(pub Arc<T>);
+                    impl<
+                        T: Enrolment,
+                    > tonic::server::UnaryService<super::FindLeaderRequest>
+                    for FindLeaderSvc<T> {
+                        type Response = super::FindLeaderReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::FindLeaderRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Enrolment>::find_leader(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = FindLeaderSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Enrolment/Enrol" => {
+                    #[allow(non_camel_case_types)]
+                    struct EnrolSvc<T: Enrolment>(pub Arc<T>);
+                    impl<T: Enrolment> tonic::server::UnaryService<super::EnrolRequest>
+                    for EnrolSvc<T> {
+                        type Response = super::EnrolReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::EnrolRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Enrolment>::enrol(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = EnrolSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Enrolment/Announce" => {
+                    #[allow(non_camel_case_types)]
+                    struct AnnounceSvc<T: Enrolment>(pub Arc<T>);
+                    impl<
+                        T: Enrolment,
+                    > tonic::server::UnaryService<super::AnnounceRequest>
+                    for AnnounceSvc<T> {
+                        type Response = super::AnnounceReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::AnnounceRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Enrolment>::announce(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = AnnounceSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for EnrolmentServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "tandem.internal.v1.Enrolment";
+    impl<T> tonic::server::NamedService for EnrolmentServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
@@ -2762,11 +2694,9 @@ pub struct FlushRequest {
     #[prost(uint32, optional, tag = "2")]
     pub participant_version: ::core::option::Option<u32>,
 }
-/// The process that has the calls.
+/// The sender's process, which has the calls.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CopySource {
-    #[prost(uint64, tag = "1")]
-    pub node: u64,
     #[prost(uint64, tag = "2")]
     pub incarnation: u64,
     /// Increases each time that the process begins to copy all of its calls.
@@ -2861,8 +2791,11 @@ pub struct CallOutline {
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SurveyRequest {
-    #[prost(message, optional, tag = "1")]
-    pub source: ::core::option::Option<CopySource>,
+    /// The node and the process whose calls are in question.
+    #[prost(uint64, tag = "1")]
+    pub owner: u64,
+    #[prost(uint64, tag = "5")]
+    pub incarnation: u64,
     /// By call id.
     #[prost(btree_map = "string, uint32", tag = "2")]
     pub epochs: ::prost::alloc::collections::BTreeMap<
@@ -2879,8 +2812,6 @@ pub struct SurveyRequest {
 /// A standby, and the quality of its copies.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SurveyAsker {
-    #[prost(uint64, tag = "1")]
-    pub node: u64,
     /// Its place in the line of the process, from 0.
     #[prost(uint32, tag = "2")]
     pub rank: u32,
@@ -2917,9 +2848,6 @@ pub struct SurveyReply {
 /// Each map has the epoch of a take-over by the id of its call.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct TakeOverNotices {
-    /// The sender.
-    #[prost(uint64, tag = "1")]
-    pub node: u64,
     /// The peer has accepted the re-INVITE.
     #[prost(btree_map = "string, uint32", tag = "2")]
     pub moved: ::prost::alloc::collections::BTreeMap<
@@ -3752,6 +3680,984 @@ pub mod standby_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+/// From the room's node to the client's node.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PeerCommand {
+    #[prost(
+        oneof = "peer_command::Command",
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16"
+    )]
+    pub command: ::core::option::Option<peer_command::Command>,
+}
+/// Nested message and enum types in `PeerCommand`.
+pub mod peer_command {
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Open {
+        /// The client's IP address.
+        #[prost(string, tag = "2")]
+        pub client: ::prost::alloc::string::String,
+        /// Whether the server sends the offers.
+        #[prost(bool, tag = "3")]
+        pub is_offering: bool,
+        /// The relay session of the tracks, with the UDP address of the room's node and keys of 16 octets.
+        #[prost(fixed64, tag = "4")]
+        pub session: u64,
+        #[prost(string, tag = "5")]
+        pub relay_address: ::prost::alloc::string::String,
+        #[prost(bytes = "bytes", tag = "6")]
+        pub key_up: ::prost::bytes::Bytes,
+        #[prost(bytes = "bytes", tag = "7")]
+        pub key_down: ::prost::bytes::Bytes,
+        /// `MediaNode.turn_lease`, which the client's node keeps while it has this connection.
+        #[prost(string, tag = "8")]
+        pub turn_lease: ::prost::alloc::string::String,
+        /// The same for all connections of a room, which the client's node keeps on one thread. 0 from earlier releases.
+        #[prost(fixed64, tag = "9")]
+        pub room_key: u64,
+    }
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Track {
+        #[prost(string, tag = "1")]
+        pub id: ::prost::alloc::string::String,
+        /// The sid of the participant.
+        #[prost(string, tag = "2")]
+        pub publisher: ::prost::alloc::string::String,
+        #[prost(bool, tag = "3")]
+        pub is_video: bool,
+        /// The id in the offers of the publisher. Only in `publish`.
+        #[prost(string, tag = "4")]
+        pub client_id: ::prost::alloc::string::String,
+        /// Whether its payloads have end-to-end encryption.
+        #[prost(bool, tag = "5")]
+        pub is_encrypted: bool,
+    }
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct TrackFlag {
+        #[prost(string, tag = "1")]
+        pub track: ::prost::alloc::string::String,
+        #[prost(bool, tag = "2")]
+        pub is_set: bool,
+    }
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct BitrateLimit {
+        #[prost(string, tag = "1")]
+        pub track: ::prost::alloc::string::String,
+        /// In bit/s. Absent to lift the limit.
+        #[prost(uint32, optional, tag = "2")]
+        pub bitrate: ::core::option::Option<u32>,
+    }
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Command {
+        /// The first message of a stream.
+        #[prost(message, tag = "1")]
+        Open(Open),
+        #[prost(message, tag = "2")]
+        Offer(super::PeerDescription),
+        #[prost(message, tag = "3")]
+        Answer(super::PeerDescription),
+        #[prost(bool, tag = "4")]
+        RestartIce(bool),
+        #[prost(message, tag = "5")]
+        Publish(Track),
+        /// The id of a track, as in the other strings.
+        #[prost(string, tag = "6")]
+        Unpublish(::prost::alloc::string::String),
+        #[prost(message, tag = "7")]
+        SetMuted(TrackFlag),
+        #[prost(string, tag = "8")]
+        RequestPicture(::prost::alloc::string::String),
+        #[prost(message, tag = "9")]
+        LimitBitrate(BitrateLimit),
+        #[prost(message, tag = "10")]
+        Subscribe(Track),
+        #[prost(string, tag = "11")]
+        Unsubscribe(::prost::alloc::string::String),
+        #[prost(message, tag = "12")]
+        SetPaused(TrackFlag),
+        #[prost(message, tag = "13")]
+        Send(super::PeerData),
+        #[prost(bool, tag = "14")]
+        SlowDown(bool),
+        #[prost(bool, tag = "15")]
+        ExpectTraffic(bool),
+        #[prost(uint32, tag = "16")]
+        PauseDataMs(u32),
+    }
+}
+/// From the client's node to the room's node.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PeerEvent {
+    #[prost(oneof = "peer_event::Event", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12")]
+    pub event: ::core::option::Option<peer_event::Event>,
+}
+/// Nested message and enum types in `PeerEvent`.
+pub mod peer_event {
+    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Sections {
+        #[prost(uint32, tag = "1")]
+        pub audio: u32,
+        #[prost(uint32, tag = "2")]
+        pub video: u32,
+    }
+    #[derive(Clone, PartialEq, ::prost::Message)]
+    pub struct Speaker {
+        #[prost(string, tag = "1")]
+        pub participant: ::prost::alloc::string::String,
+        /// 0 to 1, linear.
+        #[prost(float, tag = "2")]
+        pub level: f32,
+        #[prost(bool, tag = "3")]
+        pub is_active: bool,
+    }
+    #[derive(Clone, PartialEq, ::prost::Message)]
+    pub struct Speakers {
+        #[prost(message, repeated, tag = "1")]
+        pub speakers: ::prost::alloc::vec::Vec<Speaker>,
+    }
+    #[derive(Clone, PartialEq, ::prost::Message)]
+    pub struct Qualities {
+        #[prost(btree_map = "string, enumeration(Quality)", tag = "1")]
+        pub by_participant: ::prost::alloc::collections::BTreeMap<
+            ::prost::alloc::string::String,
+            i32,
+        >,
+    }
+    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct VideoBitrate {
+        /// In bit/s. Absent if no limit is known.
+        #[prost(uint32, optional, tag = "1")]
+        pub bitrate: ::core::option::Option<u32>,
+    }
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Quality {
+        Excellent = 0,
+        Good = 1,
+        Poor = 2,
+    }
+    impl Quality {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Excellent => "EXCELLENT",
+                Self::Good => "GOOD",
+                Self::Poor => "POOR",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "EXCELLENT" => Some(Self::Excellent),
+                "GOOD" => Some(Self::Good),
+                "POOR" => Some(Self::Poor),
+                _ => None,
+            }
+        }
+    }
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Event {
+        #[prost(message, tag = "1")]
+        Answered(super::PeerDescription),
+        #[prost(message, tag = "2")]
+        Offered(super::PeerDescription),
+        /// The reason.
+        #[prost(string, tag = "3")]
+        Rejected(::prost::alloc::string::String),
+        #[prost(message, tag = "4")]
+        SectionsNeeded(Sections),
+        #[prost(bool, tag = "5")]
+        Connected(bool),
+        #[prost(bool, tag = "6")]
+        Failed(bool),
+        #[prost(message, tag = "7")]
+        Data(super::PeerData),
+        #[prost(message, tag = "8")]
+        Speakers(Speakers),
+        #[prost(message, tag = "9")]
+        Quality(Qualities),
+        /// The id of a track.
+        #[prost(string, tag = "10")]
+        PictureLost(::prost::alloc::string::String),
+        #[prost(message, tag = "11")]
+        VideoBitrate(VideoBitrate),
+        /// A PeerData.from.
+        #[prost(uint64, tag = "12")]
+        Congested(u64),
+    }
+}
+/// An offer or an answer.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PeerDescription {
+    #[prost(uint32, tag = "1")]
+    pub id: u32,
+    #[prost(string, tag = "2")]
+    pub sdp: ::prost::alloc::string::String,
+    /// In descriptions of the server: the media sections in which the client receives tracks.
+    #[prost(btree_map = "string, string", tag = "3")]
+    pub track_by_mid: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        ::prost::alloc::string::String,
+    >,
+    /// In answers of the server: the tracks that the client sends.
+    #[prost(message, repeated, tag = "4")]
+    pub published: ::prost::alloc::vec::Vec<peer_description::OfferedTrack>,
+    /// In offers of the client: whether the answer is to have `usedtx`.
+    #[prost(bool, tag = "5")]
+    pub requests_dtx: bool,
+}
+/// Nested message and enum types in `PeerDescription`.
+pub mod peer_description {
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct OfferedTrack {
+        #[prost(string, tag = "1")]
+        pub client_id: ::prost::alloc::string::String,
+        #[prost(bool, tag = "2")]
+        pub is_video: bool,
+    }
+}
+/// A message on a data channel.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PeerData {
+    #[prost(bool, tag = "1")]
+    pub is_reliable: bool,
+    #[prost(bytes = "bytes", tag = "2")]
+    pub octets: ::prost::bytes::Bytes,
+    /// In commands: the connection of the sender, as the room's node numbers it.
+    #[prost(uint64, optional, tag = "3")]
+    pub from: ::core::option::Option<u64>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SignalFrame {
+    #[prost(oneof = "signal_frame::Frame", tags = "1, 2, 3")]
+    pub frame: ::core::option::Option<signal_frame::Frame>,
+}
+/// Nested message and enum types in `SignalFrame`.
+pub mod signal_frame {
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Frame {
+        /// The first frame of a stream.
+        #[prost(message, tag = "1")]
+        Join(super::SignalJoin),
+        /// A message of LiveKit's signalling.
+        #[prost(bytes, tag = "2")]
+        Message(::prost::bytes::Bytes),
+        /// The first frame of a worker's stream.
+        #[prost(message, tag = "3")]
+        Worker(super::WorkerJoin),
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WorkerJoin {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The API key of the worker's token, which the forwarding node has verified.
+    #[prost(string, tag = "2")]
+    pub key: ::prost::alloc::string::String,
+    /// A livekit.RegisterWorkerRequest.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub request: ::prost::bytes::Bytes,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SignalJoin {
+    /// The claims of the client's token as JSON, which the forwarding node has verified.
+    #[prost(string, tag = "1")]
+    pub claims: ::prost::alloc::string::String,
+    /// A livekit.JoinRequest.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub request: ::prost::bytes::Bytes,
+    /// The client's IP address.
+    #[prost(string, tag = "3")]
+    pub client: ::prost::alloc::string::String,
+    /// Whether the client publishes on one connection, and receives on another.
+    #[prost(bool, tag = "5")]
+    pub has_two_connections: bool,
+    /// The forwarding node, if it offers to carry the client's media. Otherwise that goes directly to the room's node.
+    #[prost(message, optional, tag = "6")]
+    pub media_node: ::core::option::Option<MediaNode>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct MediaNode {
+    /// The UDP address of its relay port.
+    #[prost(string, tag = "2")]
+    pub relay_address: ::prost::alloc::string::String,
+    /// A livekit.ICEServer for the client; empty without a TURN server.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub ice_server: ::prost::bytes::Bytes,
+    /// The name of the client's lease at that TURN server.
+    #[prost(string, tag = "4")]
+    pub turn_lease: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CallBatch {
+    #[prost(message, repeated, tag = "1")]
+    pub calls: ::prost::alloc::vec::Vec<NumberedCall>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct NumberedCall {
+    /// Unique within the stream. The answer has the same number.
+    #[prost(uint64, tag = "1")]
+    pub number: u64,
+    #[prost(message, optional, tag = "2")]
+    pub call: ::core::option::Option<CallRequest>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct AnswerBatch {
+    #[prost(message, repeated, tag = "1")]
+    pub answers: ::prost::alloc::vec::Vec<NumberedAnswer>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct NumberedAnswer {
+    #[prost(uint64, tag = "1")]
+    pub number: u64,
+    #[prost(message, optional, tag = "2")]
+    pub answer: ::core::option::Option<CallResponse>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CallRequest {
+    /// The service, such as "livekit.SIP".
+    #[prost(string, tag = "1")]
+    pub service: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub method: ::prost::alloc::string::String,
+    /// The encoding of the request and the answer: "application/json" or "application/protobuf".
+    #[prost(string, tag = "3")]
+    pub content_type: ::prost::alloc::string::String,
+    #[prost(bytes = "bytes", tag = "4")]
+    pub body: ::prost::bytes::Bytes,
+    #[prost(message, optional, tag = "5")]
+    pub claims: ::core::option::Option<Claims>,
+    /// Header names are lowercase.
+    #[prost(btree_map = "string, string", tag = "6")]
+    pub headers: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        ::prost::alloc::string::String,
+    >,
+}
+/// The claims of the caller's token, which the forwarding node has verified.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Claims {
+    /// The API key. Empty for an anonymous caller.
+    #[prost(string, tag = "1")]
+    pub key: ::prost::alloc::string::String,
+    #[prost(bool, tag = "2")]
+    pub sip_admin: bool,
+    #[prost(bool, tag = "3")]
+    pub sip_call: bool,
+    #[prost(bool, tag = "4")]
+    pub room_create: bool,
+    #[prost(bool, tag = "5")]
+    pub room_list: bool,
+    #[prost(bool, tag = "6")]
+    pub room_admin: bool,
+    #[prost(string, tag = "7")]
+    pub room: ::prost::alloc::string::String,
+    #[prost(string, tag = "8")]
+    pub destination_room: ::prost::alloc::string::String,
+    #[prost(bool, tag = "9")]
+    pub room_record: bool,
+    #[prost(bool, tag = "10")]
+    pub sip_read: bool,
+    /// The trunks and destinations that sip_call is limited to. Empty for all.
+    #[prost(string, repeated, tag = "11")]
+    pub sip_trunks: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, repeated, tag = "12")]
+    pub sip_destinations: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The role that bounds all grants. Empty from a release without roles, whose keys are all admin.
+    #[prost(string, tag = "110")]
+    pub role: ::prost::alloc::string::String,
+    /// Replaces sip_admin for roles below admin, because a release without roles would not bound it.
+    #[prost(bool, tag = "111")]
+    pub bounded_sip_admin: bool,
+    /// Extends room_admin to every room.
+    #[prost(bool, tag = "112")]
+    pub all_rooms: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CallResponse {
+    #[prost(oneof = "call_response::Outcome", tags = "1, 2")]
+    pub outcome: ::core::option::Option<call_response::Outcome>,
+}
+/// Nested message and enum types in `CallResponse`.
+pub mod call_response {
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Outcome {
+        #[prost(message, tag = "1")]
+        Answer(super::Answer),
+        #[prost(message, tag = "2")]
+        Error(super::Error),
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Answer {
+    #[prost(bytes = "bytes", tag = "1")]
+    pub body: ::prost::bytes::Bytes,
+    #[prost(uint64, optional, tag = "2")]
+    pub revision: ::core::option::Option<u64>,
+    #[prost(string, repeated, tag = "3")]
+    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Error {
+    /// The Twirp error code.
+    #[prost(string, tag = "1")]
+    pub code: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub message: ::prost::alloc::string::String,
+    #[prost(btree_map = "string, string", tag = "3")]
+    pub meta: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        ::prost::alloc::string::String,
+    >,
+}
+/// Generated client implementations.
+pub mod forward_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    #[derive(Debug, Clone)]
+    pub struct ForwardClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl ForwardClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> ForwardClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> ForwardClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            ForwardClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Serves a request of another node. A forwarded request is never forwarded again.
+        pub async fn call(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CallRequest>,
+        ) -> std::result::Result<tonic::Response<super::CallResponse>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Forward/Call",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Forward", "Call"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Serves many requests over one stream. Each is answered as soon as it is decided.
+        pub async fn calls(
+            &mut self,
+            request: impl tonic::IntoStreamingRequest<Message = super::CallBatch>,
+        ) -> std::result::Result<
+            tonic::Response<tonic::codec::Streaming<super::AnswerBatch>>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Forward/Calls",
+            );
+            let mut req = request.into_streaming_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Forward", "Calls"));
+            self.inner.streaming(req, path, codec).await
+        }
+        /// Connects a WebRTC client to its room on this node. A refusal is a status: UNAUTHENTICATED, INVALID_ARGUMENT or
+        /// UNAVAILABLE. Also connects an agent worker to the jobs of this node.
+        pub async fn signal(
+            &mut self,
+            request: impl tonic::IntoStreamingRequest<Message = super::SignalFrame>,
+        ) -> std::result::Result<
+            tonic::Response<tonic::codec::Streaming<super::SignalFrame>>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Forward/Signal",
+            );
+            let mut req = request.into_streaming_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Forward", "Signal"));
+            self.inner.streaming(req, path, codec).await
+        }
+        /// Opens a WebRTC connection on this node, which has offered that in SignalJoin.media_node. The room's node calls.
+        /// The connection lasts as long as the stream, also if the client's signalling resumes at another node.
+        pub async fn peer(
+            &mut self,
+            request: impl tonic::IntoStreamingRequest<Message = super::PeerCommand>,
+        ) -> std::result::Result<
+            tonic::Response<tonic::codec::Streaming<super::PeerEvent>>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Forward/Peer",
+            );
+            let mut req = request.into_streaming_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Forward", "Peer"));
+            self.inner.streaming(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod forward_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with ForwardServer.
+    pub trait Forward: std::marker::Send + std::marker::Sync + 'static {
+        /// Serves a request of another node. A forwarded request is never forwarded again.
+        fn call(
+            &self,
+            request: tonic::Request<super::CallRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::CallResponse>, tonic::Status>> + Send;
+        /// Server streaming response type for the Calls method.
+        type CallsStream: tonic::codegen::tokio_stream::Stream<
+                Item = std::result::Result<super::AnswerBatch, tonic::Status>,
+            >
+            + std::marker::Send
+            + 'static;
+        /// Serves many requests over one stream. Each is answered as soon as it is decided.
+        fn calls(
+            &self,
+            request: tonic::Request<tonic::Streaming<super::CallBatch>>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<Self::CallsStream>, tonic::Status>> + Send;
+        /// Server streaming response type for the Signal method.
+        type SignalStream: tonic::codegen::tokio_stream::Stream<
+                Item = std::result::Result<super::SignalFrame, tonic::Status>,
+            >
+            + std::marker::Send
+            + 'static;
+        /// Connects a WebRTC client to its room on this node. A refusal is a status: UNAUTHENTICATED, INVALID_ARGUMENT or
+        /// UNAVAILABLE. Also connects an agent worker to the jobs of this node.
+        fn signal(
+            &self,
+            request: tonic::Request<tonic::Streaming<super::SignalFrame>>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<Self::SignalStream>, tonic::Status>> + Send;
+        /// Server streaming response type for the Peer method.
+        type PeerStream: tonic::codegen::tokio_stream::Stream<
+                Item = std::result::Result<super::PeerEvent, tonic::Status>,
+            >
+            + std::marker::Send
+            + 'static;
+        /// Opens a WebRTC connection on this node, which has offered that in SignalJoin.media_node. The room's node calls.
+        /// The connection lasts as long as the stream, also if the client's signalling resumes at another node.
+        fn peer(
+            &self,
+            request: tonic::Request<tonic::Streaming<super::PeerCommand>>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<Self::PeerStream>, tonic::Status>> + Send;
+    }
+    #[derive(Debug)]
+    pub struct ForwardServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> ForwardServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for ForwardServer<T>
+    where
+        T: Forward,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/tandem.internal.v1.Forward/Call" => {
+                    #[allow(non_camel_case_types)]
+                    struct CallSvc<T: Forward>(pub Arc<T>);
+                    impl<T: Forward> tonic::server::UnaryService<super::CallRequest>
+                    for CallSvc<T> {
+                        type Response = super::CallResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::CallRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Forward>::call(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CallSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Forward/Calls" => {
+                    #[allow(non_camel_case_types)]
+                    struct CallsSvc<T: Forward>(pub Arc<T>);
+                    impl<T: Forward> tonic::server::StreamingService<super::CallBatch>
+                    for CallsSvc<T> {
+                        type Response = super::AnswerBatch;
+                        type ResponseStream = T::CallsStream;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::ResponseStream>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<tonic::Streaming<super::CallBatch>>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Forward>::calls(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CallsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Forward/Signal" => {
+                    #[allow(non_camel_case_types)]
+                    struct SignalSvc<T: Forward>(pub Arc<T>);
+                    impl<T: Forward> tonic::server::StreamingService<super::SignalFrame>
+                    for SignalSvc<T> {
+                        type Response = super::SignalFrame;
+                        type ResponseStream = T::SignalStream;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::ResponseStream>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<tonic::Streaming<super::SignalFrame>>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Forward>::signal(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SignalSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Forward/Peer" => {
+                    #[allow(non_camel_case_types)]
+                    struct PeerSvc<T: Forward>(pub Arc<T>);
+                    impl<T: Forward> tonic::server::StreamingService<super::PeerCommand>
+                    for PeerSvc<T> {
+                        type Response = super::PeerEvent;
+                        type ResponseStream = T::PeerStream;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::ResponseStream>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<tonic::Streaming<super::PeerCommand>>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Forward>::peer(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = PeerSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for ForwardServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "tandem.internal.v1.Forward";
+    impl<T> tonic::server::NamedService for ForwardServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct VacancyRequest {}
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4264,9 +5170,6 @@ pub mod successor_server {
 pub struct Done {}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct EnterRequest {
-    /// The requesting node.
-    #[prost(uint64, tag = "1")]
-    pub from: u64,
     #[prost(string, tag = "2")]
     pub room: ::prost::alloc::string::String,
     /// The random id of the relayed audio on both nodes.
@@ -4496,8 +5399,6 @@ pub struct CanAdoptRequest {
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct AdoptRequest {
-    #[prost(uint64, tag = "1")]
-    pub from: u64,
     #[prost(string, tag = "2")]
     pub room: ::prost::alloc::string::String,
     #[prost(message, optional, tag = "3")]
@@ -4698,8 +5599,6 @@ pub struct ReplaceAgentsRequest {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct FindRequest {
-    #[prost(uint64, tag = "1")]
-    pub from: u64,
     #[prost(string, tag = "2")]
     pub room: ::prost::alloc::string::String,
     /// Whether the requesting node wants to open the room, unless another node has it or has claimed it.
@@ -4746,8 +5645,6 @@ pub struct PlaceRoomReply {
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct HeldRequest {
-    #[prost(uint64, tag = "1")]
-    pub from: u64,
     #[prost(string, repeated, tag = "2")]
     pub rooms: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// For each of `rooms`. Empty from nodes with an earlier release.
@@ -6373,941 +7270,9 @@ pub mod rooms_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct FindLeaderRequest {}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct FindLeaderReply {
-    /// The leader's port between nodes, as host:port. Empty if the node that answers leads.
-    #[prost(string, tag = "1")]
-    pub address: ::prost::alloc::string::String,
-    /// The wall clock of the node that answers.
-    #[prost(fixed64, tag = "2")]
-    pub time_unix_nanos: u64,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct EnrolRequest {
-    #[prost(string, tag = "1")]
-    pub token_id: ::prost::alloc::string::String,
-    #[prost(bytes = "bytes", tag = "2")]
-    pub token_secret: ::prost::bytes::Bytes,
-    /// Random, and the same in all requests of one data directory.
-    #[prost(bytes = "bytes", tag = "3")]
-    pub node_secret: ::prost::bytes::Bytes,
-    /// The key that the certificate is for.
-    #[prost(bytes = "bytes", tag = "4")]
-    pub public_key: ::prost::bytes::Bytes,
-    /// Whether the node has had an id.
-    #[prost(bool, tag = "5")]
-    pub is_returning: bool,
-    /// Whether the node's configuration has the role "voter".
-    #[prost(bool, tag = "6")]
-    pub needs_vote: bool,
-    /// The number of fields of tandem.events.v1 that the node can read.
-    #[prost(uint32, tag = "7")]
-    pub schema_level: u32,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct EnrolReply {
-    /// The certificate, which names cluster, node and roles, with the authorities.
-    #[prost(bytes = "bytes", tag = "1")]
-    pub issued: ::prost::bytes::Bytes,
-    /// 64 hexadecimal digits.
-    #[prost(string, tag = "2")]
-    pub vault_key: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct AnnounceRequest {
-    #[prost(uint64, tag = "1")]
-    pub node: u64,
-    #[prost(bytes = "bytes", tag = "2")]
-    pub node_secret: ::prost::bytes::Bytes,
-    /// The port between nodes and the API, as host:port.
-    #[prost(string, tag = "3")]
-    pub address: ::prost::alloc::string::String,
-    #[prost(string, tag = "4")]
-    pub http: ::prost::alloc::string::String,
-    #[prost(string, tag = "5")]
-    pub region: ::prost::alloc::string::String,
-    #[prost(bool, tag = "6")]
-    pub is_voter: bool,
-    #[prost(bool, tag = "7")]
-    pub is_gateway: bool,
-    #[prost(bool, tag = "8")]
-    pub has_rooms: bool,
-}
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct AnnounceReply {
-    /// The node was removed because it stayed away, and must enrol again.
-    #[prost(bool, tag = "1")]
-    pub needs_token: bool,
-}
-/// Generated client implementations.
-pub mod enrolment_client {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-    )]
-    use tonic::codegen::*;
-    use tonic::codegen::http::Uri;
-    /// A refusal has the code PERMISSION_DENIED. After any other error, the client tries again.
-    #[derive(Debug, Clone)]
-    pub struct EnrolmentClient<T> {
-        inner: tonic::client::Grpc<T>,
-    }
-    impl EnrolmentClient<tonic::transport::Channel> {
-        /// Attempt to create a new client by connecting to a given endpoint.
-        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
-        where
-            D: TryInto<tonic::transport::Endpoint>,
-            D::Error: Into<StdError>,
-        {
-            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
-            Ok(Self::new(conn))
-        }
-    }
-    impl<T> EnrolmentClient<T>
-    where
-        T: tonic::client::GrpcService<tonic::body::Body>,
-        T::Error: Into<StdError>,
-        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
-        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
-    {
-        pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
-            Self { inner }
-        }
-        pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
-            Self { inner }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> EnrolmentClient<InterceptedService<T, F>>
-        where
-            F: tonic::service::Interceptor,
-            T::ResponseBody: Default,
-            T: tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-                Response = http::Response<
-                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
-                >,
-            >,
-            <T as tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
-        {
-            EnrolmentClient::new(InterceptedService::new(inner, interceptor))
-        }
-        /// Compress requests with the given encoding.
-        ///
-        /// This requires the server to support it otherwise it might respond with an
-        /// error.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.send_compressed(encoding);
-            self
-        }
-        /// Enable decompressing responses.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.accept_compressed(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_decoding_message_size(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_encoding_message_size(limit);
-            self
-        }
-        /// Names the leader, which alone serves the other methods.
-        pub async fn find_leader(
-            &mut self,
-            request: impl tonic::IntoRequest<super::FindLeaderRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::FindLeaderReply>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/tandem.internal.v1.Enrolment/FindLeader",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("tandem.internal.v1.Enrolment", "FindLeader"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Gives a node with a token its id, its certificate and the vault key.
-        pub async fn enrol(
-            &mut self,
-            request: impl tonic::IntoRequest<super::EnrolRequest>,
-        ) -> std::result::Result<tonic::Response<super::EnrolReply>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/tandem.internal.v1.Enrolment/Enrol",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("tandem.internal.v1.Enrolment", "Enrol"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Makes an enrolled node that runs a member, or updates its addresses, region and roles.
-        pub async fn announce(
-            &mut self,
-            request: impl tonic::IntoRequest<super::AnnounceRequest>,
-        ) -> std::result::Result<tonic::Response<super::AnnounceReply>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/tandem.internal.v1.Enrolment/Announce",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("tandem.internal.v1.Enrolment", "Announce"));
-            self.inner.unary(req, path, codec).await
-        }
-    }
-}
-/// Generated server implementations.
-pub mod enrolment_server {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-    )]
-    use tonic::codegen::*;
-    /// Generated trait containing gRPC methods that should be implemented for use with EnrolmentServer.
-    pub trait Enrolment: std::marker::Send + std::marker::Sync + 'static {
-        /// Names the leader, which alone serves the other methods.
-        fn find_leader(
-            &self,
-            request: tonic::Request<super::FindLeaderRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<super::FindLeaderReply>, tonic::Status>> + Send;
-        /// Gives a node with a token its id, its certificate and the vault key.
-        fn enrol(
-            &self,
-            request: tonic::Request<super::EnrolRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<super::EnrolReply>, tonic::Status>> + Send;
-        /// Makes an enrolled node that runs a member, or updates its addresses, region and roles.
-        fn announce(
-            &self,
-            request: tonic::Request<super::AnnounceRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<super::AnnounceReply>, tonic::Status>> + Send;
-    }
-    /// A refusal has the code PERMISSION_DENIED. After any other error, the client tries again.
-    #[derive(Debug)]
-    pub struct EnrolmentServer<T> {
-        inner: Arc<T>,
-        accept_compression_encodings: EnabledCompressionEncodings,
-        send_compression_encodings: EnabledCompressionEncodings,
-        max_decoding_message_size: Option<usize>,
-        max_encoding_message_size: Option<usize>,
-    }
-    impl<T> EnrolmentServer<T> {
-        pub fn new(inner: T) -> Self {
-            Self::from_arc(Arc::new(inner))
-        }
-        pub fn from_arc(inner: Arc<T>) -> Self {
-            Self {
-                inner,
-                accept_compression_encodings: Default::default(),
-                send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
-            }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> InterceptedService<Self, F>
-        where
-            F: tonic::service::Interceptor,
-        {
-            InterceptedService::new(Self::new(inner), interceptor)
-        }
-        /// Enable decompressing requests with the given encoding.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.accept_compression_encodings.enable(encoding);
-            self
-        }
-        /// Compress responses with the given encoding, if the client supports it.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.send_compression_encodings.enable(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.max_decoding_message_size = Some(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.max_encoding_message_size = Some(limit);
-            self
-        }
-    }
-    impl<T, B> tonic::codegen::Service<http::Request<B>> for EnrolmentServer<T>
-    where
-        T: Enrolment,
-        B: Body + std::marker::Send + 'static,
-        B::Error: Into<StdError> + std::marker::Send + 'static,
-    {
-        type Response = http::Response<tonic::body::Body>;
-        type Error = std::convert::Infallible;
-        type Future = BoxFuture<Self::Response, Self::Error>;
-        fn poll_ready(
-            &mut self,
-            _cx: &mut Context<'_>,
-        ) -> Poll<std::result::Result<(), Self::Error>> {
-            Poll::Ready(Ok(()))
-        }
-        fn call(&mut self, req: http::Request<B>) -> Self::Future {
-            match req.uri().path() {
-                "/tandem.internal.v1.Enrolment/FindLeader" => {
-                    #[allow(non_camel_case_types)]
-                    struct FindLeaderSvc<T: Enrolment>(pub Arc<T>);
-                    impl<
-                        T: Enrolment,
-                    > tonic::server::UnaryService<super::FindLeaderRequest>
-                    for FindLeaderSvc<T> {
-                        type Response = super::FindLeaderReply;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::FindLeaderRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Enrolment>::find_leader(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = FindLeaderSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/tandem.internal.v1.Enrolment/Enrol" => {
-                    #[allow(non_camel_case_types)]
-                    struct EnrolSvc<T: Enrolment>(pub Arc<T>);
-                    impl<T: Enrolment> tonic::server::UnaryService<super::EnrolRequest>
-                    for EnrolSvc<T> {
-                        type Response = super::EnrolReply;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::EnrolRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Enrolment>::enrol(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = EnrolSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/tandem.internal.v1.Enrolment/Announce" => {
-                    #[allow(non_camel_case_types)]
-                    struct AnnounceSvc<T: Enrolment>(pub Arc<T>);
-                    impl<
-                        T: Enrolment,
-                    > tonic::server::UnaryService<super::AnnounceRequest>
-                    for AnnounceSvc<T> {
-                        type Response = super::AnnounceReply;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::AnnounceRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Enrolment>::announce(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = AnnounceSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                _ => {
-                    Box::pin(async move {
-                        let mut response = http::Response::new(
-                            tonic::body::Body::default(),
-                        );
-                        let headers = response.headers_mut();
-                        headers
-                            .insert(
-                                tonic::Status::GRPC_STATUS,
-                                (tonic::Code::Unimplemented as i32).into(),
-                            );
-                        headers
-                            .insert(
-                                http::header::CONTENT_TYPE,
-                                tonic::metadata::GRPC_CONTENT_TYPE,
-                            );
-                        Ok(response)
-                    })
-                }
-            }
-        }
-    }
-    impl<T> Clone for EnrolmentServer<T> {
-        fn clone(&self) -> Self {
-            let inner = self.inner.clone();
-            Self {
-                inner,
-                accept_compression_encodings: self.accept_compression_encodings,
-                send_compression_encodings: self.send_compression_encodings,
-                max_decoding_message_size: self.max_decoding_message_size,
-                max_encoding_message_size: self.max_encoding_message_size,
-            }
-        }
-    }
-    /// Generated gRPC service name
-    pub const SERVICE_NAME: &str = "tandem.internal.v1.Enrolment";
-    impl<T> tonic::server::NamedService for EnrolmentServer<T> {
-        const NAME: &'static str = SERVICE_NAME;
-    }
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RenewRequest {
-    /// The caller.
-    #[prost(uint64, tag = "1")]
-    pub node: u64,
-    /// The SubjectPublicKeyInfo of the key that is to replace the caller's. Empty if it has made none.
-    #[prost(bytes = "bytes", tag = "2")]
-    pub next_key: ::prost::bytes::Bytes,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RenewResponse {
-    /// The certificate and the authorities. Empty if the authority has been replaced, and the caller must send a next key.
-    #[prost(bytes = "bytes", tag = "1")]
-    pub issued: ::prost::bytes::Bytes,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct StoreAuthorityKeyRequest {
-    /// PKCS #8 in PEM.
-    #[prost(string, tag = "1")]
-    pub key: ::prost::alloc::string::String,
-}
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct StoreAuthorityKeyResponse {}
-/// The part of a heartbeat that concerns certificates.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct CertificateReport {
-    /// The SHA-256 of the public key of the authority that has signed the node's certificate. Empty for a file.
-    #[prost(bytes = "bytes", tag = "1")]
-    pub authority: ::prost::bytes::Bytes,
-    /// Seconds since 1970.
-    #[prost(uint64, tag = "2")]
-    pub expires_at_s: u64,
-    /// The epoch of the authorities that the node accepts.
-    #[prost(uint64, tag = "3")]
-    pub epoch: u64,
-    /// Whether the node has the private key of the newest of them.
-    #[prost(bool, tag = "4")]
-    pub has_newest_key: bool,
-}
-/// Generated client implementations.
-pub mod certificates_service_client {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-    )]
-    use tonic::codegen::*;
-    use tonic::codegen::http::Uri;
-    #[derive(Debug, Clone)]
-    pub struct CertificatesServiceClient<T> {
-        inner: tonic::client::Grpc<T>,
-    }
-    impl CertificatesServiceClient<tonic::transport::Channel> {
-        /// Attempt to create a new client by connecting to a given endpoint.
-        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
-        where
-            D: TryInto<tonic::transport::Endpoint>,
-            D::Error: Into<StdError>,
-        {
-            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
-            Ok(Self::new(conn))
-        }
-    }
-    impl<T> CertificatesServiceClient<T>
-    where
-        T: tonic::client::GrpcService<tonic::body::Body>,
-        T::Error: Into<StdError>,
-        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
-        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
-    {
-        pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
-            Self { inner }
-        }
-        pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
-            Self { inner }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> CertificatesServiceClient<InterceptedService<T, F>>
-        where
-            F: tonic::service::Interceptor,
-            T::ResponseBody: Default,
-            T: tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-                Response = http::Response<
-                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
-                >,
-            >,
-            <T as tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
-        {
-            CertificatesServiceClient::new(InterceptedService::new(inner, interceptor))
-        }
-        /// Compress requests with the given encoding.
-        ///
-        /// This requires the server to support it otherwise it might respond with an
-        /// error.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.send_compressed(encoding);
-            self
-        }
-        /// Enable decompressing responses.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.accept_compressed(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_decoding_message_size(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_encoding_message_size(limit);
-            self
-        }
-        /// Signs a certificate for a member. Only voters answer.
-        pub async fn renew(
-            &mut self,
-            request: impl tonic::IntoRequest<super::RenewRequest>,
-        ) -> std::result::Result<tonic::Response<super::RenewResponse>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/tandem.internal.v1.CertificatesService/Renew",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("tandem.internal.v1.CertificatesService", "Renew"),
-                );
-            self.inner.unary(req, path, codec).await
-        }
-        /// Gives the called voter the private key of an authority that its log names.
-        pub async fn store_authority_key(
-            &mut self,
-            request: impl tonic::IntoRequest<super::StoreAuthorityKeyRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::StoreAuthorityKeyResponse>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/tandem.internal.v1.CertificatesService/StoreAuthorityKey",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new(
-                        "tandem.internal.v1.CertificatesService",
-                        "StoreAuthorityKey",
-                    ),
-                );
-            self.inner.unary(req, path, codec).await
-        }
-    }
-}
-/// Generated server implementations.
-pub mod certificates_service_server {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-    )]
-    use tonic::codegen::*;
-    /// Generated trait containing gRPC methods that should be implemented for use with CertificatesServiceServer.
-    pub trait CertificatesService: std::marker::Send + std::marker::Sync + 'static {
-        /// Signs a certificate for a member. Only voters answer.
-        fn renew(
-            &self,
-            request: tonic::Request<super::RenewRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<super::RenewResponse>, tonic::Status>> + Send;
-        /// Gives the called voter the private key of an authority that its log names.
-        fn store_authority_key(
-            &self,
-            request: tonic::Request<super::StoreAuthorityKeyRequest>,
-        ) -> impl Future<Output = std::result::Result<
-            tonic::Response<super::StoreAuthorityKeyResponse>,
-            tonic::Status,
-        >> + Send;
-    }
-    #[derive(Debug)]
-    pub struct CertificatesServiceServer<T> {
-        inner: Arc<T>,
-        accept_compression_encodings: EnabledCompressionEncodings,
-        send_compression_encodings: EnabledCompressionEncodings,
-        max_decoding_message_size: Option<usize>,
-        max_encoding_message_size: Option<usize>,
-    }
-    impl<T> CertificatesServiceServer<T> {
-        pub fn new(inner: T) -> Self {
-            Self::from_arc(Arc::new(inner))
-        }
-        pub fn from_arc(inner: Arc<T>) -> Self {
-            Self {
-                inner,
-                accept_compression_encodings: Default::default(),
-                send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
-            }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> InterceptedService<Self, F>
-        where
-            F: tonic::service::Interceptor,
-        {
-            InterceptedService::new(Self::new(inner), interceptor)
-        }
-        /// Enable decompressing requests with the given encoding.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.accept_compression_encodings.enable(encoding);
-            self
-        }
-        /// Compress responses with the given encoding, if the client supports it.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.send_compression_encodings.enable(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.max_decoding_message_size = Some(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.max_encoding_message_size = Some(limit);
-            self
-        }
-    }
-    impl<T, B> tonic::codegen::Service<http::Request<B>> for CertificatesServiceServer<T>
-    where
-        T: CertificatesService,
-        B: Body + std::marker::Send + 'static,
-        B::Error: Into<StdError> + std::marker::Send + 'static,
-    {
-        type Response = http::Response<tonic::body::Body>;
-        type Error = std::convert::Infallible;
-        type Future = BoxFuture<Self::Response, Self::Error>;
-        fn poll_ready(
-            &mut self,
-            _cx: &mut Context<'_>,
-        ) -> Poll<std::result::Result<(), Self::Error>> {
-            Poll::Ready(Ok(()))
-        }
-        fn call(&mut self, req: http::Request<B>) -> Self::Future {
-            match req.uri().path() {
-                "/tandem.internal.v1.CertificatesService/Renew" => {
-                    #[allow(non_camel_case_types)]
-                    struct RenewSvc<T: CertificatesService>(pub Arc<T>);
-                    impl<
-                        T: CertificatesService,
-                    > tonic::server::UnaryService<super::RenewRequest> for RenewSvc<T> {
-                        type Response = super::RenewResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::RenewRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as CertificatesService>::renew(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = RenewSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/tandem.internal.v1.CertificatesService/StoreAuthorityKey" => {
-                    #[allow(non_camel_case_types)]
-                    struct StoreAuthorityKeySvc<T: CertificatesService>(pub Arc<T>);
-                    impl<
-                        T: CertificatesService,
-                    > tonic::server::UnaryService<super::StoreAuthorityKeyRequest>
-                    for StoreAuthorityKeySvc<T> {
-                        type Response = super::StoreAuthorityKeyResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::StoreAuthorityKeyRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as CertificatesService>::store_authority_key(
-                                        &inner,
-                                        request,
-                                    )
-                                    .await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = StoreAuthorityKeySvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                _ => {
-                    Box::pin(async move {
-                        let mut response = http::Response::new(
-                            tonic::body::Body::default(),
-                        );
-                        let headers = response.headers_mut();
-                        headers
-                            .insert(
-                                tonic::Status::GRPC_STATUS,
-                                (tonic::Code::Unimplemented as i32).into(),
-                            );
-                        headers
-                            .insert(
-                                http::header::CONTENT_TYPE,
-                                tonic::metadata::GRPC_CONTENT_TYPE,
-                            );
-                        Ok(response)
-                    })
-                }
-            }
-        }
-    }
-    impl<T> Clone for CertificatesServiceServer<T> {
-        fn clone(&self) -> Self {
-            let inner = self.inner.clone();
-            Self {
-                inner,
-                accept_compression_encodings: self.accept_compression_encodings,
-                send_compression_encodings: self.send_compression_encodings,
-                max_decoding_message_size: self.max_decoding_message_size,
-                max_encoding_message_size: self.max_encoding_message_size,
-            }
-        }
-    }
-    /// Generated gRPC service name
-    pub const SERVICE_NAME: &str = "tandem.internal.v1.CertificatesService";
-    impl<T> tonic::server::NamedService for CertificatesServiceServer<T> {
-        const NAME: &'static str = SERVICE_NAME;
-    }
-}
 /// All registrations of one node.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct LineReport {
-    #[prost(uint64, tag = "1")]
-    pub node: u64,
     #[prost(fixed64, tag = "2")]
     pub incarnation: u64,
     /// Grows with every change in one process, so that a late report does not replace a newer one.
@@ -7343,8 +7308,6 @@ pub struct LineClaim {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TakeTurnRequest {
-    #[prost(uint64, tag = "1")]
-    pub from: u64,
     #[prost(string, tag = "2")]
     pub trunk_id: ::prost::alloc::string::String,
     #[prost(string, tag = "3")]
@@ -8458,8 +8421,6 @@ pub struct StoreVaultKeyResponse {}
 pub struct SendVaultKeyRequest {
     #[prost(fixed64, tag = "1")]
     pub key_id: u64,
-    #[prost(uint64, tag = "2")]
-    pub node_id: u64,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SendVaultKeyResponse {}
@@ -8956,9 +8917,6 @@ pub struct FindCallRequest {
 pub struct RelayedMessage {
     #[prost(string, tag = "1")]
     pub call_id: ::prost::alloc::string::String,
-    /// The sender.
-    #[prost(uint64, tag = "2")]
-    pub node: u64,
     /// The connection, as in PhoneBinding.
     #[prost(string, tag = "3")]
     pub transport: ::prost::alloc::string::String,
@@ -8978,8 +8936,6 @@ pub struct RelayReply {
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct PhoneBatch {
-    #[prost(uint64, tag = "1")]
-    pub node: u64,
     /// Differs after each start of the sender.
     #[prost(fixed64, tag = "2")]
     pub process: u64,
@@ -9831,9 +9787,6 @@ pub mod sip_relay_server {
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct PulseRequest {
-    /// The requesting node.
-    #[prost(uint64, tag = "1")]
-    pub from: u64,
     /// Milliseconds to wait before the answer. The requester notices the end of this process by the broken request.
     #[prost(uint32, tag = "2")]
     pub hold_ms: u32,
@@ -10222,9 +10175,6 @@ pub mod nodes_server {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct StoreWebhooksRequest {
-    /// The node that delivers the events.
-    #[prost(uint64, tag = "1")]
-    pub owner: u64,
     /// Random, and the same in all requests that build on each other.
     #[prost(uint64, tag = "2")]
     pub series: u64,
@@ -10243,6 +10193,14 @@ pub struct StoreWebhooksRequest {
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct StoreWebhooksReply {}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReleaseWebhooksRequest {
+    /// The sender itself, or a lost node whose events the sender has adopted.
+    #[prost(uint64, tag = "1")]
+    pub owner: u64,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReleaseWebhooksReply {}
 /// Generated client implementations.
 pub mod webhook_copies_client {
     #![allow(
@@ -10360,6 +10318,31 @@ pub mod webhook_copies_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.WebhookCopies", "Store"));
             self.inner.unary(req, path, codec).await
         }
+        /// Drops the copies of a node's events.
+        pub async fn release(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReleaseWebhooksRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ReleaseWebhooksReply>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.WebhookCopies/Release",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.WebhookCopies", "Release"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -10381,6 +10364,14 @@ pub mod webhook_copies_server {
             request: tonic::Request<super::StoreWebhooksRequest>,
         ) -> impl Future<Output = std::result::Result<
             tonic::Response<super::StoreWebhooksReply>,
+            tonic::Status,
+        >> + Send;
+        /// Drops the copies of a node's events.
+        fn release(
+            &self,
+            request: tonic::Request<super::ReleaseWebhooksRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<super::ReleaseWebhooksReply>,
             tonic::Status,
         >> + Send;
     }
@@ -10490,6 +10481,51 @@ pub mod webhook_copies_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = StoreSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.WebhookCopies/Release" => {
+                    #[allow(non_camel_case_types)]
+                    struct ReleaseSvc<T: WebhookCopies>(pub Arc<T>);
+                    impl<
+                        T: WebhookCopies,
+                    > tonic::server::UnaryService<super::ReleaseWebhooksRequest>
+                    for ReleaseSvc<T> {
+                        type Response = super::ReleaseWebhooksReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ReleaseWebhooksRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as WebhookCopies>::release(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ReleaseSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

@@ -82,7 +82,7 @@ impl Forwarding<'_> {
         time_limit: Duration,
         first: Undecided,
         here: impl Fn() -> F,
-        there: impl Fn(NodeId, String) -> G,
+        there: impl Fn(NodeId) -> G,
     ) -> Result<T, ForwardError>
     where
         F: Future<Output = Result<Decided<T>, Undecided>>,
@@ -94,8 +94,8 @@ impl Forwarding<'_> {
                     "the cluster has no leader at the moment".to_owned(),
                 )),
                 Leader::Here => here().await,
-                Leader::At { node, address } => tokio::select! {
-                    answer = there(node, address) => answer,
+                Leader::At { node, .. } => tokio::select! {
+                    answer = there(node) => answer,
                     // The request may hang for a long time although another node leads by now.
                     () = self.leader_changed(node) => {
                         Err(Undecided::Unknown(format!("node {node} is no longer the leader")))

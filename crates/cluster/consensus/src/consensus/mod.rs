@@ -34,7 +34,7 @@ use crate::journal_error::{JournalError, decode, missing};
 use crate::lead::{self, Lead};
 use crate::members::Members;
 use crate::open::{Opening, Started, abstain_while_full, bridge_speed_up, follow_regions};
-use crate::peers::Peers;
+use crate::peers::Transport;
 use crate::schema::SchemaLevel;
 use crate::service::Service;
 use crate::state_machine::{Observer, Published, Raft};
@@ -88,7 +88,7 @@ impl Consensus {
     pub async fn open(
         config: ConsensusConfig,
         observer: Arc<dyn Observer>,
-        peers: Arc<dyn Peers>,
+        peers: Arc<dyn Transport>,
     ) -> Result<(Self, ConsensusOwner), OpenError> {
         Self::open_simulated(config, observer, peers, None).await
     }
@@ -102,7 +102,7 @@ impl Consensus {
     pub fn open_simulated(
         config: ConsensusConfig,
         observer: Arc<dyn Observer>,
-        peers: Arc<dyn Peers>,
+        peers: Arc<dyn Transport>,
         simulated_disk: Option<Arc<dyn SimulatedDisk>>,
     ) -> BoxFuture<'static, Result<(Self, ConsensusOwner), OpenError>> {
         // Without the box, all of Raft would be compiled again in each program that awaits this.
@@ -112,7 +112,7 @@ impl Consensus {
     async fn start(
         config: ConsensusConfig,
         observer: Arc<dyn Observer>,
-        peers: Arc<dyn Peers>,
+        peers: Arc<dyn Transport>,
         simulated_disk: Option<Arc<dyn SimulatedDisk>>,
     ) -> Result<(Self, ConsensusOwner), OpenError> {
         if simulated_disk.is_some() {

@@ -1,34 +1,33 @@
-//! Encodes the caller's [`Hello`] as gRPC metadata.
+//! Encodes the caller's [`Hello`] as gRPC metadata. The channel itself adds the cluster and the caller.
 
 use std::fmt::Display;
 use std::str::FromStr;
 
-use tonic::metadata::{AsciiMetadataValue, MetadataMap};
-use tonic::{Code, Status};
+use tandem_peers::Sender;
+use tonic::metadata::MetadataMap;
+use tonic::{Code, Request, Status};
 
 use crate::peers::{Hello, PeerError};
 
-/// The cluster's name in hexadecimal, because metadata must be ASCII.
-const CLUSTER: &str = "tandem-cluster";
-const FROM: &str = "tandem-node";
 const TO: &str = "tandem-to";
 const DISK: &str = "tandem-disk";
 const SCHEMA: &str = "tandem-schema";
 
 pub(super) fn to_metadata(hello: &Hello, metadata: &mut MetadataMap) {
-    metadata.insert(CLUSTER, value(&hex(&hello.cluster)));
-    metadata.insert(FROM, value(&hello.from.to_string()));
-    metadata.insert(TO, value(&hello.to.to_string()));
-    metadata.insert(DISK, value(&hello.disk.to_string()));
-    metadata.insert(SCHEMA, value(&hello.schema.to_string()));
+    metadata.insert(TO, hello.to.into());
+    metadata.insert(
+        DISK,
+        hello.disk.to_string().parse().expect("digits are ASCII"),
+    );
+    metadata.insert(SCHEMA, hello.schema.into());
 }
 
-pub(super) fn from_metadata(metadata: &MetadataMap) -> Result<Hello, Status> {
-    let cluster = text(metadata, CLUSTER)?;
-    let cluster = from_hex(cluster).ok_or_else(|| unreadable(CLUSTER))?;
+pub(super) fn from_request<T>(request: &Request<T>) -> Result<Hello, Status> {
+    let sender = Sender::of(request)?;
+    let metadata = request.metadata();
     Ok(Hello {
-        cluster: cluster.into(),
-        from: number(metadata, FROM)?,
+        cluster: sender.cluster,
+        from: sender.node,
         to: number(metadata, TO)?,
         disk: number(metadata, DISK)?,
         schema: number(metadata, SCHEMA)?,
@@ -68,10 +67,6 @@ pub(super) fn from_status(status: &Status) -> PeerError {
     }
 }
 
-fn value(text: &str) -> AsciiMetadataValue {
-    AsciiMetadataValue::try_from(text).expect("digits and letters are metadata")
-}
-
 fn text<'m>(metadata: &'m MetadataMap, key: &'static str) -> Result<&'m str, Status> {
     let value = metadata.get(key).and_then(|value| value.to_str().ok());
     value.ok_or_else(|| unreadable(key))
@@ -83,14 +78,4 @@ fn number<T: FromStr>(metadata: &MetadataMap, key: &'static str) -> Result<T, St
 
 fn unreadable(key: impl Display) -> Status {
     Status::permission_denied(format!("the caller did not send its {key}"))
-}
-
-fn hex(text: &str) -> String {
-    text.bytes().map(|byte| format!("{byte:02x}")).collect()
-}
-
-fn from_hex(digits: &str) -> Option<String> {
-    let pairs = digits.as_bytes().chunks(2);
-    let bytes = pairs.map(|pair| u8::from_str_radix(std::str::from_utf8(pair).ok()?, 16).ok());
-    String::from_utf8(bytes.collect::<Option<_>>()?).ok()
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use futures::StreamExt;
 use futures::stream::BoxStream;
-use tandem_trust::{check_sender, check_voter};
+use tandem_trust::check_voter;
 use tonic::{Request, Response, Status, Streaming};
 
 use super::{MAX_MESSAGE_BYTES, hello};
@@ -35,8 +35,7 @@ pub struct Endpoint {
 impl Endpoint {
     /// Admits a member for a request that changes nothing.
     fn admit<T>(&self, request: &Request<T>) -> Result<Arc<dyn Peer>, Status> {
-        let caller = hello::from_metadata(request.metadata())?;
-        check_sender(request, caller.from)?;
+        let caller = hello::from_request(request)?;
         self.service.admit(&caller).map_err(hello::to_status)
     }
 

@@ -79,7 +79,7 @@ impl Write<'_> {
                 Err(undecided) => undecided,
             };
             let here = || self.submit(node);
-            let there = |leader, _| self.forward(node, leader);
+            let there = |leader| self.forward(node, leader);
             match consensus
                 .forwarding()
                 .write(FORWARD_TIMEOUT, first, here, there)

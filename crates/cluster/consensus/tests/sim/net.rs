@@ -10,7 +10,7 @@ use futures::stream::BoxStream;
 use futures::{FutureExt, StreamExt, stream};
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
-use tandem_consensus::peers::{Hello, Peer, PeerError, Peers, Purpose, Replies, Reply, wire};
+use tandem_consensus::peers::{Hello, Peer, PeerError, Purpose, Replies, Reply, Transport, wire};
 use tandem_consensus::{Member, NodeId, Service};
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
@@ -188,7 +188,7 @@ fn away() -> PeerError {
     PeerError::Unreachable("the message is lost".to_owned())
 }
 
-impl Peers for Net {
+impl Transport for Net {
     fn peer(&self, hello: Hello, _member: &Member, _lane: Purpose) -> Arc<dyn Peer> {
         let net = self.clone();
         Arc::new(Link { net, hello })

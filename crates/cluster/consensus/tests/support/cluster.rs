@@ -5,12 +5,13 @@ use std::net::SocketAddr;
 use std::path::Path;
 use std::sync::Arc;
 
-use tandem_consensus::rpc::{Channels, server};
+use tandem_consensus::rpc::server;
 use tandem_consensus::{
     Consensus, ConsensusConfig, ConsensusOwner, Member, MembershipError, NodeId, Profile,
     Retention, Role, Start, Status, SubmitError,
 };
 use tandem_model::Revision;
+use tandem_peers::Channels;
 use tandem_test_kit::TIMEOUT;
 use tempfile::TempDir;
 use tokio::net::TcpListener;

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 
 use futures::StreamExt;
 use futures::stream::BoxStream;
-use tandem_consensus::peers::{Hello, Peer, PeerError, Peers, Purpose, Replies, Reply, wire};
+use tandem_consensus::peers::{Hello, Peer, PeerError, Purpose, Replies, Reply, Transport, wire};
 use tandem_consensus::{Member, NodeId, Service};
 use tokio::sync::watch;
 
@@ -54,7 +54,7 @@ fn away() -> PeerError {
     PeerError::Unreachable("the link is cut".to_owned())
 }
 
-impl Peers for Memory {
+impl Transport for Memory {
     fn peer(&self, hello: Hello, _member: &Member, _lane: Purpose) -> Arc<dyn Peer> {
         Arc::new(Linked {
             memory: self.clone(),

@@ -4,20 +4,17 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::MutexGuard;
 use std::time::Duration;
 
-use tandem_consensus::peers::{PeerError, Purpose};
+use tandem_consensus::peers::PeerError;
 use tandem_consensus::rpc::{self, RaftServer};
 use tandem_consensus::{
     Forwarding, Lead, Leader, Member, MembershipError, NodeId, NotApplied, RepairOrdered,
     SchemaLevel, Status,
 };
+use tandem_peers::Peers;
 use tandem_tasks::lock;
-use tandem_telemetry::spans;
 use tokio::time::timeout;
 
 use super::ControlPlane;
-
-/// The metadata key of the cluster's name in requests between nodes.
-const CLUSTER: &str = "tandem-cluster";
 
 impl ControlPlane {
     /// The leader of the log, as far as this node knows.
@@ -192,64 +189,13 @@ impl ControlPlane {
         rpc::server(self.consensus())
     }
 
-    /// The connection to another node, given as `host:port`.
-    ///
-    /// # Errors
-    /// [`PeerError`] if there is no connection. A node without a cluster never has one.
-    pub fn channel(&self, address: &str) -> Result<tonic::transport::Channel, PeerError> {
-        self.address_channel(address, Purpose::Bulk)
-    }
-
-    /// Like [`Self::channel`], for the streams of agent workers in a large cluster. It costs little while they are idle, and
-    /// takes up to 16 s to notice a broken link.
-    ///
-    /// # Errors
-    /// [`PeerError`] if there is no connection.
-    pub fn workers_channel(&self, address: &str) -> Result<tonic::transport::Channel, PeerError> {
-        self.address_channel(address, Purpose::Workers)
-    }
-
-    fn address_channel(
-        &self,
-        address: &str,
-        purpose: Purpose,
-    ) -> Result<tonic::transport::Channel, PeerError> {
-        let alone = || PeerError::Unreachable("this node is not part of a cluster".to_owned());
-        let cluster = self.cluster().ok_or_else(alone)?;
-        cluster.channels.channel(address, purpose)
-    }
-
-    /// The connection to a member; `None` if the node is no member or has no valid address.
+    /// Sends requests to the other members. A node without a cluster has none.
     #[must_use]
-    pub fn channel_to(&self, node: NodeId) -> Option<tonic::transport::Channel> {
-        self.member_channel(node, Purpose::Bulk)
-    }
-
-    /// A connection to a member that carries only the control of WebRTC connections, so that no other stream delays a
-    /// mute or a removal. `None` if the node is no member or has no valid address.
-    #[must_use]
-    pub fn webrtc_channel(&self, node: NodeId) -> Option<tonic::transport::Channel> {
-        self.member_channel(node, Purpose::WebRtc)
+    pub fn peers(&self) -> &Peers {
+        &self.inner.peers
     }
 
     fn reported_levels(&self) -> MutexGuard<'_, HashMap<NodeId, SchemaLevel>> {
         lock(&self.inner.reported_levels)
-    }
-
-    fn member_channel(&self, node: NodeId, purpose: Purpose) -> Option<tonic::transport::Channel> {
-        let status = self.status();
-        let address = &status.members.get(&node)?.member.address;
-        self.cluster()?.channels.channel(address, purpose).ok()
-    }
-
-    /// Makes a request with the cluster's name and the trace of the current span in its metadata.
-    pub fn to_node<T>(&self, message: T) -> tonic::Request<T> {
-        let mut request = tonic::Request::new(message);
-        // A name that is not valid in a header is left out. The other node then refuses the request.
-        if let Some(Ok(name)) = self.cluster().map(|cluster| cluster.name.parse()) {
-            request.metadata_mut().insert(CLUSTER, name);
-        }
-        spans::add_to(request.metadata_mut());
-        request
     }
 }

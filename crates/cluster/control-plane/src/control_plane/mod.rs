@@ -13,13 +13,14 @@ use std::time::Duration;
 use arc_swap::Guard;
 use tandem_call_log::CallLog;
 use tandem_catalog::Catalog;
-use tandem_consensus::peers::Peers;
+use tandem_consensus::peers::Transport;
 use tandem_consensus::{
     Consensus, ConsensusConfig, ConsensusOwner, NoPeers, NodeId, OpenError, Profile, Retention,
     SchemaLevel, Start, Timing,
 };
 use tandem_dispatch::{Matcher, Routing};
 use tandem_model::Revision;
+use tandem_peers::Peers;
 use tokio::time::timeout;
 
 use crate::config::ALONE;
@@ -38,6 +39,7 @@ struct Inner {
     node_id: NodeId,
     cluster: Option<ClusterConfig>,
     consensus: Consensus,
+    peers: Peers,
     view: Arc<View>,
     vault: Vault,
     calls: CallLog,
@@ -99,11 +101,13 @@ impl ControlPlane {
             config.calls_without_trunk,
             vault.clone(),
         ));
-        let name = cluster.as_ref().map(|cluster| cluster.name.clone());
+        let name = cluster.as_ref().map_or(ALONE, |cluster| &cluster.name);
+        let trust = cluster.as_ref().and_then(|cluster| cluster.trust.clone());
+        let peers = Peers::new(name, config.node_id, trust);
         let log = ConsensusConfig {
             dir: config.dir,
             node_id: config.node_id,
-            cluster: name.unwrap_or_else(|| ALONE.to_owned()),
+            cluster: name.to_owned(),
             start: match &cluster {
                 Some(_) => Start::Member,
                 None => Start::Alone,
@@ -121,15 +125,16 @@ impl ControlPlane {
                 }),
             },
         };
-        let peers: Arc<dyn Peers> = match &cluster {
-            Some(cluster) => Arc::new(cluster.channels.clone()),
+        let transport: Arc<dyn Transport> = match &cluster {
+            Some(_) => Arc::new(peers.channels().clone()),
             None => Arc::new(NoPeers),
         };
-        let (consensus, owner) = Consensus::open(log, Arc::clone(&view) as _, peers).await?;
+        let (consensus, owner) = Consensus::open(log, Arc::clone(&view) as _, transport).await?;
         let inner = Inner {
             node_id: config.node_id,
             cluster,
             consensus,
+            peers,
             view,
             vault,
             calls,

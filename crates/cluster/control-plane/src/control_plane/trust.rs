@@ -16,7 +16,7 @@ impl ControlPlane {
     /// The node's certificate and the peers that it accepts; `None` without TLS between the nodes.
     #[must_use]
     pub fn trust(&self) -> Option<&Trust> {
-        self.cluster()?.channels.trust()
+        self.peers().trust()
     }
 
     /// The address of each voter.
@@ -56,7 +56,7 @@ impl ControlPlane {
             || (status.state == Role::Leader && self.voters().len() == 1)
     }
 
-    /// Keeps the members of [`Self::trust`] current. Runs until it is dropped.
+    /// Keeps the members of [`Self::peers`] and [`Self::trust`] current. Runs until it is dropped.
     pub async fn follow_members(&self) {
         loop {
             let changed = self.consensus().members_changed();
@@ -67,6 +67,8 @@ impl ControlPlane {
     }
 
     pub(super) fn publish_members(&self) {
+        self.peers()
+            .set_members(|| self.consensus().members().addresses());
         let Some(trust) = self.trust() else {
             return;
         };

@@ -1,4 +1,4 @@
-//! Passes the members and the authorities from the log to the node's TLS.
+//! Passes the authorities from the log to the node's TLS.
 
 use std::time::Duration;
 
@@ -17,22 +17,17 @@ const LEARN_INTERVAL: Duration = Duration::from_secs(1);
 const MAX_HANDSHAKES: usize = 8;
 
 /// Runs until it is aborted.
-pub(super) async fn follow_log(plane: ControlPlane, trust: Trust) {
-    // Apart, so that a slow disk does not delay the refusal of a removed node.
-    tokio::join!(plane.follow_members(), follow_authorities(&plane, &trust));
-}
-
-async fn follow_authorities(plane: &ControlPlane, trust: &Trust) {
+pub(super) async fn follow_authorities(plane: ControlPlane, trust: Trust) {
     let mut reported = None;
     loop {
         let anchors = plane.anchors();
         let epoch = anchors.epoch();
         if trust.would_adopt(&anchors)
-            && let Err(error) = on_disk(trust, move |trust| trust.adopt(&anchors)).await
+            && let Err(error) = on_disk(&trust, move |trust| trust.adopt(&anchors)).await
         {
             tracing::warn!(%error, "the cluster's authorities could not be stored");
         }
-        let report = CertificateReport::own(plane);
+        let report = CertificateReport::own(&plane);
         if let Some(report) = report.filter(|report| Some(*report) != reported) {
             let former = reported.map(|former| former.authority_name());
             instruments::certificate(report.expiry(), &report.authority_name(), former.as_deref());

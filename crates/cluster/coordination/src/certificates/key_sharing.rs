@@ -11,7 +11,7 @@ use tandem_control_plane::{ControlPlane, NodeId};
 use tandem_trust::{AuthorityKey, Trust};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::certificates_service_client::CertificatesServiceClient;
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 
 use super::TICK;
 use crate::nodes::{HEARTBEAT_EXPIRY, Nodes};
@@ -42,12 +42,12 @@ pub(super) async fn run(nodes: Arc<Nodes>, trust: Trust) {
 }
 
 async fn send(plane: &ControlPlane, voter: NodeId, key: &AuthorityKey) {
-    let Some(channel) = plane.channel_to(voter) else {
-        return;
-    };
-    let mut client = CertificatesServiceClient::new(channel);
     let request = wire::StoreAuthorityKeyRequest { key: key.to_pem() };
-    let sent = timeout(SEND_TIMEOUT, client.store_authority_key(request)).await;
-    let is_stored = matches!(sent, Ok(Ok(_)));
+    let store = |channel| async {
+        CertificatesServiceClient::new(channel)
+            .store_authority_key(request)
+            .await
+    };
+    let is_stored = plane.peers().call(voter, SEND_TIMEOUT, store).await.is_ok();
     tracing::debug!(voter, is_stored, "sent the key of the authority");
 }

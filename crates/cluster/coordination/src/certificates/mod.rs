@@ -2,7 +2,7 @@
 //!
 //! | Module | Runs on | Task |
 //! |---|---|---|
-//! | `follower` | every node | passes the log's members and authorities to the node's TLS |
+//! | `follower` | every node | passes the log's authorities to the node's TLS |
 //! | `renewal` | every node | gets the next certificate |
 //! | `signer`, `service` | voters | decide who gets a certificate, and sign it |
 //! | `key_sharing` | voters | gives the authority's key to voters that lack it |
@@ -51,7 +51,7 @@ impl Certificates {
         let problem = Arc::new(Problem::default());
         tasks.spawn(
             "follower of authorities",
-            follower::follow_log(plane.clone(), trust.clone()),
+            follower::follow_authorities(plane.clone(), trust.clone()),
         );
         tasks.spawn(
             "keys of certificate files",

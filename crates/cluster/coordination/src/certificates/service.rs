@@ -1,7 +1,8 @@
-//! Serves `tandem.internal.v1.CertificatesService`. Strangers reach it too.
+//! Serves `tandem.internal.v1.CertificatesService`.
 
 use std::sync::{Arc, Weak};
 
+use tandem_peers::upgrade;
 use tandem_trust::{AuthorityKey, PublicKey, Refusal, caller_key};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::certificates_service_server::{
@@ -33,7 +34,7 @@ impl CertificatesService for CertificateService {
         let wire::RenewRequest { node, next_key } = request.into_inner();
         let next = (!next_key.is_empty()).then(|| PublicKey::from_der(&next_key));
         let next = next.transpose().map_err(invalid_key)?;
-        let renewed = self.signer()?.renew(node, &caller, next.as_ref()).await;
+        let renewed = upgrade(&self.0)?.renew(node, &caller, next.as_ref()).await;
         let renewed = renewed.inspect_err(|cause| tracing::debug!(node, %cause, "no renewal"));
         let issued = match renewed? {
             Renewed::Issued(issued) => issued.to_bytes().into(),
@@ -48,7 +49,7 @@ impl CertificatesService for CertificateService {
     ) -> Result<Response<wire::StoreAuthorityKeyResponse>, Status> {
         // The key is its own proof: no stranger has one that the log names.
         let key = AuthorityKey::from_pem(&request.get_ref().key).map_err(invalid_key)?;
-        let signer = self.signer()?;
+        let signer = upgrade(&self.0)?;
         let authority = key.id();
         if !signer.authorities().trusts(authority) {
             let text = "the key is not that of an authority in this node's log";
@@ -58,13 +59,6 @@ impl CertificatesService for CertificateService {
         stored.map_err(IssueError::failed)?;
         tracing::debug!(?authority, "received the key of an authority");
         Ok(Response::new(wire::StoreAuthorityKeyResponse {}))
-    }
-}
-
-impl CertificateService {
-    fn signer(&self) -> Result<Arc<Signer>, Status> {
-        let signer = self.0.upgrade();
-        signer.ok_or_else(|| Status::unavailable("this node is shutting down"))
     }
 }
 

@@ -3,12 +3,11 @@
 use std::time::Duration;
 
 use tandem_consensus::NodeId;
-use tandem_control_plane::ControlPlane;
+use tandem_control_plane::{ControlPlane, Vault};
 use tandem_failover::{Report, Request, Survey};
+use tandem_peers::PeerChannel;
 use tandem_wire::internal::standby_client::StandbyClient;
-use tokio::time::timeout;
-use tonic::Status;
-use tonic::transport::Channel;
+use tonic::{Response, Status};
 
 use super::{from_wire, to_wire};
 
@@ -25,51 +24,41 @@ pub(super) async fn send(
     request: Request,
     time_limit: Duration,
 ) -> Result<Report, Status> {
-    let channel = plane.channel_to(node);
-    let channel = channel.ok_or_else(|| Status::not_found("the node is no member"))?;
-    let exchange = exchange(plane, StandbyClient::new(channel), request);
-    let reply = timeout(time_limit, exchange).await;
-    reply.map_err(|_| Status::deadline_exceeded("no answer"))?
+    let exchange = |channel| exchange(StandbyClient::new(channel), request, plane.vault());
+    // The protocol's time limits allow for the distance, and decide how long a caller hears silence.
+    plane.peers().call_within(node, time_limit, exchange).await
 }
 
 async fn exchange(
-    plane: &ControlPlane,
-    mut client: StandbyClient<Channel>,
+    mut client: StandbyClient<PeerChannel>,
     request: Request,
-) -> Result<Report, Status> {
-    match request {
-        Request::Survey(survey) => return fetch_report(plane, client, &survey).await,
+    vault: &Vault,
+) -> Result<Response<Report>, Status> {
+    let response = match request {
+        Request::Survey(survey) => return fetch_report(client, &survey).await,
         Request::Store {
             term,
             refresh_interval,
             batch,
         } => {
-            let message = to_wire::store(term, refresh_interval, batch, plane.vault());
-            client.store(plane.to_node(message)).await?;
-        }
-        Request::Release { owner, term } => {
             client
-                .release(plane.to_node(to_wire::source(owner, term)))
-                .await?;
+                .store(to_wire::store(term, refresh_interval, batch, vault))
+                .await?
         }
-        Request::Tell { from, notices } => {
-            client
-                .tell(plane.to_node(to_wire::notices(from, notices)))
-                .await?;
-        }
-    }
-    Ok(Report::default())
+        Request::Release { owner, term } => client.release(to_wire::source(owner, term)).await?,
+        Request::Tell { notices, .. } => client.tell(to_wire::notices(notices)).await?,
+    };
+    Ok(response.map(|_| Report::default()))
 }
 
 async fn fetch_report(
-    plane: &ControlPlane,
-    mut client: StandbyClient<Channel>,
+    mut client: StandbyClient<PeerChannel>,
     survey: &Survey,
-) -> Result<Report, Status> {
+) -> Result<Response<Report>, Status> {
     let mut attempts = 1;
     loop {
-        match client.survey(plane.to_node(to_wire::survey(survey))).await {
-            Ok(reply) => return Ok(from_wire::report(reply.into_inner())),
+        match client.survey(to_wire::survey(survey)).await {
+            Ok(response) => return Ok(response.map(from_wire::report)),
             Err(status) if attempts == SURVEY_ATTEMPTS => return Err(status),
             Err(_) => attempts += 1,
         }

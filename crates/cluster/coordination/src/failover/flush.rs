@@ -37,13 +37,10 @@ impl Replication {
         change: CallChange,
     ) -> Result<(), NotCopied> {
         let is_copied = match gateway.filter(|node| *node != self.plane().node_id()) {
-            None => timeout(FLUSH_TIMEOUT, self.flush_here(call, change)).await,
-            Some(node) => {
-                let flushing = self.flush_at(node, call, change);
-                timeout(FLUSH_TIMEOUT + REQUEST_TIMEOUT, flushing).await
-            }
+            None => timeout(FLUSH_TIMEOUT, self.flush_here(call, change)).await == Ok(true),
+            Some(node) => self.flush_at(node, call, change).await,
         };
-        if is_copied == Ok(true) {
+        if is_copied {
             return Ok(());
         }
         tracing::debug!(%call, ?change, "a change has not reached the copies of a call");
@@ -74,17 +71,19 @@ impl Replication {
     }
 
     async fn flush_at(&self, node: NodeId, call: &CallId, change: CallChange) -> bool {
-        let Some(channel) = self.plane().channel_to(node) else {
-            return false;
-        };
-        let request = self.plane().to_node(wire::FlushRequest {
+        let request = wire::FlushRequest {
             call_id: call.to_string(),
             participant_version: match change {
                 CallChange::End => None,
                 CallChange::Facts => Some(0),
                 CallChange::Participant(version) => Some(version),
             },
-        });
-        StandbyClient::new(channel).flush(request).await.is_ok()
+        };
+        let flush = |channel| async { StandbyClient::new(channel).flush(request).await };
+        self.plane()
+            .peers()
+            .call_within(node, FLUSH_TIMEOUT + REQUEST_TIMEOUT, flush)
+            .await
+            .is_ok()
     }
 }

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use prost::Message as _;
+use tandem_consensus::NodeId;
 use tandem_control_plane::{Unopened, Vault};
 use tandem_failover::{
     Asker, Batch, CallCopy, Notice, NoticeKind, Process, Report, Request, Saved, Survey,
@@ -48,8 +49,12 @@ fn call_copy(copy: wire::CallCopy) -> Result<CallCopy, Unopened> {
     })
 }
 
-pub(super) fn store(request: wire::StoreCopiesRequest, vault: &Vault) -> Result<Request, Unopened> {
-    let (owner, term) = source(request.source.unwrap_or_default());
+pub(super) fn store(
+    sender: NodeId,
+    request: wire::StoreCopiesRequest,
+    vault: &Vault,
+) -> Result<Request, Unopened> {
+    let (owner, term) = source(sender, request.source.unwrap_or_default());
     let mut batch = batch(request.batch, vault)?;
     batch.owner = owner;
     Ok(Request::Store {
@@ -60,21 +65,24 @@ pub(super) fn store(request: wire::StoreCopiesRequest, vault: &Vault) -> Result<
 }
 
 /// The owner and its term.
-pub(super) fn source(source: wire::CopySource) -> (Process, u64) {
+pub(super) fn source(sender: NodeId, source: wire::CopySource) -> (Process, u64) {
     let owner = Process {
-        node: source.node,
+        node: sender,
         incarnation: source.incarnation,
     };
     (owner, source.term)
 }
 
-pub(super) fn survey(request: wire::SurveyRequest) -> Survey {
-    let (owner, _) = source(request.source.unwrap_or_default());
+pub(super) fn survey(sender: NodeId, request: wire::SurveyRequest) -> Survey {
+    let owner = Process {
+        node: request.owner,
+        incarnation: request.incarnation,
+    };
     Survey {
         owner,
         epochs: by_id(request.epochs).collect(),
         asker: request.asker.map(|asker| Asker {
-            node: asker.node,
+            node: sender,
             rank: asker.rank,
             term: asker.term,
             version: asker.version,
@@ -95,9 +103,9 @@ pub(super) fn report(reply: wire::SurveyReply) -> Report {
     }
 }
 
-pub(super) fn notices(message: wire::TakeOverNotices) -> Request {
+pub(super) fn notices(sender: NodeId, message: wire::TakeOverNotices) -> Request {
     Request::Tell {
-        from: message.node,
+        from: sender,
         notices: outcomes(message),
     }
 }

@@ -4,7 +4,7 @@ use std::sync::{Arc, Weak};
 
 use tandem_failover::{self as failover, StaleTerm};
 use tandem_model::CallId;
-use tandem_trust::check_sender;
+use tandem_peers::{Sender, upgrade};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::standby_server::{Standby, StandbyServer};
 use tonic::{Request, Response, Status};
@@ -12,11 +12,11 @@ use tonic::{Request, Response, Status};
 use super::{Replication, from_wire, to_wire};
 use crate::outbound::CallChange;
 
-/// Serves `tandem.internal.v1.Standby`. Open connections do not keep the control plane alive.
+/// Serves `tandem.internal.v1.Standby`.
 pub struct StandbyService(Weak<Replication>);
 
 impl Replication {
-    /// The service for copies of calls. Serve it only on the listener between nodes.
+    /// The service for copies of calls.
     #[must_use]
     pub fn server(self: &Arc<Self>) -> StandbyServer<StandbyService> {
         StandbyServer::new(StandbyService(Arc::downgrade(self)))
@@ -24,14 +24,8 @@ impl Replication {
 }
 
 impl StandbyService {
-    fn replication(&self) -> Result<Arc<Replication>, Status> {
-        self.0
-            .upgrade()
-            .ok_or_else(|| Status::unavailable("this node is shutting down"))
-    }
-
     fn handle(&self, request: failover::Request) -> Result<Response<wire::CopiesReply>, Status> {
-        self.replication()?.handle(request).map_err(stale_term)?;
+        upgrade(&self.0)?.handle(request).map_err(stale_term)?;
         Ok(Response::new(wire::CopiesReply {}))
     }
 }
@@ -41,15 +35,19 @@ impl Standby for StandbyService {
         &self,
         request: Request<wire::StoreCopiesRequest>,
     ) -> Result<Response<wire::CopiesReply>, Status> {
-        check_sender(&request, request.get_ref().source.unwrap_or_default().node)?;
-        let replication = self.replication()?;
+        let sender = Sender::of(&request)?;
+        let replication = upgrade(&self.0)?;
         if !replication.copies().is_enabled() {
             return Err(Status::unimplemented(
                 "failover.enabled is false at the standby",
             ));
         }
-        let request = from_wire::store(request.into_inner(), replication.plane().vault())
-            .map_err(|error| Status::invalid_argument(error.to_string()))?;
+        let request = from_wire::store(
+            sender.node,
+            request.into_inner(),
+            replication.plane().vault(),
+        )
+        .map_err(|error| Status::invalid_argument(error.to_string()))?;
         self.handle(request)
     }
 
@@ -57,8 +55,8 @@ impl Standby for StandbyService {
         &self,
         request: Request<wire::CopySource>,
     ) -> Result<Response<wire::CopiesReply>, Status> {
-        check_sender(&request, request.get_ref().node)?;
-        let (owner, term) = from_wire::source(request.into_inner());
+        let sender = Sender::of(&request)?;
+        let (owner, term) = from_wire::source(sender.node, request.into_inner());
         self.handle(failover::Request::Release { owner, term })
     }
 
@@ -66,12 +64,9 @@ impl Standby for StandbyService {
         &self,
         request: Request<wire::SurveyRequest>,
     ) -> Result<Response<wire::SurveyReply>, Status> {
-        if let Some(asker) = &request.get_ref().asker {
-            check_sender(&request, asker.node)?;
-        }
-        let survey = from_wire::survey(request.into_inner());
-        let report = self
-            .replication()?
+        let sender = Sender::of(&request)?;
+        let survey = from_wire::survey(sender.node, request.into_inner());
+        let report = upgrade(&self.0)?
             .testify(survey)
             .await
             .map_err(stale_term)?;
@@ -82,8 +77,8 @@ impl Standby for StandbyService {
         &self,
         request: Request<wire::TakeOverNotices>,
     ) -> Result<Response<wire::CopiesReply>, Status> {
-        check_sender(&request, request.get_ref().node)?;
-        self.handle(from_wire::notices(request.into_inner()))
+        let sender = Sender::of(&request)?;
+        self.handle(from_wire::notices(sender.node, request.into_inner()))
     }
 
     async fn flush(
@@ -95,7 +90,7 @@ impl Standby for StandbyService {
             .map_err(|error| Status::invalid_argument(error.to_string()))?;
         let change = request.participant_version;
         let change = change.map_or(CallChange::End, CallChange::Participant);
-        self.replication()?
+        upgrade(&self.0)?
             .flush(None, &call, change)
             .await
             .map_err(|error| Status::unavailable(error.to_string()))?;

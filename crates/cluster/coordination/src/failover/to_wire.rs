@@ -2,7 +2,6 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use prost::Message as _;
-use tandem_consensus::NodeId;
 use tandem_control_plane::Vault;
 use tandem_failover::{Batch, CallCopy, Notice, NoticeKind, Process, Report, Survey};
 use tandem_model::CallId;
@@ -13,7 +12,7 @@ pub(super) fn batch(batch: Batch, vault: &Vault) -> Bytes {
     let message = wire::CopyBatch {
         is_first: batch.is_first,
         ended: ids(&batch.ended),
-        outcomes: (!batch.outcomes.is_empty()).then(|| notices(batch.owner.node, batch.outcomes)),
+        outcomes: (!batch.outcomes.is_empty()).then(|| notices(batch.outcomes)),
         origin: Some(wire::BatchOrigin {
             node: batch.owner.node,
             incarnation: batch.owner.incarnation,
@@ -57,7 +56,6 @@ pub(super) fn store(
 
 pub(super) fn source(owner: Process, term: u64) -> wire::CopySource {
     wire::CopySource {
-        node: owner.node,
         incarnation: owner.incarnation,
         term,
     }
@@ -66,10 +64,10 @@ pub(super) fn source(owner: Process, term: u64) -> wire::CopySource {
 pub(super) fn survey(survey: &Survey) -> wire::SurveyRequest {
     let epochs = survey.epochs.iter();
     wire::SurveyRequest {
-        source: Some(source(survey.owner, 0)),
+        owner: survey.owner.node,
+        incarnation: survey.owner.incarnation,
         epochs: epochs.map(|(id, epoch)| (id.to_string(), *epoch)).collect(),
         asker: survey.asker.as_ref().map(|asker| wire::SurveyAsker {
-            node: asker.node,
             rank: asker.rank,
             term: asker.term,
             version: asker.version,
@@ -90,11 +88,8 @@ pub(super) fn report(report: &Report) -> wire::SurveyReply {
     }
 }
 
-pub(super) fn notices(from: NodeId, notices: Vec<Notice>) -> wire::TakeOverNotices {
-    let mut message = wire::TakeOverNotices {
-        node: from,
-        ..wire::TakeOverNotices::default()
-    };
+pub(super) fn notices(notices: Vec<Notice>) -> wire::TakeOverNotices {
+    let mut message = wire::TakeOverNotices::default();
     for notice in notices {
         let epochs = match notice.kind {
             NoticeKind::Moved => &mut message.moved,

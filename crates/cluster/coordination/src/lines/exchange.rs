@@ -7,11 +7,11 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use tandem_consensus::NodeId;
-use tandem_trust::check_sender;
+use tandem_peers::{Sender, upgrade};
 use tandem_wire::internal::LineReport;
 use tandem_wire::internal::lines_client::LinesClient;
 use tandem_wire::internal::lines_server::{self, LinesServer};
-use tokio::time::{MissedTickBehavior, interval, sleep, timeout};
+use tokio::time::{MissedTickBehavior, interval, sleep};
 use tonic::{Request, Response, Status};
 
 use super::{Lines, wire};
@@ -61,7 +61,7 @@ async fn deliver(lines: &Lines, node: NodeId, delivery: Delivery) -> (NodeId, Op
 }
 
 impl Lines {
-    /// The service with which other nodes exchange claims. Serve it only on the listener between nodes.
+    /// The service with which other nodes exchange claims.
     #[must_use]
     pub fn server(self: &Arc<Self>) -> LinesServer<LinesService> {
         LinesServer::new(LinesService(Arc::downgrade(self)))
@@ -84,12 +84,14 @@ impl Lines {
     }
 
     async fn exchange_with(&self, node: NodeId) -> Option<()> {
-        let plane = self.nodes.plane();
-        let mut client = LinesClient::new(plane.channel_to(node)?);
-        let request = plane.to_node(self.own_report());
-        let time_limit = EXCHANGE_TIMEOUT + self.nodes.links().connect_time(node);
-        let reply = timeout(time_limit, client.exchange(request)).await;
-        self.merge(reply.ok()?.ok()?.into_inner());
+        let report = self.own_report();
+        let exchange = |channel| async { LinesClient::new(channel).exchange(report).await };
+        let reply = self
+            .nodes
+            .peers()
+            .call(node, EXCHANGE_TIMEOUT, exchange)
+            .await;
+        self.merge(node, reply.ok()?);
         Some(())
     }
 
@@ -97,21 +99,20 @@ impl Lines {
         wire::encode_report(&self.table.borrow().report())
     }
 
-    fn merge(&self, report: LineReport) {
-        let report = wire::decode_report(report);
+    fn merge(&self, sender: NodeId, report: LineReport) {
+        let report = wire::decode_report(sender, report);
         self.table.send_if_modified(|table| table.merge(report));
     }
 }
 
-/// Serves `tandem.internal.v1.Lines`. The handle is weak, so that open connections do not keep the control plane alive.
+/// Serves `tandem.internal.v1.Lines`.
 pub struct LinesService(Weak<Lines>);
 
 impl lines_server::Lines for LinesService {
     async fn exchange(&self, request: Request<LineReport>) -> Result<Response<LineReport>, Status> {
-        check_sender(&request, request.get_ref().node)?;
-        let lines = self.0.upgrade();
-        let lines = lines.ok_or_else(|| Status::unavailable("this node is shutting down"))?;
-        lines.merge(request.into_inner());
+        let sender = Sender::of(&request)?;
+        let lines = upgrade(&self.0)?;
+        lines.merge(sender.node, request.into_inner());
         Ok(Response::new(lines.own_report()))
     }
 }

@@ -14,7 +14,6 @@ pub(super) fn encode_report(report: &Report) -> LineReport {
     let claims = report.claims.iter();
     let released = report.released.iter();
     LineReport {
-        node: report.node,
         incarnation: report.sender.incarnation.0,
         version: report.sender.version,
         is_leaving: report.sender.is_leaving,
@@ -25,7 +24,7 @@ pub(super) fn encode_report(report: &Report) -> LineReport {
     }
 }
 
-pub(super) fn decode_report(report: LineReport) -> Report {
+pub(super) fn decode_report(sender: NodeId, report: LineReport) -> Report {
     let mut claims = BTreeMap::new();
     let mut released = Vec::new();
     for claim in report.claims {
@@ -39,7 +38,7 @@ pub(super) fn decode_report(report: LineReport) -> Report {
         }
     }
     Report {
-        node: report.node,
+        node: sender,
         sender: Sender {
             incarnation: Incarnation(report.incarnation),
             version: report.version,

@@ -1,6 +1,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use tandem_consensus::NodeId;
 use tandem_consensus::SchemaLevel;
 use tandem_dispatch::placement::Load;
 use tandem_model::{CountryCode, Region, Revision};
@@ -10,9 +11,9 @@ use super::report::{Answer, Cursor, Report, Request};
 use super::{CertificateReport, DiskUsage, HEARTBEAT_EXPIRY, Incarnation, NodeFacts, Pulse};
 
 /// The hold is limited to [`HEARTBEAT_EXPIRY`].
-pub(super) fn request(request: &wire::PulseRequest) -> Request {
+pub(super) fn request(from: NodeId, request: &wire::PulseRequest) -> Request {
     Request {
-        from: request.from,
+        from,
         incarnation: Incarnation(request.incarnation),
         hold: Duration::from_millis(request.hold_ms.into()).min(HEARTBEAT_EXPIRY),
         news_after: request.news_after.map(cursor),

@@ -6,12 +6,13 @@ use std::time::{Duration, Instant};
 
 use tandem_consensus::{NodeId, Status};
 use tandem_control_plane::ControlPlane;
+use tandem_peers::Links;
 use tandem_tasks::lock;
 use tokio::sync::watch;
 
 use super::detector::{Detector, Roster, Seat};
 use super::report::Cursor;
-use super::{Incarnation, Links, Liveness, NodeState, Pulse};
+use super::{Incarnation, Liveness, NodeState, Pulse};
 
 /// The last heartbeat, the liveness and the link of each other member.
 pub(super) struct Members {
@@ -20,7 +21,6 @@ pub(super) struct Members {
     detector: Mutex<Detector>,
     liveness: watch::Sender<BTreeMap<NodeId, Liveness>>,
     last_urgent: watch::Sender<Cursor>,
-    links: Links,
 }
 
 impl Members {
@@ -31,12 +31,11 @@ impl Members {
             liveness: watch::Sender::default(),
             last_urgent: watch::Sender::new(detector.last_urgent()),
             detector: Mutex::new(detector),
-            links: Links::default(),
         }
     }
 
     pub(super) fn links(&self) -> &Links {
-        &self.links
+        self.plane.peers().links()
     }
 
     pub(super) fn watch_liveness(&self) -> watch::Receiver<BTreeMap<NodeId, Liveness>> {
@@ -89,7 +88,7 @@ impl Members {
         if *self.detector().roster() == roster {
             return;
         }
-        self.links.set_members(roster.regions());
+        self.links().set_members(roster.regions());
         self.change(|detector| detector.set_roster(roster));
         self.plane
             .retain_schema_levels(|node| status.members.contains_key(&node));

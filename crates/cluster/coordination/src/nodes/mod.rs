@@ -4,8 +4,8 @@ mod capacity;
 mod certificate;
 mod close_watch;
 mod detector;
+mod far_voters;
 mod from_wire;
-mod links;
 mod liveness;
 mod members;
 mod prober;
@@ -15,14 +15,16 @@ mod service;
 mod to_wire;
 
 use std::collections::BTreeMap;
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use tandem_consensus::{Member, NodeId, SchemaLevel};
 use tandem_control_plane::ControlPlane;
 use tandem_dispatch::placement::{DecidingNode, GatewayState, GatewayView, Load};
 use tandem_model::Region;
+use tandem_peers::{Links, Peers};
+use tandem_tasks::Spawner;
 use tandem_tasks::lock;
 use tokio::sync::watch;
 
@@ -30,7 +32,6 @@ pub use capacity::Capacity;
 pub use certificate::CertificateReport;
 pub use close_watch::CloseWatch;
 use close_watch::CloseWatches;
-pub use links::{Link, Links};
 pub use liveness::{Incarnation, Liveness, NodeState};
 use members::Members;
 use prober::Prober;
@@ -84,7 +85,19 @@ impl Default for Process {
 }
 
 impl Nodes {
-    pub(crate) fn new(plane: ControlPlane) -> Self {
+    /// Starts the task that passes changes of the membership on. [`Self::detect_failures`] must run too.
+    #[must_use]
+    pub fn start(plane: ControlPlane, tasks: &Spawner) -> Arc<Self> {
+        if plane.cluster().is_some() {
+            let plane = plane.clone();
+            tasks.spawn("follower of members", async move {
+                plane.follow_members().await
+            });
+        }
+        Arc::new(Self::new(plane))
+    }
+
+    fn new(plane: ControlPlane) -> Self {
         let process = Process::default();
         Self {
             members: Members::new(plane.clone(), process.incarnation),
@@ -100,7 +113,15 @@ impl Nodes {
         }
     }
 
-    pub(crate) fn plane(&self) -> &ControlPlane {
+    /// Sends requests to the other members.
+    #[must_use]
+    pub fn peers(&self) -> &Peers {
+        self.plane.peers()
+    }
+
+    /// The log of this node.
+    #[must_use]
+    pub fn plane(&self) -> &ControlPlane {
         &self.plane
     }
 
@@ -218,7 +239,7 @@ impl Nodes {
     /// The round trips to the other members.
     #[must_use]
     pub fn links(&self) -> &Links {
-        self.members.links()
+        self.peers().links()
     }
 
     /// The heartbeat of this node.

@@ -1,14 +1,13 @@
 //! Sends the requests of the failure detector, and closes the connections that a large cluster does not need.
 
-use std::collections::HashSet;
 use std::io::ErrorKind;
 use std::time::{Duration, Instant};
 
 use futures::future::join_all;
 use futures::{StreamExt as _, stream};
-use tandem_consensus::peers::Purpose;
 use tandem_consensus::{NodeId, Role, Status};
 use tandem_control_plane::ControlPlane;
+use tandem_peers::{Link, Purpose};
 use tandem_telemetry::now;
 use tandem_wire::internal::nodes_client::NodesClient;
 use tokio::net::TcpStream;
@@ -17,25 +16,15 @@ use tokio_stream::StreamMap;
 
 use super::close_watch::CloseWatches;
 use super::detector::TICK;
+use super::far_voters::FarVoters;
 use super::members::Members;
 use super::report::{Answer, Outcome, Request};
-use super::{HEARTBEAT_EXPIRY, Link, PULSE_INTERVAL, Pulse, from_wire, to_wire};
+use super::{HEARTBEAT_EXPIRY, PULSE_INTERVAL, Pulse, from_wire, to_wire};
 
 /// How long [`Prober::fetch`] waits for a member, beside the round trips.
 const FETCH_TIMEOUT: Duration = Duration::from_millis(700);
 /// The requests of one fetch. The round trip of the first may include the opening of the connection.
 const FETCH_REQUESTS: u32 = 2;
-
-/// Why a request for a heartbeat has no answer.
-#[derive(Debug, thiserror::Error)]
-enum RequestError {
-    #[error("the node is no member, or its address is invalid")]
-    NoChannel,
-    #[error(transparent)]
-    Status(#[from] tonic::Status),
-    #[error("the answer is malformed")]
-    Malformed,
-}
 
 /// The I/O of the failure detector.
 pub(super) struct Prober<'a> {
@@ -57,9 +46,9 @@ impl<'a> Prober<'a> {
     pub(super) async fn fetch(&self, nodes: Vec<NodeId>) {
         let links = self.members.links();
         let fetches = nodes.into_iter().map(|node| async move {
-            let round_trips = links.connect_time(node) + FETCH_REQUESTS * links.round_trip(node);
-            let fetched = timeout(FETCH_TIMEOUT + round_trips, self.fetch_from(node)).await;
-            if !matches!(fetched, Ok(Ok(()))) {
+            let time_limit = FETCH_TIMEOUT + FETCH_REQUESTS * links.round_trip(node);
+            let time_limit = self.plane.peers().with_connect_time(node, time_limit);
+            if !matches!(timeout(time_limit, self.fetch_from(node)).await, Ok(Ok(()))) {
                 tracing::debug!(node, "member has not sent its heartbeat on request");
                 self.members.detector().check(node);
             }
@@ -67,10 +56,10 @@ impl<'a> Prober<'a> {
         join_all(fetches).await;
     }
 
-    async fn fetch_from(&self, node: NodeId) -> Result<(), RequestError> {
+    async fn fetch_from(&self, node: NodeId) -> Result<(), tonic::Status> {
         let request = self.members.detector().plain_request();
         for _ in 0..FETCH_REQUESTS {
-            let answer = self.request(node, request).await?;
+            let answer = self.request(node, request, Duration::MAX).await?;
             self.members
                 .change(|detector| detector.handle_fetched(node, answer.own, Instant::now()));
         }
@@ -78,10 +67,11 @@ impl<'a> Prober<'a> {
     }
 
     async fn follow_members(&self) {
+        let mut far_voters = FarVoters::default();
         loop {
             let status = self.plane.status();
             self.members.follow(&status);
-            self.members.links().report_far_voters(&status);
+            far_voters.check(&status, self.members.links());
             self.close_idle_connections(&status);
             sleep(PULSE_INTERVAL).await;
         }
@@ -119,11 +109,11 @@ impl<'a> Prober<'a> {
 
     async fn ask(&self, node: NodeId, request: Request) -> Outcome {
         let time_limit = request.hold + HEARTBEAT_EXPIRY;
-        if let Ok(Ok(answer)) = timeout(time_limit, self.request(node, request)).await {
+        if let Ok(answer) = self.request(node, request, time_limit).await {
             return Outcome::Answered(Box::new(answer));
         }
         // gRPC does not say reliably why a request has failed, so a plain connection finds out whether the port is closed.
-        let Some(address) = self.address(node) else {
+        let Some(address) = self.plane.peers().address(node) else {
             return Outcome::Failed;
         };
         let time_limit = PULSE_INTERVAL + self.members.links().round_trip(node);
@@ -133,43 +123,37 @@ impl<'a> Prober<'a> {
         }
     }
 
-    async fn request(&self, node: NodeId, request: Request) -> Result<Answer, RequestError> {
-        let cluster = self.plane.cluster().ok_or(RequestError::NoChannel)?;
-        let address = self.address(node).ok_or(RequestError::NoChannel)?;
-        let channel = cluster.channels.channel(&address, Purpose::Heartbeat);
-        let mut client = NodesClient::new(channel.map_err(|_| RequestError::NoChannel)?);
-        let request = self.plane.to_node(to_wire::request(request));
+    async fn request(
+        &self,
+        node: NodeId,
+        request: Request,
+        time_limit: Duration,
+    ) -> Result<Answer, tonic::Status> {
+        let peers = self.plane.peers().for_purpose(Purpose::Heartbeat);
+        let pulse = |channel| async move {
+            NodesClient::new(channel)
+                .pulse(to_wire::request(request))
+                .await
+        };
         let sent_at = Instant::now();
-        let reply = client.pulse(request).await?.into_inner();
+        let reply = peers.call_within(node, time_limit, pulse).await?;
         let held = Duration::from_micros(reply.held_us.into());
         let round_trip = sent_at.elapsed().saturating_sub(held);
         let link = Link::measured(round_trip, reply.time_us, now());
         self.members.links().add(node, link);
-        from_wire::answer(&reply).ok_or(RequestError::Malformed)
-    }
-
-    fn address(&self, node: NodeId) -> Option<String> {
-        let detector = self.members.detector();
-        Some(detector.roster().seat(node)?.address.clone())
+        from_wire::answer(&reply).ok_or_else(|| tonic::Status::internal("the answer is malformed"))
     }
 
     /// Keeps the connections to the leader and to the watched members. Those are all members in a small cluster.
     fn close_idle_connections(&self, status: &Status) {
-        let Some(cluster) = self.plane.cluster() else {
-            return;
-        };
         let detector = self.members.detector();
-        let is_needed = |node: NodeId| {
-            status.state == Role::Leader || status.leader == Some(node) || detector.is_watched(node)
+        let is_needed = |node: &NodeId| {
+            status.state == Role::Leader
+                || status.leader == Some(*node)
+                || detector.is_watched(*node)
         };
-        let members = status.members.iter();
-        let needed: HashSet<&str> = members
-            .filter(|(node, _)| is_needed(**node))
-            .map(|(_, member)| member.member.address.as_str())
-            .collect();
+        let needed: Vec<NodeId> = status.members.keys().copied().filter(is_needed).collect();
         drop(detector);
-        cluster
-            .channels
-            .close_idle(|address| needed.contains(address));
+        self.plane.peers().close_idle(needed);
     }
 }

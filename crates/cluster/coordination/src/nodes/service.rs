@@ -3,7 +3,7 @@
 use std::sync::{Arc, Weak};
 use std::time::Instant;
 
-use tandem_trust::check_sender;
+use tandem_peers::{Sender, upgrade};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::nodes_server::{self, NodesServer};
 use tokio::sync::watch;
@@ -33,31 +33,24 @@ impl nodes_server::Nodes for NodesService {
         &self,
         request: Request<wire::PulseRequest>,
     ) -> Result<Response<wire::PulseReply>, Status> {
-        check_sender(&request, request.get_ref().from)?;
+        let sender = Sender::of(&request)?;
         let arrived_at = Instant::now();
-        let request = from_wire::request(request.get_ref());
+        let request = from_wire::request(sender.node, request.get_ref());
         // The handle is not kept meanwhile, so that a held request does not delay the shutdown.
         let urgent = {
-            let nodes = self.nodes()?;
+            let nodes = upgrade(&self.nodes)?;
             nodes.members.detector().handle_request(&request);
             nodes.members.watch_urgent_news()
         };
         // Urgent news and the end of the hold both lead to the answer.
         let _ = timeout(request.hold, urgent_news(urgent, request.news_after)).await;
-        let nodes = self.nodes()?;
+        let nodes = upgrade(&self.nodes)?;
         let own = nodes.pulse();
         let answer = nodes
             .members
             .change(|detector| detector.answer(&request, own));
         let reply = to_wire::answer(&answer, arrived_at.elapsed());
         Ok(Response::new(reply))
-    }
-}
-
-impl NodesService {
-    fn nodes(&self) -> Result<Arc<Nodes>, Status> {
-        let nodes = self.nodes.upgrade();
-        nodes.ok_or_else(|| Status::unavailable("this node is shutting down"))
     }
 }
 

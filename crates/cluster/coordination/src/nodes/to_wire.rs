@@ -3,12 +3,11 @@ use std::time::Duration;
 use tandem_telemetry::now;
 use tandem_wire::internal as wire;
 
+use super::CertificateReport;
 use super::report::{Answer, Cursor, Report, Request};
-use super::{CertificateReport, links};
 
 pub(super) fn request(request: Request) -> wire::PulseRequest {
     wire::PulseRequest {
-        from: request.from,
         hold_ms: u32::try_from(request.hold.as_millis()).unwrap_or(u32::MAX),
         incarnation: request.incarnation.0,
         news_after: request.news_after.map(cursor),
@@ -24,7 +23,7 @@ pub(super) fn answer(answer: &Answer, held: Duration) -> wire::PulseReply {
     wire::PulseReply {
         news: news.collect(),
         news_until: answer.news_until.map(cursor),
-        time_us: links::micros(now()),
+        time_us: (now().unix_nanos / 1_000).cast_signed(),
         held_us: u32::try_from(held.as_micros()).unwrap_or(u32::MAX),
         ..report(&answer.own)
     }

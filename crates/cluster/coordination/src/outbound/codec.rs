@@ -10,7 +10,7 @@ impl OutboundRequest {
     /// Encodes the request as another node would receive it. The password stays sealed.
     #[must_use]
     pub fn encode(&self) -> Bytes {
-        to_wire::request(0, self).encode_to_vec().into()
+        to_wire::request(self).encode_to_vec().into()
     }
 
     /// Decodes the output of [`Self::encode`]; `None` if this release cannot read it.

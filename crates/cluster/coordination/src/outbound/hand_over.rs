@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use futures::FutureExt as _;
 use tandem_consensus::NodeId;
-use tandem_control_plane::ControlPlane;
 use tandem_model::ReasonCode;
+use tandem_peers::Peers;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::calls_client::CallsClient;
 use tandem_wire::internal::place_word::Word as ToGateway;
@@ -43,36 +43,35 @@ pub(super) async fn hand_over(
     node: NodeId,
     request: &OutboundRequest,
 ) -> Result<Result<RingingCall, NotTaken>, PlaceError> {
-    let time_limit = READY_TIMEOUT + nodes.links().connect_time(node);
-    let ready = timeout(time_limit, offer_to(nodes.plane(), node, request)).await;
+    let time_limit = nodes.peers().with_connect_time(node, READY_TIMEOUT);
+    let ready = timeout(time_limit, offer_to(nodes.peers(), node, request)).await;
     let timed_out = || gateway_unreachable("it did not answer in time");
     match ready.unwrap_or_else(|_| Err(timed_out())) {
         Err(why) => Ok(Err(why)),
         Ok(stream) => {
             tracing::debug!(call = %request.call, node, "gateway is ready, handing call over");
             stream.go(node).await.inspect_err(|error| {
-tracing::debug!(call = %request.call, node, reason = %error.reason(), "hand-over failed");
-})
+                tracing::debug!(call = %request.call, node, reason = %error.reason(), "hand-over failed");
+            })
         }
     }
 }
 
 /// Offers the call to a gateway. The gateway sends no INVITE before [`GatewayStream::go`].
 async fn offer_to(
-    plane: &ControlPlane,
+    peers: &Peers,
     node: NodeId,
     request: &OutboundRequest,
 ) -> Result<GatewayStream, NotTaken> {
-    let channel = plane
-        .channel_to(node)
-        .ok_or_else(|| gateway_unreachable("it has left the cluster"))?;
+    let channel = peers
+        .channel(node)
+        .map_err(|status| stream_failed(&status))?;
     let (sender, messages) = mpsc::channel(MESSAGES);
-    let word = ToGateway::Request(to_wire::request(plane.node_id(), request));
+    let word = ToGateway::Request(to_wire::request(request));
     // Cannot fail: the channel is still empty.
     let _ = sender.try_send(wire::PlaceWord { word: Some(word) });
-    let messages = plane.to_node(ReceiverStream::new(messages));
     let mut receiver = CallsClient::new(channel)
-        .place(messages)
+        .place(ReceiverStream::new(messages))
         .await
         .map_err(|status| stream_failed(&status))?
         .into_inner();

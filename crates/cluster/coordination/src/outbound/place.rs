@@ -17,7 +17,6 @@ use tandem_model::{CallId, ReasonCode, TrunkId};
 use tandem_telemetry::spans;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::calls_client::CallsClient;
-use tokio::time::timeout;
 use tracing::Instrument as _;
 
 use super::hand_over::hand_over;
@@ -221,8 +220,8 @@ impl Outbound {
             let node = match preferred.take() {
                 Some(node) => node,
                 None => placed.outcome.inspect_err(|unplaced| {
-tracing::debug!(call = %request.call, reason = %unplaced.reason, "no gateway for call");
-})?.node,
+                    tracing::debug!(call = %request.call, reason = %unplaced.reason, "no gateway for call");
+                })?.node,
             };
             tracing::debug!(call = %request.call, node, attempt = tried.len() + 1, "gateway chosen");
             let not_taken = match self.offer(node, request).await? {
@@ -288,19 +287,19 @@ tracing::debug!(call = %request.call, reason = %unplaced.reason, "no gateway for
         if node == self.nodes.plane().node_id() {
             return self.gateway.settle(call, settlement).await;
         }
-        let request = self.nodes.plane().to_node(wire::SettleRequest {
+        let request = wire::SettleRequest {
             call_id: call.to_string(),
             end_reason: match settlement {
                 Settlement::Connect => String::new(),
                 Settlement::End(reason) => reason.code().to_owned(),
             },
-        });
-        let mut client = CallsClient::new(self.nodes.plane().channel_to(node)?);
-        let Ok(Ok(reply)) = timeout(SETTLE_TIMEOUT, client.settle(request)).await else {
+        };
+        let settle = |channel| async { CallsClient::new(channel).settle(request).await };
+        let Ok(reply) = self.nodes.peers().call(node, SETTLE_TIMEOUT, settle).await else {
             tracing::debug!(%call, node, "gateway did not confirm settlement");
             return None;
         };
-        from_wire::placed(reply.into_inner().placed?)
+        from_wire::placed(reply.placed?)
     }
 
     /// Finds the gateway that has already placed a call.
@@ -316,17 +315,13 @@ tracing::debug!(call = %request.call, reason = %unplaced.reason, "no gateway for
             .filter(|one| one.node != self.nodes.plane().node_id())
             .filter(|one| one.state != GatewayState::Away);
         let asked = others.map(|one| async move {
-            let channel = self.nodes.plane().channel_to(one.node)?;
-            let request = self.nodes.plane().to_node(wire::HasPlacedRequest {
-                call_id: call.to_string(),
-            });
-            let mut client = CallsClient::new(channel);
-            let time_limit = REPEAT_TIMEOUT + self.nodes.links().connect_time(one.node);
-            let Ok(Ok(reply)) = timeout(time_limit, client.has_placed(request)).await else {
+            let request = wire::HasPlacedRequest { call_id: call.to_string() };
+            let ask = |channel| async { CallsClient::new(channel).has_placed(request).await };
+            let Ok(reply) = self.nodes.peers().call(one.node, REPEAT_TIMEOUT, ask).await else {
                 tracing::debug!(%call, node = one.node, "gateway did not say whether it has the call");
                 return None;
             };
-            reply.into_inner().has_placed.then_some(one.node)
+            reply.has_placed.then_some(one.node)
         });
         join_all(asked).await.into_iter().flatten().next()
     }

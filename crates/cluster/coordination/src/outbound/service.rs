@@ -8,6 +8,7 @@ use std::sync::{Arc, Weak};
 
 use futures::stream::{BoxStream, StreamExt as _, unfold};
 use tandem_model::CallId;
+use tandem_peers::upgrade;
 use tandem_telemetry::spans;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::calls_server::{Calls, CallsServer};
@@ -19,27 +20,19 @@ use tracing::{Instrument as _, Span};
 use super::gateway::SharedCall;
 use super::{LocalGateway, NotTaken, OutboundRequest, Settlement, from_wire, to_wire};
 
-/// Serves `tandem.internal.v1.Calls`. The handle is weak, so that open connections do not keep the control plane alive.
+/// Serves `tandem.internal.v1.Calls`.
 /// Requests after its end are refused.
 pub struct CallsService {
     gateway: Weak<LocalGateway>,
 }
 
 impl LocalGateway {
-    /// The service with which other nodes place calls here. Serve it only on the listener between nodes.
+    /// The service with which other nodes place calls here.
     #[must_use]
     pub fn server(self: &Arc<Self>) -> CallsServer<CallsService> {
         CallsServer::new(CallsService {
             gateway: Arc::downgrade(self),
         })
-    }
-}
-
-impl CallsService {
-    fn gateway(&self) -> Result<Arc<LocalGateway>, Status> {
-        self.gateway
-            .upgrade()
-            .ok_or_else(|| Status::unavailable("this node is shutting down"))
     }
 }
 
@@ -144,7 +137,7 @@ impl Calls for CallsService {
         &self,
         request: Request<Streaming<wire::PlaceWord>>,
     ) -> Result<Response<Self::PlaceStream>, Status> {
-        self.gateway()?;
+        upgrade(&self.gateway)?;
         let hand_over = HandOver {
             gateway: Weak::clone(&self.gateway),
             span: spans::call_take(spans::sent_with(request.metadata())),
@@ -158,7 +151,7 @@ impl Calls for CallsService {
         &self,
         request: Request<wire::SettleRequest>,
     ) -> Result<Response<wire::SettleReply>, Status> {
-        let gateway = self.gateway()?;
+        let gateway = upgrade(&self.gateway)?;
         let request = request.into_inner();
         let settlement = match request.end_reason.as_str() {
             "" => Settlement::Connect,
@@ -175,7 +168,7 @@ impl Calls for CallsService {
         request: Request<wire::HasPlacedRequest>,
     ) -> Result<Response<wire::HasPlacedReply>, Status> {
         let call = call_id(&request.into_inner().call_id)?;
-        let has_placed = self.gateway()?.has_placed(&call);
+        let has_placed = upgrade(&self.gateway)?.has_placed(&call);
         Ok(Response::new(wire::HasPlacedReply { has_placed }))
     }
 }

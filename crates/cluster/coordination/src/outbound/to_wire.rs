@@ -1,13 +1,13 @@
 use std::time::Duration;
 
-use tandem_consensus::{NodeId, encode_trunk};
+use tandem_consensus::encode_trunk;
 use tandem_model::{BranchRole, Dialtone, Evidence, Forwarded, ForwardingReason};
 use tandem_wire::internal as wire;
 
 use super::{CallFailed, NotTaken, OutboundRequest, PlacedCall, TrunkRoute};
 use crate::usage::CallOwner;
 
-pub(super) fn request(from: NodeId, request: &OutboundRequest) -> wire::PlaceRequest {
+pub(super) fn request(request: &OutboundRequest) -> wire::PlaceRequest {
     let OutboundRequest {
         dial,
         participant,
@@ -22,7 +22,6 @@ pub(super) fn request(from: NodeId, request: &OutboundRequest) -> wire::PlaceReq
     let millis = |span: Duration| u64::try_from(span.as_millis()).unwrap_or(u64::MAX);
     let phones = dial.phones.as_ref();
     wire::PlaceRequest {
-        from,
         sponsor: Some(call_owner(&request.owner)),
         call_id: request.call.to_string(),
         trunk_id: dial

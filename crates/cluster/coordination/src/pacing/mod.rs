@@ -151,7 +151,6 @@ impl Pacer {
     async fn ask(&self, rate: &Rate, call: &CallId, is_urgent: bool) -> Option<Turn> {
         let began = Instant::now();
         let mut request = TakeTurnRequest {
-            from: self.nodes.plane().node_id(),
             trunk_id: rate.trunk.to_string(),
             call_id: call.to_string(),
             calls_per_second: rate.calls_per_second,
@@ -186,12 +185,10 @@ impl Pacer {
         if node == plane.node_id() {
             return self.queues.take_turn(request).await;
         }
-        let Some(channel) = plane.channel_to(node) else {
-            return TurnOutcome::Unspecified;
-        };
-        let mut client = PacingClient::new(channel);
-        match client.take_turn(plane.to_node(request.clone())).await {
-            Ok(reply) => reply.get_ref().outcome(),
+        // The coordinator answers when the turn has come, and `turn` has the time limit.
+        let take = |channel| async { PacingClient::new(channel).take_turn(request.clone()).await };
+        match plane.peers().call(node, Duration::MAX, take).await {
+            Ok(reply) => reply.outcome(),
             Err(_) => {
                 self.nodes.doubt(node);
                 TurnOutcome::Unspecified
@@ -215,10 +212,10 @@ impl Pacer {
         let plane = self.nodes.plane();
         if node == plane.node_id() {
             self.queues.end_turn(&end);
-        } else if let Some(channel) = plane.channel_to(node) {
-            let mut client = PacingClient::new(channel);
+        } else {
+            let report = |channel| async { PacingClient::new(channel).end_turn(end).await };
             // Without the report, the turn expires.
-            let _ = timeout(END_TIMEOUT, client.end_turn(plane.to_node(end))).await;
+            let _ = plane.peers().call(node, END_TIMEOUT, report).await;
         }
     }
 

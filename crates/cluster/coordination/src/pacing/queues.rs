@@ -6,8 +6,8 @@ use std::time::{Duration, Instant};
 
 use tandem_catalog::Catalog;
 use tandem_model::{CallId, Revision, TrunkId};
+use tandem_peers::{Sender, upgrade};
 use tandem_tasks::lock;
-use tandem_trust::check_sender;
 use tandem_wire::internal::pacing_server::{Pacing, PacingServer};
 use tandem_wire::internal::{
     EndTurnReply, EndTurnRequest, TakeTurnReply, TakeTurnRequest, TurnOutcome,
@@ -53,7 +53,7 @@ impl Queues {
         }
     }
 
-    /// The service with which other nodes ask for turns. Serve it only on the listener between nodes.
+    /// The service with which other nodes ask for turns.
     #[must_use]
     pub fn server(self: &Arc<Self>) -> PacingServer<PacingService> {
         PacingServer::new(PacingService(Arc::downgrade(self)))
@@ -66,7 +66,7 @@ impl Queues {
     /// Waits for a turn. Dropping the future leaves the queue.
     pub(super) async fn take_turn(&self, request: &TakeTurnRequest) -> TurnOutcome {
         let (sender, outcome) = oneshot::channel();
-        self.enqueue(request, sender);
+        self.enqueue(self.nodes.plane().node_id(), request, sender);
         self.changed.notify_one();
         outcome.await.unwrap_or(TurnOutcome::Unspecified)
     }
@@ -107,6 +107,7 @@ impl Queues {
 
     fn enqueue(
         &self,
+        node: u64,
         request: &TakeTurnRequest,
         sender: oneshot::Sender<TurnOutcome>,
     ) -> Option<()> {
@@ -115,8 +116,8 @@ impl Queues {
         let waited = Duration::from_millis(request.waited_ms);
         let waiter = Waiter {
             call: CallId::try_new(request.call_id.as_str()).ok()?,
-            node: request.from,
-            one_way: self.nodes.links().round_trip(request.from) / 2,
+            node,
+            one_way: self.nodes.links().round_trip(node) / 2,
             since: now.checked_sub(waited).unwrap_or(now),
             is_urgent: request.is_urgent,
             reply: Reply {
@@ -177,27 +178,20 @@ impl Queues {
     }
 }
 
-/// Serves `tandem.internal.v1.Pacing`. The handle is weak, so that open connections do not keep the control plane alive.
+/// Serves `tandem.internal.v1.Pacing`.
 pub struct PacingService(Weak<Queues>);
-
-impl PacingService {
-    fn queues(&self) -> Result<Arc<Queues>, Status> {
-        let queues = self.0.upgrade();
-        queues.ok_or_else(|| Status::unavailable("this node is shutting down"))
-    }
-}
 
 impl Pacing for PacingService {
     async fn take_turn(
         &self,
         request: Request<TakeTurnRequest>,
     ) -> Result<Response<TakeTurnReply>, Status> {
-        check_sender(&request, request.get_ref().from)?;
+        let node = Sender::of(&request)?.node;
         let (sender, outcome) = oneshot::channel();
         // The handle is not kept during the wait.
         {
-            let queues = self.queues()?;
-            queues.enqueue(request.get_ref(), sender);
+            let queues = upgrade(&self.0)?;
+            queues.enqueue(node, request.get_ref(), sender);
             queues.changed.notify_one();
         }
         let outcome = outcome.await.unwrap_or(TurnOutcome::Unspecified).into();
@@ -208,7 +202,7 @@ impl Pacing for PacingService {
         &self,
         request: Request<EndTurnRequest>,
     ) -> Result<Response<EndTurnReply>, Status> {
-        self.queues()?.end_turn(request.get_ref());
+        upgrade(&self.0)?.end_turn(request.get_ref());
         Ok(Response::new(EndTurnReply {}))
     }
 }

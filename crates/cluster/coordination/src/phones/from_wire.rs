@@ -8,10 +8,10 @@ use tandem_registrar::{
 use tandem_sip_proto::{Flow, Transport};
 use tandem_wire::internal as wire;
 
-pub(super) fn batch(batch: &wire::PhoneBatch, now: Timestamp) -> Batch {
+pub(super) fn batch(sender: u64, batch: &wire::PhoneBatch, now: Timestamp) -> Batch {
     let ids = |ids: &[String]| ids.iter().flat_map(AccountId::try_new).collect();
     Batch {
-        node: batch.node,
+        node: sender,
         process: batch.process,
         sequence: batch.sequence,
         records: records(&batch.records, now),

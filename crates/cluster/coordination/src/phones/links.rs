@@ -10,9 +10,8 @@ use tandem_telemetry::{instruments, now};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::phones_client::PhonesClient;
 use tokio::task::{JoinSet, yield_now};
-use tokio::time::{MissedTickBehavior, interval, sleep, timeout};
-use tonic::transport::Channel;
-use tonic::{Response, Status};
+use tokio::time::{MissedTickBehavior, interval, sleep};
+use tonic::Status;
 
 use super::{PhoneRegistry, from_wire, to_wire};
 use crate::nodes::NodeState;
@@ -142,18 +141,14 @@ impl PhoneRegistry {
         else {
             return;
         };
-        let status = match self.exchange_with(node, batch).await {
-            Ok(reply) => {
-                let directory = self.directory();
-                let reply = from_wire::reply(&reply, now());
-                self.with_exchange(|exchange, locations| {
-                    exchange.handle_reply(node, reply, locations, &directory, now())
-                });
-                return self.answered.send_replace(());
-            }
-            Err(status) => status,
-        };
-        tracing::debug!(node, code = ?status.code(), "a batch of phones has failed");
+        if let Ok(reply) = self.exchange_with(node, batch).await {
+            let directory = self.directory();
+            let reply = from_wire::reply(&reply, now());
+            self.with_exchange(|exchange, locations| {
+                exchange.handle_reply(node, reply, locations, &directory, now())
+            });
+            return self.answered.send_replace(());
+        }
         self.with_exchange(|exchange, _| exchange.handle_failure(node));
         self.answered.send_replace(());
         sleep(RETRY_PAUSE).await;
@@ -164,21 +159,13 @@ impl PhoneRegistry {
         node: NodeId,
         batch: Batch,
     ) -> Result<wire::PhoneBatchReply, Status> {
-        let request = self.plane.to_node(to_wire::batch(&batch, now()));
-        in_time(self.client(node)?.exchange(request)).await
+        let batch = to_wire::batch(&batch, now());
+        let exchange = |channel| async {
+            PhonesClient::new(channel)
+                .max_decoding_message_size(MAX_MESSAGE_OCTETS)
+                .exchange(batch)
+                .await
+        };
+        self.plane.peers().call(node, BATCH_TIMEOUT, exchange).await
     }
-
-    fn client(&self, node: NodeId) -> Result<PhonesClient<Channel>, Status> {
-        let channel = self.plane.channel_to(node);
-        let channel = channel.ok_or_else(|| Status::not_found("the node is no member"))?;
-        Ok(PhonesClient::new(channel).max_decoding_message_size(MAX_MESSAGE_OCTETS))
-    }
-}
-
-async fn in_time<T>(
-    request: impl Future<Output = Result<Response<T>, Status>>,
-) -> Result<T, Status> {
-    let response = timeout(BATCH_TIMEOUT, request).await;
-    let response = response.map_err(|_| Status::deadline_exceeded("the node does not answer"))?;
-    Ok(response?.into_inner())
 }

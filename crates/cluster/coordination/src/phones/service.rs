@@ -2,9 +2,9 @@
 
 use std::sync::{Arc, Weak};
 
+use tandem_peers::{Sender, upgrade};
 use tandem_registrar::UnknownSender;
 use tandem_telemetry::now;
-use tandem_trust::check_sender;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::phones_server::{Phones, PhonesServer};
 use tonic::{Request, Response, Status};
@@ -12,13 +12,13 @@ use tonic::{Request, Response, Status};
 use super::links::MAX_MESSAGE_OCTETS;
 use super::{PhoneRegistry, from_wire, to_wire};
 
-/// Serves `tandem.internal.v1.Phones`, without keeping the control plane alive.
+/// Serves `tandem.internal.v1.Phones`.
 pub struct PhonesService {
     registry: Weak<PhoneRegistry>,
 }
 
 impl PhoneRegistry {
-    /// The service with which other nodes exchange the state of phones. Serve it only on the listener between nodes.
+    /// The service with which other nodes exchange the state of phones.
     #[must_use]
     pub fn server(self: &Arc<Self>) -> PhonesServer<PhonesService> {
         PhonesServer::new(PhonesService {
@@ -28,22 +28,14 @@ impl PhoneRegistry {
     }
 }
 
-impl PhonesService {
-    fn registry(&self) -> Result<Arc<PhoneRegistry>, Status> {
-        self.registry
-            .upgrade()
-            .ok_or_else(|| Status::unavailable("this node is shutting down"))
-    }
-}
-
 impl Phones for PhonesService {
     async fn exchange(
         &self,
         request: Request<wire::PhoneBatch>,
     ) -> Result<Response<wire::PhoneBatchReply>, Status> {
-        check_sender(&request, request.get_ref().node)?;
-        let registry = self.registry()?;
-        let batch = from_wire::batch(request.get_ref(), now());
+        let sender = Sender::of(&request)?;
+        let registry = upgrade(&self.registry)?;
+        let batch = from_wire::batch(sender.node, request.get_ref(), now());
         // The sender may have just joined, or this node may have just started.
         if !registry.can_reach(batch.node) {
             registry.update_members();

@@ -4,7 +4,6 @@ use tandem_wire::internal as wire;
 
 pub(super) fn batch(batch: &Batch, now: Timestamp) -> wire::PhoneBatch {
     wire::PhoneBatch {
-        node: batch.node,
         process: batch.process,
         sequence: batch.sequence,
         records: records(&batch.records, now),

@@ -21,12 +21,11 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use tandem_consensus::NodeId;
 use tandem_model::{CallId, Region, Residency};
+use tandem_peers::PeerChannel;
 use tandem_sip_proto::{Flow, Message, Method, Transmit};
 use tandem_tasks::Spawner;
 use tandem_wire::internal::RelayReply;
 use tandem_wire::internal::sip_relay_client::SipRelayClient;
-use tokio::time::timeout;
-use tonic::transport::Channel;
 use tonic::{Response, Status};
 
 use crate::nodes::Nodes;
@@ -34,7 +33,7 @@ use lanes::Lanes;
 
 pub use service::SipRelayService;
 
-/// Enough for a new TLS connection to another continent, which takes four round trips with the request.
+/// How long another node may take for one message.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The SIP threads of this node. No method blocks.
@@ -140,19 +139,21 @@ impl Ends {
         }
     }
 
-    fn client(&self, node: NodeId) -> Result<SipRelayClient<Channel>, Status> {
-        let channel = self.nodes.plane().channel_to(node);
-        channel
-            .map(SipRelayClient::new)
-            .ok_or_else(|| Status::not_found("the node is no member"))
+    /// Whether another node accepts a request in time.
+    async fn is_accepted<F>(
+        &self,
+        node: NodeId,
+        request: impl FnOnce(SipRelayClient<PeerChannel>) -> F,
+    ) -> Result<bool, Status>
+    where
+        F: Future<Output = Result<Response<RelayReply>, Status>>,
+    {
+        let request = |channel| request(SipRelayClient::new(channel));
+        let reply = self
+            .nodes
+            .peers()
+            .call(node, REQUEST_TIMEOUT, request)
+            .await?;
+        Ok(reply.is_accepted)
     }
-}
-
-/// Whether another node accepts a request in time.
-async fn is_accepted(
-    request: impl Future<Output = Result<Response<RelayReply>, Status>>,
-) -> Result<bool, Status> {
-    let response = timeout(REQUEST_TIMEOUT, request).await;
-    let response = response.map_err(|_| Status::deadline_exceeded("the node does not answer"))?;
-    Ok(response?.get_ref().is_accepted)
 }

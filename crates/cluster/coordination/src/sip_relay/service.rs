@@ -2,30 +2,22 @@
 
 use std::sync::{Arc, Weak};
 
+use tandem_peers::{Sender, upgrade};
 use tandem_sip_proto::{Limits, Message, Transmit};
-use tandem_trust::check_sender;
 use tandem_wire::internal::sip_relay_server::{self, SipRelayServer};
 use tandem_wire::internal::{FindCallRequest, RelayReply, RelayedMessage};
 use tonic::{Request, Response, Status};
 
 use super::{SipRelay, to_call, wire};
 
-/// Serves `tandem.internal.v1.SipRelay`. Open connections do not keep the control plane alive.
+/// Serves `tandem.internal.v1.SipRelay`.
 pub struct SipRelayService(Weak<SipRelay>);
 
 impl SipRelay {
-    /// The service for relayed SIP. Serve it only on the listener between nodes: it trusts the source of each message.
+    /// The service for relayed SIP. It trusts the source of each message.
     #[must_use]
     pub fn server(self: &Arc<Self>) -> SipRelayServer<SipRelayService> {
         SipRelayServer::new(SipRelayService(Arc::downgrade(self)))
-    }
-}
-
-impl SipRelayService {
-    fn relay(&self) -> Result<Arc<SipRelay>, Status> {
-        self.0
-            .upgrade()
-            .ok_or_else(|| Status::unavailable("this node is shutting down"))
     }
 }
 
@@ -35,7 +27,7 @@ impl sip_relay_server::SipRelay for SipRelayService {
         request: Request<FindCallRequest>,
     ) -> Result<Response<RelayReply>, Status> {
         let call = wire::call(&request.get_ref().call_id)?;
-        let is_accepted = self.relay()?.ends.nodes.plane().calls().has_live(&call);
+        let is_accepted = upgrade(&self.0)?.ends.nodes.plane().calls().has_live(&call);
         Ok(Response::new(RelayReply { is_accepted }))
     }
 
@@ -43,11 +35,11 @@ impl sip_relay_server::SipRelay for SipRelayService {
         &self,
         request: Request<RelayedMessage>,
     ) -> Result<Response<RelayReply>, Status> {
-        check_sender(&request, request.get_ref().node)?;
-        let relay = self.relay()?;
+        let sender = Sender::of(&request)?;
+        let relay = upgrade(&self.0)?;
         let relayed = request.into_inner();
         let call = wire::call(&relayed.call_id)?;
-        let flow = wire::flow(&relayed)?.through(relayed.node);
+        let flow = wire::flow(&relayed)?.through(sender.node);
         let message = Message::parse(relayed.message, &Limits::default())
             .map_err(|_| Status::invalid_argument("the SIP message is malformed"))?;
         // The response to a BYE comes after the end of its call.
@@ -62,8 +54,8 @@ impl sip_relay_server::SipRelay for SipRelayService {
         &self,
         request: Request<RelayedMessage>,
     ) -> Result<Response<RelayReply>, Status> {
-        check_sender(&request, request.get_ref().node)?;
-        let relay = self.relay()?;
+        let sender = Sender::of(&request)?;
+        let relay = upgrade(&self.0)?;
         let relayed = request.into_inner();
         let call = wire::call(&relayed.call_id)?;
         let flow = wire::flow(&relayed)?;
@@ -71,7 +63,7 @@ impl sip_relay_server::SipRelay for SipRelayService {
         let threads =
             threads.ok_or_else(|| Status::failed_precondition("this node has no gateway"))?;
         // First, so that the phone's response finds its way.
-        relay.queue_for_call(&call, flow, to_call::Item::Owner(relayed.node));
+        relay.queue_for_call(&call, flow, to_call::Item::Owner(sender.node));
         let transmit = Transmit {
             flow,
             bytes: relayed.message,

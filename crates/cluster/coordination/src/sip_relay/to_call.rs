@@ -13,7 +13,7 @@ use tokio::time::{Instant, sleep};
 use tonic::Status;
 
 use super::lanes::Items;
-use super::{Ends, is_accepted, wire};
+use super::{Ends, wire};
 
 /// How long a search goes on while a gateway does not answer, because its calls may be on their way to another one.
 const SEARCH_TIMEOUT: Duration = Duration::from_secs(6);
@@ -81,16 +81,11 @@ impl CallLane {
         let Some(owner) = self.owner.filter(|owner| *owner != plane.node_id()) else {
             return false;
         };
-        let relayed = wire::message(&self.call, plane.node_id(), flow, message.bytes().clone());
-        let outcome = async {
-            is_accepted(
-                self.ends
-                    .client(owner)?
-                    .pass_to_call(plane.to_node(relayed)),
-            )
-            .await
-        };
-        matches!(outcome.await, Ok(true))
+        let relayed = wire::message(&self.call, flow, message.bytes().clone());
+        let passed = self.ends.is_accepted(owner, |mut client| async move {
+            client.pass_to_call(relayed).await
+        });
+        matches!(passed.await, Ok(true))
     }
 
     /// The first gateway that has the call. Only the call's id is sent, because the call may be bound to other regions.
@@ -121,9 +116,14 @@ impl CallLane {
         if node == plane.node_id() {
             return Ok(plane.calls().has_live(&self.call));
         }
-        let request = plane.to_node(FindCallRequest {
+        let request = FindCallRequest {
             call_id: self.call.to_string(),
-        });
-        is_accepted(self.ends.client(node)?.find_call(request)).await
+        };
+        self.ends
+            .is_accepted(
+                node,
+                |mut client| async move { client.find_call(request).await },
+            )
+            .await
     }
 }

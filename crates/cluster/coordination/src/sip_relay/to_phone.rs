@@ -7,7 +7,7 @@ use tandem_model::CallId;
 use tandem_sip_proto::Transmit;
 
 use super::lanes::Items;
-use super::{Ends, is_accepted, wire};
+use super::{Ends, wire};
 
 /// The input of a connection's lane.
 pub(super) struct Item {
@@ -18,11 +18,12 @@ pub(super) struct Item {
 /// The task of the lane to one connection of `node`.
 pub(super) async fn run(ends: Arc<Ends>, node: NodeId, mut items: Items<Item>) {
     while let Some(Item { call, transmit }) = items.next().await {
-        let plane = ends.nodes.plane();
         let flow = transmit.flow;
-        let relayed = plane.to_node(wire::message(&call, plane.node_id(), flow, transmit.bytes));
-        let outcome = async { is_accepted(ends.client(node)?.pass_to_phone(relayed)).await };
-        if !matches!(outcome.await, Ok(true)) {
+        let relayed = wire::message(&call, flow, transmit.bytes);
+        let passed = ends.is_accepted(node, |mut client| async move {
+            client.pass_to_phone(relayed).await
+        });
+        if !matches!(passed.await, Ok(true)) {
             tracing::debug!(%call, node, "another node could not send a message of a call");
             ends.report_unreachable(flow);
         }

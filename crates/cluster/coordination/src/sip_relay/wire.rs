@@ -1,16 +1,14 @@
 //! Converts relayed messages.
 
 use bytes::Bytes;
-use tandem_consensus::NodeId;
 use tandem_model::CallId;
 use tandem_sip_proto::{Flow, Transport};
 use tandem_wire::internal::RelayedMessage;
 use tonic::Status;
 
-pub(super) fn message(call: &CallId, sender: NodeId, flow: Flow, message: Bytes) -> RelayedMessage {
+pub(super) fn message(call: &CallId, flow: Flow, message: Bytes) -> RelayedMessage {
     RelayedMessage {
         call_id: call.to_string(),
-        node: sender,
         transport: flow.transport.as_str().to_owned(),
         peer: flow.peer.to_string(),
         local: flow.local.to_string(),

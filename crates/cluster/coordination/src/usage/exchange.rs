@@ -7,11 +7,12 @@ use std::time::Duration;
 use futures::future::join_all;
 use tandem_consensus::NodeId;
 use tandem_model::{CallId, Quota, ReasonCode};
+use tandem_peers::upgrade;
 use tandem_tasks::Spawner;
 use tandem_wire::internal::UsageReport;
 use tandem_wire::internal::usage_client::UsageClient;
 use tandem_wire::internal::usage_server::{self, UsageServer};
-use tokio::time::{MissedTickBehavior, interval, sleep, timeout};
+use tokio::time::{MissedTickBehavior, interval, sleep};
 use tonic::{Request, Response, Status};
 
 use super::informed::{Informed, Processes};
@@ -132,7 +133,7 @@ impl Usage {
         outcome
     }
 
-    /// The service with which other nodes exchange counts. Serve it only on the listener between nodes.
+    /// The service with which other nodes exchange counts.
     #[must_use]
     pub fn server(self: &Arc<Self>) -> UsageServer<UsageService> {
         UsageServer::new(UsageService(Arc::downgrade(self)))
@@ -187,17 +188,16 @@ impl Usage {
 
     /// Returns whether the node has answered.
     async fn exchange_with(&self, node: NodeId, report: &UsageReport) -> bool {
-        let plane = self.nodes.plane();
-        let Some(channel) = plane.channel_to(node) else {
+        let exchange = |channel| async { UsageClient::new(channel).exchange(report.clone()).await };
+        let Ok(reply) = self
+            .nodes
+            .peers()
+            .call(node, EXCHANGE_TIMEOUT, exchange)
+            .await
+        else {
             return false;
         };
-        let mut client = UsageClient::new(channel);
-        let request = plane.to_node(report.clone());
-        let time_limit = EXCHANGE_TIMEOUT + self.nodes.links().connect_time(node);
-        let Ok(Ok(reply)) = timeout(time_limit, client.exchange(request)).await else {
-            return false;
-        };
-        let reply = from_wire::report(reply.into_inner());
+        let reply = from_wire::report(reply);
         self.ledger().merge(reply, now_ms());
         true
     }
@@ -230,7 +230,7 @@ impl Usage {
     }
 }
 
-/// Serves `tandem.internal.v1.Usage`. The handle is weak, so that open connections do not keep the control plane alive.
+/// Serves `tandem.internal.v1.Usage`.
 pub struct UsageService(Weak<Usage>);
 
 impl usage_server::Usage for UsageService {
@@ -239,10 +239,7 @@ impl usage_server::Usage for UsageService {
         request: Request<UsageReport>,
     ) -> Result<Response<UsageReport>, Status> {
         let report = from_wire::report(request.into_inner());
-        let usage = self
-            .0
-            .upgrade()
-            .ok_or_else(|| Status::unavailable("this node is shutting down"))?;
+        let usage = upgrade(&self.0)?;
         let mut ledger = usage.ledger();
         let own = ledger.own_report(report.counts.iter().map(|count| count.0.clone()), now_ms());
         ledger.merge(report, now_ms());

@@ -1,16 +1,14 @@
 //! Requests about vault keys to other members.
 
-use std::error::Error as _;
 use std::net::SocketAddr;
 use std::time::Duration;
 
 use tandem_control_plane::{ControlPlane, NodeId, Vault, VaultKey};
 use tandem_model::{Sealed, VaultKeyId};
+use tandem_peers::{PeerChannel, is_unanswered};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::vault_keys_client::VaultKeysClient;
 use tokio::task::spawn_blocking;
-use tokio::time::timeout;
-use tonic::transport::Channel;
 use tonic::{Response, Status};
 
 /// How long a member may take to answer. It covers a new connection between continents.
@@ -84,76 +82,72 @@ impl KeyClient<'_> {
             let staged = staged.map_err(|error| error.to_string())?;
             return staged.map_err(|error| format!("storage.dir: {error}"));
         }
-        let mut client = self.client(node)?;
         if self.is_exposed(node) {
             tracing::warn!(node, key = %key.id(), "a vault key is sent without TLS, because of cluster.insecure");
         }
-        let request = self.0.to_node(wire::StoreVaultKeyRequest {
+        let request = wire::StoreVaultKeyRequest {
             key: key.reveal(),
             node_id: node,
-        });
-        answer(REQUEST_TIMEOUT, client.store_vault_key(request))
-            .await
-            .map(drop)
+        };
+        self.call(node, REQUEST_TIMEOUT, |mut client| async move {
+            client.store_vault_key(request).await
+        })
+        .await?;
+        Ok(())
     }
 
     /// Asks a member to store one of its keys at this node.
     pub(super) async fn request(self, node: NodeId, key: VaultKeyId) -> Result<(), String> {
-        let request = self.0.to_node(wire::SendVaultKeyRequest {
-            key_id: key.0,
-            node_id: self.0.node_id(),
-        });
+        let request = wire::SendVaultKeyRequest { key_id: key.0 };
         // The member makes a request of its own.
-        let time_limit = 2 * REQUEST_TIMEOUT;
-        answer(time_limit, self.client(node)?.send_vault_key(request))
-            .await
-            .map(drop)
+        self.call(node, 2 * REQUEST_TIMEOUT, |mut client| async move {
+            client.send_vault_key(request).await
+        })
+        .await?;
+        Ok(())
     }
 
     pub(super) async fn describe(self, node: NodeId) -> Result<NodeKeys, String> {
         if node == self.0.node_id() {
             return Ok(NodeKeys::of(self.0.vault()));
         }
-        let request = self.0.to_node(wire::DescribeVaultKeysRequest {});
-        let described = answer(
-            REQUEST_TIMEOUT,
-            self.client(node)?.describe_vault_keys(request),
-        )
-        .await;
-        described.map(NodeKeys::from_wire)
+        let request = wire::DescribeVaultKeysRequest {};
+        self.call(node, REQUEST_TIMEOUT, |mut client| async move {
+            client.describe_vault_keys(request).await
+        })
+        .await
+        .map(NodeKeys::from_wire)
     }
 
     /// Whether the link to a member leaves this host without TLS.
     pub(super) fn is_exposed(self, node: NodeId) -> bool {
-        let cluster = self.0.cluster();
-        if node == self.0.node_id() || cluster.is_none_or(|cluster| cluster.channels.has_tls()) {
-            return false;
-        }
-        let members = self.0.status().members;
-        members
-            .get(&node)
-            .is_some_and(|status| !is_loopback(&status.member.address))
+        let peers = self.0.peers();
+        node != self.0.node_id()
+            && peers.trust().is_none()
+            && peers
+                .address(node)
+                .is_some_and(|address| !is_loopback(&address))
     }
 
-    fn client(self, node: NodeId) -> Result<VaultKeysClient<Channel>, String> {
-        let channel = self.0.channel_to(node).ok_or("it is no member")?;
-        Ok(VaultKeysClient::new(channel))
+    async fn call<T, F>(
+        self,
+        node: NodeId,
+        time_limit: Duration,
+        request: impl FnOnce(VaultKeysClient<PeerChannel>) -> F,
+    ) -> Result<T, String>
+    where
+        F: Future<Output = Result<Response<T>, Status>>,
+    {
+        let request = |channel| request(VaultKeysClient::new(channel));
+        match self.0.peers().call_within(node, time_limit, request).await {
+            Ok(reply) => Ok(reply),
+            Err(status) if is_unanswered(&status) => Err("it does not answer".to_owned()),
+            Err(status) => Err(status.message().to_owned()),
+        }
     }
 }
 
 fn is_loopback(address: &str) -> bool {
     let socket = address.parse::<SocketAddr>();
     socket.is_ok_and(|socket| socket.ip().is_loopback()) || address.starts_with("localhost:")
-}
-
-async fn answer<T>(
-    time_limit: Duration,
-    request: impl Future<Output = Result<Response<T>, Status>>,
-) -> Result<T, String> {
-    match timeout(time_limit, request).await {
-        Ok(Ok(response)) => Ok(response.into_inner()),
-        // Only a failure of the connection has a source.
-        Ok(Err(status)) if status.source().is_none() => Err(status.message().to_owned()),
-        Ok(Err(_)) | Err(_) => Err("it does not answer".to_owned()),
-    }
 }

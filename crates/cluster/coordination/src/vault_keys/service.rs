@@ -4,14 +4,14 @@ use std::sync::Weak;
 
 use tandem_control_plane::{ControlPlane, VaultKey};
 use tandem_model::VaultKeyId;
-use tandem_trust::check_sender;
+use tandem_peers::{Sender, upgrade};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::vault_keys_server::VaultKeys;
 use tonic::{Request, Response, Status};
 
 use super::client::{KeyClient, NodeKeys};
 
-/// Serves `tandem.internal.v1.VaultKeys`. Open connections do not keep the control plane alive.
+/// Serves `tandem.internal.v1.VaultKeys`.
 pub struct VaultKeysService(Weak<super::VaultKeys>);
 
 impl VaultKeysService {
@@ -20,8 +20,7 @@ impl VaultKeysService {
     }
 
     fn plane(&self) -> Result<ControlPlane, Status> {
-        let keys = self.0.upgrade();
-        let keys = keys.ok_or_else(|| Status::unavailable("this node is shutting down"))?;
+        let keys = upgrade(&self.0)?;
         Ok(keys.plane.clone())
     }
 }
@@ -52,16 +51,15 @@ impl VaultKeys for VaultKeysService {
         request: Request<wire::SendVaultKeyRequest>,
     ) -> Result<Response<wire::SendVaultKeyResponse>, Status> {
         let plane = self.plane()?;
-        check_sender(&request, request.get_ref().node_id)?;
+        let node = Sender::of(&request)?.node;
         let request = request.into_inner();
         let id = VaultKeyId(request.key_id);
         let key = plane.vault().ring().get(id).cloned();
         let key = key.ok_or_else(|| Status::not_found(format!("it lacks the key {id} too")))?;
         // The key is not in the response. A certificate from files names no node, so a removed one could claim any id.
-        let stored = KeyClient(&plane).store(request.node_id, &key).await;
-        stored
-            .map_err(|cause| Status::unavailable(format!("node {}: {cause}", request.node_id)))?;
-        tracing::info!(node = request.node_id, key = %id, "sent a vault key to a member");
+        let stored = KeyClient(&plane).store(node, &key).await;
+        stored.map_err(|cause| Status::unavailable(format!("node {node}: {cause}")))?;
+        tracing::info!(node, key = %id, "sent a vault key to a member");
         Ok(Response::new(wire::SendVaultKeyResponse {}))
     }
 

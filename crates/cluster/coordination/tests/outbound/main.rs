@@ -264,7 +264,6 @@ async fn request_without_go_places_no_call() {
     let url = format!("http://{}", nodes[1].own.address);
     let mut client = CallsClient::connect(url).await.expect("reached");
     let request = wire::PlaceRequest {
-        from: 1,
         call_id: "SCL_1".to_owned(),
         trunk: tandem_consensus::encode_trunk(&call("SCL_1", "US").dial.trunk),
         room: "meeting".to_owned(),

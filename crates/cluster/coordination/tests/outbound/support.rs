@@ -8,8 +8,8 @@ use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use tandem_catalog::{Actor, Command};
 use tandem_control_plane::{
-    Channels, ClusterConfig, Config, ControlPlane, ControlPlaneOwner, Leader, Member,
-    MembershipError, Roles, Timing, Vault,
+    ClusterConfig, Config, ControlPlane, ControlPlaneOwner, Leader, Member, MembershipError, Roles,
+    Timing, Vault,
 };
 use tandem_coordination::Coordination;
 use tandem_coordination::nodes::NodeFacts;
@@ -176,7 +176,7 @@ impl Node {
             own: own.clone(),
             timing: STEADY,
             leader_region: None,
-            channels: Channels::new(None),
+            trust: None,
         };
         let opened = ControlPlane::join(config, Vault::from_key([7; 32]), cluster).await;
         let (plane, owner) = opened.expect("opens");

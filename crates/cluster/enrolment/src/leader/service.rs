@@ -6,6 +6,7 @@ use tandem_catalog::joining::{Application, JoinRefusal, SecretHash};
 use tandem_consensus::{Member, Roles};
 use tandem_control_plane::{ControlPlane, Leader};
 use tandem_model::{JoinTokenId, Region};
+use tandem_peers::upgrade;
 use tandem_trust::PublicKey;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::enrolment_server::{Enrolment, EnrolmentServer};
@@ -82,22 +83,15 @@ impl Reception {
     }
 }
 
-/// Serves `tandem.internal.v1.Enrolment`. Open connections do not keep the control plane alive.
+/// Serves `tandem.internal.v1.Enrolment`.
 pub struct EnrolmentService(Weak<Reception>);
-
-impl EnrolmentService {
-    fn reception(&self) -> Result<Arc<Reception>, Status> {
-        let reception = self.0.upgrade();
-        reception.ok_or_else(|| Status::unavailable("this node is shutting down"))
-    }
-}
 
 impl Enrolment for EnrolmentService {
     async fn find_leader(
         &self,
         _: Request<wire::FindLeaderRequest>,
     ) -> Result<Response<wire::FindLeaderReply>, Status> {
-        let reception = self.reception()?;
+        let reception = upgrade(&self.0)?;
         let address = match reception.plane.leader() {
             Leader::Here => String::new(),
             Leader::At { address, .. } => address,
@@ -113,7 +107,7 @@ impl Enrolment for EnrolmentService {
         &self,
         request: Request<wire::EnrolRequest>,
     ) -> Result<Response<wire::EnrolReply>, Status> {
-        let reception = self.reception()?;
+        let reception = upgrade(&self.0)?;
         let request = request.into_inner();
         let application = reception.application(&request)?;
         reception
@@ -132,7 +126,7 @@ impl Enrolment for EnrolmentService {
         &self,
         request: Request<wire::AnnounceRequest>,
     ) -> Result<Response<wire::AnnounceReply>, Status> {
-        let reception = self.reception()?;
+        let reception = upgrade(&self.0)?;
         let request = request.into_inner();
         let secret = hash("node_secret", &request.node_secret)?;
         let enrolment = reception

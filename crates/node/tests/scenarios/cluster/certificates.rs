@@ -7,10 +7,11 @@ use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
 use tandem_test_kit::{Phone, talk_until, until, wait_until};
 use tandem_trust::{Directory, Trust, TrustConfig};
-use tandem_wire::internal::PulseRequest;
-use tandem_wire::internal::nodes_client::NodesClient;
+use tonic::body::Body;
+use tonic::codegen::http;
 use tonic::transport::{Certificate, ClientTlsConfig, Endpoint, Identity};
-use tonic::{Code, Request};
+use tonic::{Code, Status};
+use tower::ServiceExt as _;
 
 use super::{Cluster, call_one_room, create_rule, create_rule_everywhere, make_rule};
 
@@ -36,8 +37,14 @@ fn file(cluster: &Cluster, node: usize) -> Identity {
     Identity::from_pem(part("pem"), part("key"))
 }
 
-/// Asks a node for its heartbeat, with `identity` and in the name of the node with the id `from`.
-fn pulse(cluster: &Cluster, node: usize, identity: &Identity, from: u64) -> Code {
+/// Calls a method between nodes with `identity`, in the name of a sender. The request has no message, so it changes nothing.
+fn call(
+    cluster: &Cluster,
+    node: usize,
+    identity: &Identity,
+    path: &str,
+    sender: (&str, u64),
+) -> Status {
     let own_chain = std::fs::read_to_string(cluster.folder(node).join("trust/node.pem"));
     let authorities = own_chain.unwrap_or_else(|_| read(cluster.path().join("certs/ca.pem")));
     let tls = ClientTlsConfig::new()
@@ -46,24 +53,72 @@ fn pulse(cluster: &Cluster, node: usize, identity: &Identity, from: u64) -> Code
         .identity(identity.clone());
     let endpoint = Endpoint::from_shared(format!("https://{}:7883", cluster.ip(node)));
     let endpoint = endpoint.expect("a URL").tls_config(tls).expect("usable");
-    let mut request = Request::new(PulseRequest {
-        from,
-        ..PulseRequest::default()
-    });
-    let name = "test".parse().expect("ASCII");
-    request.metadata_mut().insert("tandem-cluster", name);
+    let request = http::Request::post(path)
+        .header("content-type", "application/grpc")
+        .header("te", "trailers")
+        .header("tandem-cluster", sender.0)
+        .header("tandem-node", sender.1)
+        .body(Body::empty());
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
-    let answer = runtime.block_on(async {
-        let mut client = NodesClient::new(endpoint.connect_lazy());
-        client.pulse(request).await
+    let response = runtime.block_on(async {
+        endpoint
+            .connect_lazy()
+            .oneshot(request.expect("valid"))
+            .await
     });
-    answer.map_or_else(|status| status.code(), |_| Code::Ok)
+    match response {
+        // A refusal is in the headers. An open stream has its status in the trailers.
+        Ok(response) => {
+            Status::from_header_map(response.headers()).unwrap_or_else(|| Status::ok(""))
+        }
+        Err(error) => Status::unavailable(error.to_string()),
+    }
+}
+
+/// Whether a node lets a request of the node with the id `from` reach its service.
+fn admission(cluster: &Cluster, node: usize, identity: &Identity, from: u64) -> Code {
+    let status = call(
+        cluster,
+        node,
+        identity,
+        "/tandem.internal.v1.Nodes/Pulse",
+        ("test", from),
+    );
+    if status.message() == "Missing request message." {
+        Code::Ok
+    } else {
+        status.code()
+    }
+}
+
+/// The paths of all methods between nodes, from their protobuf files.
+fn methods_between_nodes() -> Vec<String> {
+    let mut paths = Vec::new();
+    for package in ["tandem.internal.v1", "tandem.raft.v1"] {
+        let folder = format!(
+            "{}/proto/{}",
+            crate::agents::ROOT,
+            package.replace('.', "/")
+        );
+        for file in std::fs::read_dir(folder).expect("a folder") {
+            let text = read(file.expect("an entry").path());
+            let mut service = "";
+            for line in text.lines() {
+                match line.trim().split([' ', '(']).collect::<Vec<_>>()[..] {
+                    ["service", name, ..] => service = name,
+                    ["rpc", method, ..] => paths.push(format!("/{package}.{service}/{method}")),
+                    _ => {}
+                }
+            }
+        }
+    }
+    paths
 }
 
 fn assert_refused(cluster: &Cluster, node: usize, identity: &Identity, from: u64) {
     // A busy machine may close the connection before the refusal is read.
     let answer = until("the node answers", || {
-        let code = pulse(cluster, node, identity, from);
+        let code = admission(cluster, node, identity, from);
         matches!(code, Code::Ok | Code::PermissionDenied).then_some(code)
     });
     assert_eq!(answer, Code::PermissionDenied, "at node {node}");
@@ -130,7 +185,7 @@ fn authority_is_replaced_under_calls_and_writes() {
         assert_refused(&cluster, node, &file(&cluster, 1), 2);
         assert_refused(&cluster, node, &first, 2);
     }
-    assert_eq!(pulse(&cluster, 0, &managed(&cluster, 1), 2), Code::Ok);
+    assert_eq!(admission(&cluster, 0, &managed(&cluster, 1), 2), Code::Ok);
     assert_refused(&cluster, 0, &managed(&cluster, 1), 3);
     talk_until("each hears the next", &mut phones, |phones| {
         (0..3).all(|own| phones[own].louder(tones[(own + 1) % 3], tones[own]) >= 20.0)
@@ -201,15 +256,45 @@ fn voter_that_has_missed_a_rotation_helps_to_elect_a_leader() {
 }
 
 #[test]
+fn every_method_checks_its_sender_and_its_cluster() {
+    let cluster = Cluster::start();
+    let rotated = rotate(&cluster, 0);
+    wait_for_authority(&cluster, 0, &rotated["authority"]);
+    let second = managed(&cluster, 1);
+    let methods = methods_between_nodes();
+    assert!(methods.len() > 50, "{methods:?}");
+    for path in &methods {
+        let ask = |sender| {
+            until("the node answers", || {
+                Some(call(&cluster, 0, &second, path, sender))
+                    .filter(|status| status.code() != Code::Unavailable)
+            })
+        };
+        let impostor = ask(("test", 3));
+        assert!(
+            impostor.message().contains("cannot speak for node 3"),
+            "{path}: {impostor}"
+        );
+        let stranger = ask(("another", 2));
+        assert!(
+            stranger.message().contains("belongs to cluster"),
+            "{path}: {stranger}"
+        );
+        // Otherwise a method that the port does not serve would pass too.
+        assert_ne!(ask(("test", 2)).code(), Code::Unimplemented, "{path}");
+    }
+}
+
+#[test]
 fn removed_node_is_refused() {
     let cluster = Cluster::start();
     wait_until_third_file_is_known(&cluster);
     let third = file(&cluster, 2);
-    assert_eq!(pulse(&cluster, 0, &third, 3), Code::Ok);
+    assert_eq!(admission(&cluster, 0, &third, 3), Code::Ok);
     cluster.tandem(0, &["cluster", "remove", "3"]);
     for node in 0..2 {
         wait_until("the file is refused", || {
-            pulse(&cluster, node, &third, 3) == Code::PermissionDenied
+            admission(&cluster, node, &third, 3) == Code::PermissionDenied
         });
     }
     let (status, answer) = create_rule(cluster.http(2), "1").expect("it answers");

@@ -49,9 +49,9 @@ pub(super) fn residency(names: &[String]) -> Result<Residency, Status> {
     Residency::from_names(names).map_err(|_| broken("the name of a region"))
 }
 
-pub(super) fn query(request: wire::FindRequest) -> Result<Query, Status> {
+pub(super) fn query(from: u64, request: wire::FindRequest) -> Result<Query, Status> {
     Ok(Query {
-        from: request.from,
+        from,
         room: name(&request.room)?,
         claims: request.claims,
         ignored: request.ignored,
@@ -87,7 +87,7 @@ pub(super) fn location(reply: wire::PlaceRoomReply) -> Location {
     }
 }
 
-pub(super) fn report(request: wire::HeldRequest) -> Result<Report, Status> {
+pub(super) fn report(from: u64, request: wire::HeldRequest) -> Result<Report, Status> {
     let mut occupancies = request.occupancies.into_iter();
     let rooms = names(&request.rooms)?.into_iter();
     let open = rooms
@@ -105,7 +105,7 @@ pub(super) fn report(request: wire::HeldRequest) -> Result<Report, Status> {
             Ok((room, instance))
         });
     Ok(Report {
-        from: request.from,
+        from,
         open: open.collect::<Result<_, Status>>()?,
         ended: names(&request.ended)?,
     })

@@ -9,6 +9,7 @@ use tandem_model::{OtherParty, ParticipantSid, ReasonCode, Residency};
 use tandem_rtp_io::RELAY_TIMEOUT;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::room_notice::Notice;
+use tandem_wire::internal::rooms_client::RoomsClient;
 use tokio::sync::oneshot;
 use tokio::time::sleep;
 use tonic::{Code, Status, Streaming};
@@ -516,18 +517,13 @@ impl JoinTask {
     }
 
     async fn send_change(&self, stream: &RoomStream, change: Change) {
-        let Ok(mut client) = self.local.connections.client(&stream.node) else {
-            return;
-        };
         let session = stream.session;
-        let node = stream.node.id;
-        let sending = async {
+        let send = |channel| async move {
+            let mut client = RoomsClient::new(channel);
             match change {
                 Change::Depart(reason) => {
                     let reason = to_wire::departure(reason);
-                    let request = self
-                        .local
-                        .request(node, wire::LeaveRequest { session, reason });
+                    let request = wire::LeaveRequest { session, reason };
                     // If this fails, the room removes the caller when no gateway has continued it in time.
                     let _ = client.leave(request).await;
                     Ok(tonic::Response::new(wire::Done {}))
@@ -537,9 +533,7 @@ impl JoinTask {
                         session,
                         attributes: pairs.into_iter().collect(),
                     };
-                    client
-                        .set_attributes(self.local.request(node, message))
-                        .await
+                    client.set_attributes(message).await
                 }
                 Change::Agents(agent_name, at) => {
                     let message = wire::ReplaceAgentsRequest {
@@ -547,9 +541,7 @@ impl JoinTask {
                         agent_name,
                         at_unix_nanos: at.unix_nanos,
                     };
-                    client
-                        .replace_agents(self.local.request(node, message))
-                        .await
+                    client.replace_agents(message).await
                 }
                 Change::Packet(data) => {
                     let packet = wire::Packet {
@@ -560,21 +552,22 @@ impl JoinTask {
                         session,
                         packet: Some(packet),
                     };
-                    client.send_packet(self.local.request(node, message)).await
+                    client.send_packet(message).await
                 }
                 Change::Key(key) => {
                     let message = wire::SendKeyRequest {
                         session,
                         key: key.into(),
                     };
-                    client.send_key(self.local.request(node, message)).await
+                    client.send_key(message).await
                 }
             }
         };
-        if !matches!(
-            tokio::time::timeout(REQUEST_TIMEOUT, sending).await,
-            Ok(Ok(_))
-        ) {
+        let sent = self
+            .local
+            .peers
+            .call_within(stream.node.id, REQUEST_TIMEOUT, send);
+        if sent.await.is_err() {
             tracing::warn!("attributes, a key or the fallback of a caller did not reach the room");
         }
     }
@@ -688,11 +681,6 @@ impl JoinTask {
     }
 
     async fn ask(&self, node: &RoomNode) -> Result<JoinReply, Status> {
-        let mut client = self
-            .local
-            .connections
-            .client(node)
-            .map_err(Status::unavailable)?;
         let session = rand::random();
         let message = wire::EnterRequest {
             session,
@@ -704,21 +692,21 @@ impl JoinTask {
                 .as_ref()
                 .map(|checkpoint| to_wire::participant(&checkpoint.participant)),
             follows_move: self.destination().is_some(),
-            ..to_wire::enter(&self.join, self.local.id)
+            ..to_wire::enter(&self.join)
         };
-        let request = self.local.request(node.id, message);
-        let answer = async {
-            let mut notices = client.enter(request).await?.into_inner();
+        let enter = |channel| async {
+            let mut notices = RoomsClient::new(channel).enter(message).await?.into_inner();
             let first = notices.message().await?.and_then(|notice| notice.notice);
-            Ok::<_, Status>((first, notices))
+            Ok(tonic::Response::new((first, notices)))
         };
-        let late = || Status::deadline_exceeded("no answer within the time limit");
         let gathering = self
             .destination()
             .map_or(Duration::ZERO, |_| Gathering::TIMEOUT);
-        let (first, notices) = tokio::time::timeout(ENTER_TIMEOUT + gathering, answer)
-            .await
-            .map_err(|_| late())??;
+        let (first, notices) = self
+            .local
+            .peers
+            .call_within(node.id, ENTER_TIMEOUT + gathering, enter)
+            .await?;
         match first {
             Some(Notice::Entered(entered)) => Ok(JoinReply::Joined(Box::new(RoomStream {
                 node: node.clone(),

@@ -3,12 +3,13 @@
 use std::time::{Duration, Instant};
 
 use tandem_model::RoomName;
-use tandem_telemetry::spans;
 use tandem_wire::internal as wire;
+use tandem_wire::internal::rooms_client::RoomsClient;
 use tokio::time::{sleep, timeout};
-use tonic::{Request, Status};
+use tonic::Status;
+use tracing::Instrument as _;
 
-use super::locator::{Answer, Goal, Location, Query, RoomNode, Search, Step, View};
+use super::locator::{Answer, Goal, Location, Query, RoomNode, Search, Step};
 use super::{LocalNode, REQUEST_TIMEOUT, from_wire, to_wire};
 use crate::Rooms;
 
@@ -36,7 +37,7 @@ impl LocalNode {
                     node,
                     goal,
                     timeout,
-                } => match within(timeout, self.place_at(node, &goal)).await {
+                } => match self.place_at(node, &goal, timeout).await {
                     Ok(location) => search.placed(location),
                     Err(error) => give_up(&mut search, node, &error),
                 },
@@ -68,7 +69,7 @@ impl LocalNode {
         let view = self.view();
         let mut order = view.order(room).into_iter();
         let owner = order.find(|node| node.id != host && node.is_reachable());
-        let is_cold = |node: &&RoomNode| node.id != self.id && !self.connections.has(node.id);
+        let is_cold = |node: &&RoomNode| node.id != self.id && !self.peers.is_connected(node.id);
         if let Some(owner) = owner.filter(is_cold) {
             let query = Query {
                 from: self.id,
@@ -77,7 +78,7 @@ impl LocalNode {
                 ignored: Vec::new(),
             };
             // Only the connection matters, not the answer.
-            drop(self.spawn_find(owner, &query));
+            drop(self.spawn_find(owner.id, &query));
         }
     }
 
@@ -85,53 +86,43 @@ impl LocalNode {
         if node == self.id {
             return Ok(self.locator().answer(query, rooms, Instant::now()));
         }
-        let finding = self.spawn_find(member(&self.view(), node)?, query)?;
+        let finding = self.spawn_find(node, query);
         let reply = finding.await.map_err(|_| Status::cancelled("shutdown"))?;
         reply.map(from_wire::answer)
     }
 
     /// The request has a task of its own, which ends within [`REQUEST_TIMEOUT`]. A channel only continues its handshake
     /// while a request waits, so a search that gives up early would leave the next one the same cold connection.
-    fn spawn_find(&self, node: &RoomNode, query: &Query) -> Result<Finding, Status> {
-        let mut client = self.connections.client(node).map_err(Status::unavailable)?;
-        let request = self.request(node.id, to_wire::query(query));
-        let repeated = self.request(node.id, to_wire::query(query));
-        Ok(self.runtime.spawn(within(REQUEST_TIMEOUT, async move {
+    fn spawn_find(&self, node: u64, query: &Query) -> Finding {
+        let request = to_wire::query(query);
+        let find = move |channel| async move {
+            let mut client = RoomsClient::new(channel);
             // An idle connection sends nothing, so only its next request shows that the other node has restarted.
-            let reply = match client.find(request).await {
-                Ok(reply) => reply,
-                Err(_) => client.find(repeated).await?,
-            };
-            Ok(reply.into_inner())
-        })))
+            match client.find(request.clone()).await {
+                Ok(response) => Ok(response),
+                Err(_) => client.find(request).await,
+            }
+        };
+        let peers = self.peers.clone();
+        let finding = async move { peers.call_within(node, REQUEST_TIMEOUT, find).await };
+        self.runtime.spawn(finding.in_current_span())
     }
 
-    async fn place_at(&self, node: u64, goal: &Goal) -> Result<Location, Status> {
-        let client = self.connections.client(member(&self.view(), node)?);
-        let mut client = client.map_err(Status::unavailable)?;
-        let reply = client
-            .place(self.request(node, to_wire::goal(goal)))
-            .await?;
-        Ok(from_wire::location(reply.into_inner()))
-    }
-
-    /// A request with the metadata of [`Dial::introduce`](super::Dial::introduce), and the trace of the current span.
-    pub(crate) fn request<T>(&self, node: u64, message: T) -> Request<T> {
-        let mut request = Request::new(message);
-        self.connections
-            .dial
-            .introduce(node, request.metadata_mut());
-        spans::add_to(request.metadata_mut());
-        request
+    async fn place_at(
+        &self,
+        node: u64,
+        goal: &Goal,
+        time_limit: Duration,
+    ) -> Result<Location, Status> {
+        let place = |channel| async { RoomsClient::new(channel).place(to_wire::goal(goal)).await };
+        self.peers
+            .call_within(node, time_limit, place)
+            .await
+            .map(from_wire::location)
     }
 }
 
 type Finding = tokio::task::JoinHandle<Result<wire::FindReply, Status>>;
-
-fn member(view: &View, node: u64) -> Result<&RoomNode, Status> {
-    view.node(node)
-        .ok_or_else(|| Status::not_found("the node is not a member"))
-}
 
 fn give_up(search: &mut Search, node: u64, error: &Status) {
     tracing::debug!(node, %error, "a search for a room goes on without a node");

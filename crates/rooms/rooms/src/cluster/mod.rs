@@ -6,7 +6,6 @@
 
 mod backend;
 mod client;
-mod dial;
 mod from_wire;
 mod join_task;
 mod locate;
@@ -23,11 +22,11 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use ahash::RandomState;
-use dial::Connections;
 use join_task::{JoinTask, Start};
 use locator::{Locator, OwnRooms, Purpose, View};
 use relayed::Resumable;
 use tandem_model::{Residency, RoomName, Timestamp};
+use tandem_peers::Peers;
 use tandem_rtp_io::{LegId, Media, Relay};
 use tandem_rtp_proto::Codec;
 use tandem_tasks::lock;
@@ -44,7 +43,6 @@ use crate::{
 
 pub use backend::{Backend, BackendError};
 pub use client::{Change, ParticipantLink, RemoteParticipant};
-pub use dial::{Dial, PlainDial};
 pub use from_wire::{decode_restrictions, decode_room};
 pub use locator::{RoomNode, RoomNodeState};
 pub use moves::RoomMover;
@@ -56,8 +54,6 @@ pub use to_wire::{encode_restrictions, encode_room};
 pub const ENTER_TIMEOUT: Duration = Duration::from_millis(1500);
 /// How long a node may take to answer a client's request about a room.
 pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
-/// Streams that a node must allow on one connection: one for each relayed participant.
-pub const STREAM_BOUND: u32 = 65_536;
 
 /// The rooms of all nodes. A clone is another handle to the same rooms.
 #[derive(Clone)]
@@ -72,7 +68,7 @@ struct LocalNode {
     id: u64,
     media: Media,
     relay: Relay,
-    connections: Connections,
+    peers: Peers,
     runtime: Handle,
     locator: Mutex<Locator>,
     /// Wakes [`Cluster::keep_reporting`] after other tasks have given the locator something to report.
@@ -117,13 +113,14 @@ impl Cluster {
     /// The rooms of a node in a cluster. The other nodes are unknown until [`Self::set_nodes`]. Must be called within
     /// the Tokio runtime that is to run the connections.
     #[must_use]
-    pub fn new(id: u64, rooms: Rooms, media: Media, relay: Relay, dial: Box<dyn Dial>) -> Self {
+    pub fn new(peers: &Peers, rooms: Rooms, media: Media, relay: Relay) -> Self {
+        let id = peers.own().node;
         rooms.opened_or_ended().include_all();
         let local = LocalNode {
             id,
             media,
             relay,
-            connections: Connections::new(dial),
+            peers: peers.with_own_pool(tandem_peers::Purpose::Rooms),
             runtime: Handle::current(),
             locator: Mutex::new(Locator::new(id)),
             reports_due: Notify::new(),
@@ -165,15 +162,14 @@ impl Cluster {
         }
         // A relayed caller needs its connections without warning: for its next key, or when its host is lost.
         if local.shared_nodes.is_empty() {
-            local.connections.close_idle();
+            local.peers.close_idle([]);
         }
         if *local.unreachable.borrow() != unreachable {
             local.unreachable.send_replace(unreachable);
         }
     }
 
-    /// The gRPC service for other nodes; `None` for a single node. The listener must allow [`STREAM_BOUND`] streams and
-    /// accept only nodes of the cluster.
+    /// The gRPC service for other nodes; `None` for a single node.
     #[must_use]
     pub fn service(&self) -> Option<RoomsServer<Service>> {
         let service = Service {

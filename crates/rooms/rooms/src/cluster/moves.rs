@@ -114,7 +114,7 @@ async fn hand_over(local: &LocalNode, rooms: &Rooms, name: &RoomName, candidates
         return;
     };
     let room = &moving.saved.sid;
-    let message = to_wire::moving_room(&moving, local.id);
+    let message = to_wire::moving_room(&moving);
     for node in candidates {
         // Before the request, because searches that come here meanwhile must not conclude that the room has ended.
         local.locator().room_moved(name, node.id, Instant::now());

@@ -37,6 +37,8 @@ const RESUME_BOUND: usize = 4;
 
 /// A gateway's request to enter a room, with the stream for the answer and all later messages.
 pub(super) struct Entry {
+    /// The node that has the participant's call.
+    pub(super) gateway: u64,
     pub(super) request: wire::EnterRequest,
     pub(super) notices: mpsc::Sender<Result<wire::RoomNotice, Status>>,
 }
@@ -197,7 +199,7 @@ impl RelayedParticipant {
             leg: Some(leg),
             ..join
         };
-        let gateway = local.entry_node(entry.request.from);
+        let gateway = local.entry_node(entry.gateway);
         let joined = match rooms.join_through(join, Some(gateway)) {
             Ok(joined) => joined,
             Err(error) => {
@@ -325,7 +327,7 @@ impl RelayedParticipant {
     fn resume(&mut self, entry: Entry) -> Result<(), Status> {
         let former = entry.request.former.as_ref();
         let returns = former.is_some_and(|former| former.sid == self.handle.participant.as_str());
-        if returns && entry.request.from != self.entry.request.from {
+        if returns && entry.gateway != self.entry.gateway {
             // Another gateway has taken over the call while this one was away.
             entry.answer(Notice::Removed(to_wire::removed(
                 RemovalReason::DuplicateIdentity,
@@ -333,7 +335,7 @@ impl RelayedParticipant {
             return Ok(());
         }
         let session = entry.session()?;
-        let gateway = self.local.entry_node(entry.request.from);
+        let gateway = self.local.entry_node(entry.gateway);
         if let Err(error) = self.rooms.change_entry_node(&self.handle, gateway) {
             entry.answer(refusal(&error));
             return Ok(());
@@ -350,7 +352,7 @@ impl RelayedParticipant {
         self.was_resumed = true;
         tracing::debug!(
             participant = %self.handle.participant,
-            node = self.entry.request.from,
+            node = self.entry.gateway,
             "a gateway continues a caller"
         );
         self.confirm_entry(&session);

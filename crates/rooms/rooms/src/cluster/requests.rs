@@ -4,10 +4,10 @@ use std::future::Future;
 use std::sync::Arc;
 
 use tandem_model::{RoomConfig, RoomName, Timestamp};
+use tandem_peers::PeerChannel;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::rooms_client::RoomsClient;
 use tokio::task::JoinSet;
-use tonic::transport::Channel;
 use tonic::{Code, Status};
 use tracing::Instrument as _;
 
@@ -318,16 +318,15 @@ impl LocalNode {
         &self,
         node: &RoomNode,
         message: Q,
-        call: impl FnOnce(RoomsClient<Channel>, tonic::Request<Q>) -> F,
+        call: impl FnOnce(RoomsClient<PeerChannel>, Q) -> F,
     ) -> Result<A, Status>
     where
         F: Future<Output = Result<tonic::Response<A>, Status>>,
     {
-        let client = self.connections.client(node).map_err(Status::unavailable)?;
-        let asked = call(client, self.request(node.id, message));
-        let late = |_| Status::deadline_exceeded("no answer within the time limit");
-        let answer = tokio::time::timeout(REQUEST_TIMEOUT, asked).await;
-        Ok(answer.map_err(late)??.into_inner())
+        let request = |channel| call(RoomsClient::new(channel), message);
+        self.peers
+            .call_within(node.id, REQUEST_TIMEOUT, request)
+            .await
     }
 }
 

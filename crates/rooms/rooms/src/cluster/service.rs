@@ -4,8 +4,8 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use tandem_model::Timestamp;
+use tandem_peers::Sender;
 use tandem_telemetry::spans;
-use tandem_trust::check_sender;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::room_notice::Notice;
 use tokio::sync::mpsc;
@@ -56,7 +56,7 @@ impl wire::rooms_server::Rooms for Service {
         &self,
         request: Request<wire::EnterRequest>,
     ) -> Result<Response<Self::EnterStream>, Status> {
-        check_sender(&request, request.get_ref().from)?;
+        let sender = Sender::of(&request)?;
         let (metadata, _, request) = request.into_parts();
         self.may_have_rooms()?;
         let room = from_wire::name(&request.room)?;
@@ -75,7 +75,11 @@ impl wire::rooms_server::Rooms for Service {
             Location::Outside(self.local.id)
         };
         let (notices, stream) = mpsc::channel(NOTICE_BOUND);
-        let entry = Entry { request, notices };
+        let entry = Entry {
+            gateway: sender.node,
+            request,
+            notices,
+        };
         match location {
             Location::Here => {
                 let span = spans::room_participant(spans::sent_with(&metadata));
@@ -160,9 +164,9 @@ impl wire::rooms_server::Rooms for Service {
         &self,
         request: Request<wire::FindRequest>,
     ) -> Result<Response<wire::FindReply>, Status> {
-        check_sender(&request, request.get_ref().from)?;
+        let sender = Sender::of(&request)?;
         self.may_have_rooms()?;
-        let query = from_wire::query(request.into_inner())?;
+        let query = from_wire::query(sender.node, request.into_inner())?;
         let now = Instant::now();
         let answer = self.local.locator().answer(&query, &self.rooms, now);
         Ok(Response::new(to_wire::answer(answer)))
@@ -192,8 +196,8 @@ impl wire::rooms_server::Rooms for Service {
         &self,
         request: Request<wire::HeldRequest>,
     ) -> Result<Response<wire::HeldReply>, Status> {
-        check_sender(&request, request.get_ref().from)?;
-        let report = from_wire::report(request.into_inner())?;
+        let sender = Sender::of(&request)?;
+        let report = from_wire::report(sender.node, request.into_inner())?;
         let now = Instant::now();
         let receipt = self
             .local
@@ -218,7 +222,6 @@ impl wire::rooms_server::Rooms for Service {
         &self,
         request: Request<wire::AdoptRequest>,
     ) -> Result<Response<wire::Done>, Status> {
-        check_sender(&request, request.get_ref().from)?;
         moves::adopt(&self.local, &self.rooms, request.into_inner())?;
         Ok(Response::new(wire::Done {}))
     }

@@ -59,9 +59,8 @@ pub(crate) fn settings(config: &RoomConfig) -> wire::RoomSettings {
 }
 
 /// The request to join. The caller adds the relay session, address and codec.
-pub(crate) fn enter(join: &Join, from: u64) -> wire::EnterRequest {
+pub(crate) fn enter(join: &Join) -> wire::EnterRequest {
     wire::EnterRequest {
-        from,
         room: join.room.as_str().to_owned(),
         session: 0,
         relay_address: String::new(),
@@ -113,7 +112,6 @@ pub(super) fn removed_calls(calls: &ChangedCalls, own: u64) -> wire::RemovedCall
 
 pub(super) fn query(query: &Query) -> wire::FindRequest {
     wire::FindRequest {
-        from: query.from,
         room: query.room.as_str().to_owned(),
         claims: query.claims,
         ignored: query.ignored.clone(),
@@ -139,7 +137,6 @@ pub(super) fn goal(goal: &Goal) -> wire::PlaceRoomRequest {
 
 pub(super) fn report(report: &Report) -> wire::HeldRequest {
     let mut message = wire::HeldRequest {
-        from: report.from,
         ended: report.ended.iter().map(name).collect(),
         ..wire::HeldRequest::default()
     };
@@ -240,14 +237,13 @@ fn job(job: &JobRecord) -> wire::JobState {
     }
 }
 
-pub(crate) fn moving_room(room: &MovingRoom, from: u64) -> wire::AdoptRequest {
+pub(crate) fn moving_room(room: &MovingRoom) -> wire::AdoptRequest {
     let requests = room.recordings.requests.iter();
     let recordings = requests.map(|request| wire::RecordingState {
         method: request.method.to_string(),
         request: request.message.clone(),
     });
     wire::AdoptRequest {
-        from,
         room: room.name.to_string(),
         state: Some(saved_room(&room.saved)),
         participants: room.participants.iter().map(participant).collect(),

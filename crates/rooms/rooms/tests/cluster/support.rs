@@ -5,10 +5,11 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use tandem_model::{Attributes, Region, Residency, RoomName, Timestamp};
+use tandem_peers::Peers;
 use tandem_rooms::{
-    Cluster, Entering, Join, ParticipantHandle, ParticipantKind, ParticipantSink, PlainDial,
-    RelayedAudio, RemoteParticipant, Replaces, RoomDefaults, RoomEvent, RoomNode, RoomNodeState,
-    RoomUpdate, Rooms, STREAM_BOUND,
+    Cluster, Entering, Join, ParticipantHandle, ParticipantKind, ParticipantSink, RelayedAudio,
+    RemoteParticipant, Replaces, RoomDefaults, RoomEvent, RoomNode, RoomNodeState, RoomUpdate,
+    Rooms,
 };
 use tandem_rtp_io::{
     LegConfig, LegId, Media, MediaConfig, MediaEvent, MediaEvents, PortRange, Relay, RelayConfig,
@@ -33,6 +34,7 @@ impl MediaEvents for IgnoreEvents {
 pub(crate) struct Node {
     pub(crate) id: u64,
     pub(crate) address: SocketAddr,
+    peers: Peers,
     pub(crate) cluster: Cluster,
     pub(crate) media: Media,
     pub(crate) relay: Relay,
@@ -62,13 +64,13 @@ impl Node {
         };
         let (relay, relay_owner) = Relay::start(config, media.clone()).expect("a port");
         let rooms = Rooms::new(Arc::new(media.clone()), RoomDefaults::default());
+        let peers = Peers::new("test", id, None);
         let (cluster, address) = runtime.block_on(async {
-            let cluster =
-                Cluster::new(id, rooms, media.clone(), relay.clone(), Box::new(PlainDial));
+            let cluster = Cluster::new(&peers, rooms, media.clone(), relay.clone());
             let listener = TcpListener::bind(listen).await.expect("a port");
             let address = listener.local_addr().expect("an address");
             let server = Server::builder()
-                .max_concurrent_streams(STREAM_BOUND)
+                .max_concurrent_streams(None)
                 .add_service(cluster.service().expect("part of a cluster"))
                 .serve_with_incoming(TcpListenerStream::new(listener));
             tokio::spawn(server);
@@ -79,6 +81,7 @@ impl Node {
         Self {
             id,
             address,
+            peers,
             cluster,
             media,
             relay,
@@ -126,10 +129,19 @@ pub(crate) fn set_alive(nodes: &[Node], is_alive: impl Fn(u64) -> bool) {
     }
 }
 
+/// Gives the nodes each other's addresses, and returns their view of each other.
 pub(crate) fn known(nodes: &[Node], is_alive: impl Fn(u64) -> bool) -> Vec<RoomNode> {
+    let addresses = || {
+        nodes
+            .iter()
+            .map(|node| (node.id, node.address.to_string()))
+            .collect()
+    };
+    for node in nodes {
+        node.peers.set_members(addresses);
+    }
     let known = nodes.iter().map(|node| RoomNode {
         id: node.id,
-        address: node.address.to_string(),
         // The tens of an id are the node's region.
         region: Some(region(node.id / 10)),
         round_trip: Duration::ZERO,

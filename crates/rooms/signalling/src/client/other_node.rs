@@ -54,19 +54,18 @@ impl OtherNode {
         let Some(host) = host else {
             return Ok(None);
         };
-        let plane = &signal.plane;
-        let channel = plane
-            .channel(&host.address)
-            .map_err(|error| unreachable(&error))?;
+        let channel = signal
+            .plane
+            .peers()
+            .channel(host.id)
+            .map_err(|status| unreachable(&status.message()))?;
         let offer = signal.offer_media(client, joiner.kind);
         let join = SignalJoin {
             claims: Value::Object(joiner.claims.clone()).to_string(),
             request: request.message.encode_to_vec().into(),
             has_two_connections: request.has_two_connections,
             client: client.to_string(),
-            cluster: signal.cluster_name().to_owned(),
             media_node: offer.as_ref().map(|offer| offer.node.clone()),
-            from: plane.node_id(),
         };
         let (to, frames) = mpsc::channel(MESSAGE_BOUND);
         let frame = Some(Frame::Join(join));
@@ -132,11 +131,11 @@ impl Signal {
     /// The refusal as a status.
     pub(crate) async fn serve_for_node(
         &self,
+        sender: u64,
         join: SignalJoin,
         node: Transport,
     ) -> Result<(), Status> {
         let malformed = |_| Status::invalid_argument("the request of the other node is malformed");
-        self.check_cluster(&join.cluster)?;
         // The client's node has verified the token, and this node trusts its claims.
         let claims: Map<String, Value> = serde_json::from_str(&join.claims)
             .map_err(|_| Status::invalid_argument("the claims are malformed"))?;
@@ -147,10 +146,10 @@ impl Signal {
                 .map_err(|_| Status::invalid_argument("the request is malformed"))?,
             has_two_connections: join.has_two_connections,
         };
-        // A node with an earlier release names itself only in its offer.
-        let from = join.media_node.as_ref().map_or(join.from, |offer| offer.id);
-        let media_node = join.media_node.and_then(|offer| self.accept_media(offer));
-        let origin = Origin::Node(from, media_node);
+        let media_node = join
+            .media_node
+            .and_then(|offer| self.accept_media(sender, offer));
+        let origin = Origin::Node(sender, media_node);
         let accepted = self
             .accept(claims, || Ok(request), client, origin)
             .await
@@ -170,18 +169,5 @@ impl Signal {
         self.key_lookup.for_node(key).await;
         let checked = self.keys.ring().check_accepted(key, LEAST_ROLE);
         checked.map_err(|fault| Status::unauthenticated(fault.to_string()))
-    }
-
-    pub(super) fn cluster_name(&self) -> &str {
-        self.plane.cluster().map_or("", |cluster| &cluster.name)
-    }
-
-    /// Refuses the request of a node whose cluster has another name.
-    pub(super) fn check_cluster(&self, name: &str) -> Result<(), Status> {
-        if name == self.cluster_name() {
-            Ok(())
-        } else {
-            Err(Status::unavailable("the other node is in another cluster"))
-        }
     }
 }

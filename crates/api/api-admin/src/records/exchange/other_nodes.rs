@@ -9,9 +9,9 @@ use tandem_control_plane::ControlPlane;
 use tandem_coordination::Coordination;
 use tandem_coordination::nodes::{NodeState, Nodes};
 use tandem_model::Region;
+use tandem_peers::PeerChannel;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::records_client::RecordsClient;
-use tonic::transport::Channel;
 use tonic::{Response, Status};
 
 use super::MAX_MESSAGE_LEN;
@@ -72,19 +72,19 @@ impl OtherNodes {
         node: u64,
         entries: Vec<wire::RecordEntry>,
     ) -> Result<(), Status> {
-        let request = self.plane.to_node(wire::CopyRecordsRequest { entries });
-        in_time(self.client(node)?.copy(request)).await.map(drop)
+        let request = wire::CopyRecordsRequest { entries };
+        self.call(node, |mut client| async move { client.copy(request).await })
+            .await
+            .map(drop)
     }
 
     /// The calls among these that a node which answers knows.
     pub(super) async fn known(&self, calls: Vec<wire::RecordKey>) -> Vec<wire::RecordKey> {
         let request = &wire::KnownCalls { calls };
-        let ask = |node| async move {
-            in_time(
-                self.client(node)?
-                    .known(self.plane.to_node(request.clone())),
-            )
-            .await
+        let ask = |node| {
+            self.call(node, |mut client| async move {
+                client.known(request.clone()).await
+            })
         };
         let replies = self.ask_all(ask, &MissingNodes::default()).await;
         replies.into_iter().flat_map(|reply| reply.calls).collect()
@@ -95,12 +95,10 @@ impl OtherNodes {
         request: &wire::FiguresRequest,
         missing: &MissingNodes,
     ) -> Vec<wire::FiguresReply> {
-        let ask = |node| async move {
-            in_time(
-                self.client(node)?
-                    .figures(self.plane.to_node(request.clone())),
-            )
-            .await
+        let ask = |node| {
+            self.call(node, |mut client| async move {
+                client.figures(request.clone()).await
+            })
         };
         self.ask_all(ask, missing).await
     }
@@ -130,18 +128,20 @@ impl OtherNodes {
         replies
     }
 
-    fn client(&self, node: u64) -> Result<RecordsClient<Channel>, Status> {
-        let channel = self.plane.channel_to(node);
-        let channel = channel.ok_or_else(|| Status::not_found("the node is no member"))?;
-        Ok(RecordsClient::new(channel).max_decoding_message_size(MAX_MESSAGE_LEN))
+    async fn call<T, F>(
+        &self,
+        node: u64,
+        request: impl FnOnce(RecordsClient<PeerChannel>) -> F,
+    ) -> Result<T, Status>
+    where
+        F: Future<Output = Result<Response<T>, Status>>,
+    {
+        let request = |channel| {
+            request(RecordsClient::new(channel).max_decoding_message_size(MAX_MESSAGE_LEN))
+        };
+        self.plane
+            .peers()
+            .call_within(node, REQUEST_TIMEOUT, request)
+            .await
     }
-}
-
-async fn in_time<T>(
-    request: impl Future<Output = Result<Response<T>, Status>>,
-) -> Result<T, Status> {
-    let answered = tokio::time::timeout(REQUEST_TIMEOUT, request).await;
-    Ok(answered
-        .map_err(|_| Status::deadline_exceeded("no answer"))??
-        .into_inner())
 }

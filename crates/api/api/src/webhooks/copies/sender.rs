@@ -120,7 +120,6 @@ impl Sender {
             let is_full = batch.is_full();
             let plane = self.coordination.plane();
             let request = wire::StoreWebhooksRequest {
-                owner: plane.node_id(),
                 series: series.id,
                 is_first: batch.is_first,
                 records: batch.records,

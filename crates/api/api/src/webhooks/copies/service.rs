@@ -4,9 +4,9 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use tandem_control_plane::ControlPlane;
+use tandem_peers::Sender;
 use tandem_tasks::lock;
 use tandem_telemetry::instruments;
-use tandem_trust::check_sender;
 use tandem_webhooks::{CopyBatch, HeldCopies, Lease, StoreError, Webhooks};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::webhook_copies_server::WebhookCopies;
@@ -53,10 +53,10 @@ impl WebhookCopies for CopiesService {
         &self,
         request: Request<wire::StoreWebhooksRequest>,
     ) -> Result<Response<wire::StoreWebhooksReply>, Status> {
-        check_sender(&request, request.get_ref().owner)?;
+        let sender = Sender::of(&request)?;
         let request = request.into_inner();
         let lease = Lease {
-            owner: request.owner,
+            owner: sender.node,
             series: request.series,
             ends_at: Instant::now() + Duration::from_millis(request.lease_ms.into()),
             next_holder: request.next_holder,
@@ -72,5 +72,13 @@ impl WebhookCopies for CopiesService {
                 StoreError::Malformed(_) => Status::invalid_argument(error.to_string()),
             })?;
         Ok(Response::new(wire::StoreWebhooksReply {}))
+    }
+
+    async fn release(
+        &self,
+        request: Request<wire::ReleaseWebhooksRequest>,
+    ) -> Result<Response<wire::ReleaseWebhooksReply>, Status> {
+        self.held().release(request.get_ref().owner);
+        Ok(Response::new(wire::ReleaseWebhooksReply {}))
     }
 }

@@ -4,7 +4,7 @@ use std::sync::{Arc, Weak};
 
 use tandem_failover::{CallCopy, Process};
 use tandem_model::{CallId, ReasonCode};
-use tandem_trust::check_sender;
+use tandem_peers::{Sender, upgrade};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::successor_server::{Successor, SuccessorServer};
 use tonic::{Request, Response, Status};
@@ -12,11 +12,11 @@ use tonic::{Request, Response, Status};
 use super::{HandOver, OfferOutcome, codec};
 use crate::failover::from_wire;
 
-/// Serves `tandem.internal.v1.Successor`. Open connections do not keep the control plane alive.
+/// Serves `tandem.internal.v1.Successor`.
 pub struct SuccessorService(Weak<HandOver>);
 
 impl HandOver {
-    /// The service for calls that other gateways offer. Serve it only on the listener between nodes.
+    /// The service for calls that other gateways offer.
     #[must_use]
     pub fn server(self: &Arc<Self>) -> SuccessorServer<SuccessorService> {
         SuccessorServer::new(SuccessorService(Arc::downgrade(self)))
@@ -32,12 +32,6 @@ impl HandOver {
 }
 
 impl SuccessorService {
-    fn hand_over(&self) -> Result<Arc<HandOver>, Status> {
-        self.0
-            .upgrade()
-            .ok_or_else(|| Status::unavailable("this node is shutting down"))
-    }
-
     /// Passes the call to the gateway, and waits for the outcome.
     async fn take(
         &self,
@@ -45,7 +39,7 @@ impl SuccessorService {
         copy: CallCopy,
         owner: Process,
     ) -> Result<OfferOutcome, Status> {
-        let hand_over = self.hand_over()?;
+        let hand_over = upgrade(&self.0)?;
         let has_room = hand_over.vacancy().is_some_and(|free| free > 0);
         let Some(calls) = hand_over.calls.get().filter(|_| has_room) else {
             return Ok(OfferOutcome::Declined);
@@ -70,7 +64,7 @@ impl Successor for SuccessorService {
         &self,
         _: Request<wire::VacancyRequest>,
     ) -> Result<Response<wire::VacancyReply>, Status> {
-        let calls = self.hand_over()?.vacancy();
+        let calls = upgrade(&self.0)?.vacancy();
         Ok(Response::new(wire::VacancyReply { calls }))
     }
 
@@ -78,14 +72,14 @@ impl Successor for SuccessorService {
         &self,
         request: Request<wire::OfferRequest>,
     ) -> Result<Response<wire::OfferReply>, Status> {
-        check_sender(&request, request.get_ref().source.unwrap_or_default().node)?;
+        let sender = Sender::of(&request)?;
         let request = request.into_inner();
-        let batch = from_wire::batch(request.batch, self.hand_over()?.replication.plane().vault())
+        let batch = from_wire::batch(request.batch, upgrade(&self.0)?.replication.plane().vault())
             .map_err(|error| Status::invalid_argument(error.to_string()))?;
         let Ok([(id, copy)]) = <[_; 1]>::try_from(batch.saved) else {
             return Err(Status::invalid_argument("an offer must have one call"));
         };
-        let (owner, _) = from_wire::source(request.source.unwrap_or_default());
+        let (owner, _) = from_wire::source(sender.node, request.source.unwrap_or_default());
         let outcome = self.take(&id, copy, owner).await?;
         Ok(Response::new(codec::to_wire(outcome)))
     }
@@ -99,7 +93,7 @@ impl Successor for SuccessorService {
             .map_err(|error| Status::invalid_argument(error.to_string()))?;
         // A reason of a later release must still end the call.
         let reason = ReasonCode::of_code(&request.reason).unwrap_or(ReasonCode::Removed);
-        self.hand_over()?
+        upgrade(&self.0)?
             .replication
             .gateway()
             .cut_off(&call, reason)

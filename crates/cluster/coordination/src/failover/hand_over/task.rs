@@ -10,12 +10,12 @@ use tandem_consensus::NodeId;
 use tandem_dispatch::placement::{GatewayState, GatewayView};
 use tandem_failover::Batch;
 use tandem_model::{CallId, ReasonCode};
+use tandem_peers::PeerChannel;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::successor_client::SuccessorClient;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::timeout;
-use tonic::transport::Channel;
 use tonic::{Response, Status};
 
 use super::plan::{Plan, Vacancy};
@@ -26,7 +26,7 @@ use crate::failover::{Replication, to_wire};
 const CHECK_INTERVAL: Duration = Duration::from_millis(100);
 /// Gateways of each region that are asked for their vacancy, so that a large cluster costs few connections.
 const MAX_ASKED_PER_REGION: usize = 8;
-/// Enough for a new TLS connection to another continent.
+/// How long a gateway may take for any other request than an offer.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 /// Longer than a successor waits for the peer and for the room.
 const OFFER_TIMEOUT: Duration = Duration::from_secs(40);
@@ -156,15 +156,14 @@ impl Offering {
 
     /// `None` if the call was not offered.
     async fn hand_over(&self, call: &CallId, node: NodeId) -> Option<OfferOutcome> {
-        let mut successor = self.client(node)?;
         if !self.calls.freeze(call).await {
             return None;
         }
-        let outcome = self.offer(call, node, &mut successor).await;
+        let outcome = self.offer(call, node).await;
         if outcome != OfferOutcome::Moved {
             self.calls.keep(call);
         } else if let Some(reason) = self.calls.let_go(call).await {
-            self.end_moved(call, reason, &mut successor).await;
+            self.end_moved(call, reason, node).await;
         }
         if outcome == OfferOutcome::Unknown {
             self.replication.copies().question(call);
@@ -172,12 +171,7 @@ impl Offering {
         Some(outcome)
     }
 
-    async fn offer(
-        &self,
-        call: &CallId,
-        node: NodeId,
-        successor: &mut SuccessorClient<Channel>,
-    ) -> OfferOutcome {
+    async fn offer(&self, call: &CallId, node: NodeId) -> OfferOutcome {
         let Some(copy) = self.replication.copies().offer(call, node) else {
             return OfferOutcome::Declined;
         };
@@ -186,11 +180,16 @@ impl Offering {
             saved: vec![(call.clone(), copy)],
             ..Batch::default()
         };
-        let request = plane.to_node(wire::OfferRequest {
+        let request = wire::OfferRequest {
             source: Some(to_wire::source(self.replication.own_process(), 0)),
             batch: to_wire::batch(batch, plane.vault()),
-        });
-        match within(OFFER_TIMEOUT, successor.offer(request)).await {
+        };
+        match self
+            .call(node, OFFER_TIMEOUT, |mut client| async move {
+                client.offer(request).await
+            })
+            .await
+        {
             Ok(reply) => codec::from_wire(reply),
             Err(error) => {
                 tracing::warn!(%call, error = error.message(), "a gateway did not reply to the offer of a call");
@@ -199,18 +198,18 @@ impl Offering {
         }
     }
 
-    async fn end_moved(
-        &self,
-        call: &CallId,
-        reason: ReasonCode,
-        successor: &mut SuccessorClient<Channel>,
-    ) {
+    async fn end_moved(&self, call: &CallId, reason: ReasonCode, node: NodeId) {
         tracing::debug!(%call, %reason, "a call has ended during its move");
-        let request = self.replication.plane().to_node(wire::EndMovedRequest {
+        let request = wire::EndMovedRequest {
             call_id: call.to_string(),
             reason: reason.code().to_owned(),
-        });
-        if let Err(error) = within(REQUEST_TIMEOUT, successor.end_moved(request)).await {
+        };
+        if let Err(error) = self
+            .call(node, REQUEST_TIMEOUT, |mut client| async move {
+                client.end_moved(request).await
+            })
+            .await
+        {
             tracing::warn!(%call, error = error.message(), "the end of a call did not reach its new gateway");
         }
     }
@@ -236,13 +235,17 @@ impl Offering {
         join_all(asked).await.into_iter().flatten().collect()
     }
 
-    /// `None` if the gateway takes no calls, does not respond, or runs a release without hand-overs.
+    /// `None` if the gateway takes no calls, or does not respond.
     async fn vacancy(&self, gateway: GatewayView, is_near: bool) -> Option<Vacancy> {
         let node = gateway.node;
-        let mut client = self.client(node)?;
-        let request = self.replication.plane().to_node(wire::VacancyRequest {});
+        let request = wire::VacancyRequest {};
         let asked_at = Instant::now();
-        match within(REQUEST_TIMEOUT, client.vacancy(request)).await {
+        match self
+            .call(node, REQUEST_TIMEOUT, |mut client| async move {
+                client.vacancy(request).await
+            })
+            .await
+        {
             Ok(reply) => Some(Vacancy {
                 node,
                 region: gateway.region,
@@ -266,17 +269,20 @@ impl Offering {
         gateways
     }
 
-    fn client(&self, node: NodeId) -> Option<SuccessorClient<Channel>> {
-        let channel = self.replication.plane().channel_to(node)?;
-        Some(SuccessorClient::new(channel))
+    async fn call<T, F>(
+        &self,
+        node: NodeId,
+        time_limit: Duration,
+        request: impl FnOnce(SuccessorClient<PeerChannel>) -> F,
+    ) -> Result<T, Status>
+    where
+        F: Future<Output = Result<Response<T>, Status>>,
+    {
+        let request = |channel| request(SuccessorClient::new(channel));
+        self.replication
+            .plane()
+            .peers()
+            .call(node, time_limit, request)
+            .await
     }
-}
-
-async fn within<T>(
-    limit: Duration,
-    request: impl Future<Output = Result<Response<T>, Status>>,
-) -> Result<T, Status> {
-    let reply = timeout(limit, request).await;
-    let reply = reply.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer")));
-    reply.map(Response::into_inner)
 }

@@ -22,9 +22,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_consensus::NodeId;
+use tandem_peers::Links;
 
 use super::report::{Answer, Cursor, Outcome, Report, Request};
-use super::{HEARTBEAT_EXPIRY, Incarnation, Links, Liveness, NodeState, Pulse};
+use super::{HEARTBEAT_EXPIRY, Incarnation, Liveness, NodeState, Pulse};
 use news::News;
 use peer::Peer;
 use probe::{Distance, Pace, Probe};

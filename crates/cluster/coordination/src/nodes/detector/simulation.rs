@@ -10,11 +10,12 @@ use prost::Message as _;
 use rand::rngs::StdRng;
 use rand::{Rng as _, SeedableRng as _};
 use tandem_consensus::NodeId;
+use tandem_peers::{Link, Links};
 
 use super::{Detector, Roster, Seat, TICK};
 use crate::nodes::pulse::tests::pulse;
 use crate::nodes::report::{Outcome, Request};
-use crate::nodes::{Incarnation, Link, Links, NodeState, Pulse, to_wire};
+use crate::nodes::{Incarnation, NodeState, Pulse, to_wire};
 
 pub(super) const EU: usize = 0;
 pub(super) const AP: usize = 2;

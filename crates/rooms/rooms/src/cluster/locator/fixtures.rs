@@ -21,7 +21,6 @@ pub(super) fn name(text: &str) -> RoomName {
 pub(super) fn node(id: u64) -> RoomNode {
     RoomNode {
         id,
-        address: String::new(),
         region: Some(region(id / 10)),
         round_trip: Duration::ZERO,
         has_rooms: true,

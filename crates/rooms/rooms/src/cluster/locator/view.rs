@@ -22,8 +22,6 @@ const DISTANCE_STEP: Duration = Duration::from_millis(20);
 pub struct RoomNode {
     /// The node's id in the cluster.
     pub id: u64,
-    /// Host and port of the node-to-node gRPC listener.
-    pub address: String,
     /// Nodes without a region count as neighbours of each other, and are outside every residency.
     pub region: Option<Region>,
     /// From this node; zero before the first measurement.

@@ -18,7 +18,6 @@ use tandem_wire::internal::peer_event::{self, Event};
 
 /// The request to open a connection.
 pub(super) struct Open {
-    pub(super) cluster: String,
     pub(super) client: IpAddr,
     pub(super) offerer: Offerer,
     pub(super) session: RelaySession,
@@ -35,7 +34,6 @@ pub(super) fn open(first: wire::PeerCommand) -> Option<Open> {
         down: (*open.key_down).try_into().ok()?,
     };
     Some(Open {
-        cluster: open.cluster,
         turn_lease: open.turn_lease,
         room: RoomKey(open.room_key),
         client: open.client.parse().ok()?,

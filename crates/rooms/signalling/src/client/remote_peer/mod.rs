@@ -12,6 +12,7 @@ use std::sync::Arc;
 use futures::{Stream, StreamExt as _};
 use prost::Message as _;
 use tandem_api_base::forward::answer::EventStream;
+use tandem_peers::{PeerChannel, Purpose};
 use tandem_rooms::{
     NoSession, Offerer, ParticipantKind, PeerEvent, PeerEvents, PeerId, Relay, RelayKeys,
     RelaySession, RelayedEvent, Rtc,
@@ -19,7 +20,6 @@ use tandem_rooms::{
 use tandem_wire::internal as wire;
 use tandem_wire::internal::forward_client::ForwardClient;
 use tandem_wire::livekit_rtc::IceServer;
-use tonic::transport::Channel;
 use tonic::{Status, Streaming};
 
 use super::Signal;
@@ -46,7 +46,7 @@ impl RelayedParticipants {
 
 /// The node that carries the media of a client, as the room's node sees it.
 pub(super) struct MediaNode {
-    channel: Channel,
+    channel: Box<PeerChannel>,
     /// The relay port of this node.
     relay: Relay,
     /// The relay port of the client's node.
@@ -76,7 +76,6 @@ impl Signal {
     pub(super) fn offer_media(&self, client: IpAddr, kind: ParticipantKind) -> Option<MediaOffer> {
         let rtc = self.rtc.as_ref().filter(|_| self.relayed.includes(kind))?;
         let mut node = wire::MediaNode {
-            id: self.plane.node_id(),
             relay_address: self.rooms.relay()?.address().to_string(),
             ..wire::MediaNode::default()
         };
@@ -92,11 +91,17 @@ impl Signal {
     }
 
     /// Accepts the offer of a client's node; `None` if this node does not know it as a member yet.
-    pub(super) fn accept_media(&self, offer: wire::MediaNode) -> Option<MediaNode> {
+    pub(super) fn accept_media(&self, node: u64, offer: wire::MediaNode) -> Option<MediaNode> {
         let ice_server = IceServer::decode(offer.ice_server).ok();
         Some(MediaNode {
             // Not the HTTP/2 connection of the signalling, which clients can fill.
-            channel: self.plane.webrtc_channel(offer.id)?,
+            channel: Box::new(
+                self.plane
+                    .peers()
+                    .for_purpose(Purpose::WebRtc)
+                    .channel(node)
+                    .ok()?,
+            ),
             relay: self.rooms.relay()?.clone(),
             relay_address: offer.relay_address.parse().ok()?,
             ice_server: ice_server.filter(|server| !server.urls.is_empty()),
@@ -123,17 +128,10 @@ impl Signal {
         };
         let (outbox, commands) = outbox();
         let peer = rtc.open_remote(&node.relay, &session, Box::new(outbox), Arc::clone(&events))?;
-        let open = to_wire::open(
-            self.cluster_name(),
-            client,
-            offerer,
-            &session,
-            node,
-            rtc.room_key(),
-        );
+        let open = to_wire::open(client, offerer, &session, node, rtc.room_key());
         let commands = futures::stream::iter([open]).chain(commands.map(to_wire::command));
         let rtc = rtc.clone();
-        let channel = node.channel.clone();
+        let channel = PeerChannel::clone(&node.channel);
         // If the task cannot start, the link gets no keep-alives and times out.
         self.try_spawn(async move {
             if let Err(status) = pass_events(&rtc, peer, channel, commands, &*events).await {
@@ -151,7 +149,7 @@ impl Signal {
     /// On the client's node: serves a connection for the room's node, until that ends the stream.
     ///
     /// # Errors
-    /// The first command is not a valid `open` of this cluster, or this node cannot open the connection.
+    /// The first command is not a valid `open`, or this node cannot open the connection.
     pub(crate) async fn serve_peer(
         &self,
         mut commands: Streaming<wire::PeerCommand>,
@@ -161,7 +159,6 @@ impl Signal {
             .await?
             .and_then(from_wire::open)
             .ok_or_else(|| Status::invalid_argument("the first command must be a valid `open`"))?;
-        self.check_cluster(&open.cluster)?;
         // The room's node sends each track once, so all clients of a room must be on one thread here, too.
         let rtc = self.rtc.as_ref().map(|rtc| rtc.for_key(open.room));
         let ports = rtc.zip(self.rooms.relay());
@@ -202,7 +199,7 @@ impl Signal {
 async fn pass_events(
     rtc: &Rtc,
     peer: PeerId,
-    channel: Channel,
+    channel: PeerChannel,
     commands: impl Stream<Item = wire::PeerCommand> + Send + 'static,
     session: &dyn PeerEvents,
 ) -> Result<(), Status> {

@@ -18,7 +18,6 @@ use super::MediaNode;
 
 /// The first command of a stream.
 pub(super) fn open(
-    cluster: &str,
     client: IpAddr,
     offerer: Offerer,
     session: &RelaySession,
@@ -26,7 +25,6 @@ pub(super) fn open(
     room: RoomKey,
 ) -> wire::PeerCommand {
     let open = peer_command::Open {
-        cluster: cluster.to_owned(),
         client: client.to_string(),
         is_offering: offerer == Offerer::Server,
         session: session.id,

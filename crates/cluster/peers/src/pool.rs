@@ -13,12 +13,7 @@ use tonic::codegen::http;
 use tonic::transport::Channel;
 use tower::ServiceExt as _;
 
-use crate::peers::Purpose;
-
-/// How long a channel stays after the last request for it.
-const IDLE_TIMEOUT: Duration = Duration::from_secs(10);
-/// The same for [`Purpose::Heartbeat`]. Heartbeats either follow each other within a second or two, or have ended.
-const HEARTBEAT_IDLE_TIMEOUT: Duration = Duration::from_secs(3);
+use crate::Purpose;
 
 /// How recently a channel must have carried a heartbeat to stay in use while its successor connects.
 const BUSY_TIME: Duration = Duration::from_millis(500);
@@ -27,7 +22,7 @@ const HANDOVER_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// One channel for each address and purpose.
 #[derive(Default)]
-pub(super) struct Pool {
+pub(crate) struct Pool {
     slots: HashMap<(String, Purpose), Slot>,
     /// The generation of the certificates with which the channels were opened.
     generation: u64,
@@ -53,7 +48,7 @@ struct OpenChannel {
 /// Runs the tasks of one channel. Each holds a reference, so their count tells whether the connection still exists, which
 /// tonic does not show.
 #[derive(Default)]
-pub(super) struct Tasks(Arc<()>);
+pub(crate) struct Tasks(Arc<()>);
 
 impl hyper::rt::Executor<BoxFuture<'static, ()>> for Tasks {
     fn execute(&self, task: BoxFuture<'static, ()>) {
@@ -68,7 +63,7 @@ impl hyper::rt::Executor<BoxFuture<'static, ()>> for Tasks {
 
 impl Pool {
     /// Closes all channels if the certificates have changed since they were opened.
-    pub(super) fn follow_generation(&mut self, generation: u64, now: Instant) {
+    pub(crate) fn follow_generation(&mut self, generation: u64, now: Instant) {
         if generation <= self.generation {
             return;
         }
@@ -87,7 +82,7 @@ impl Pool {
     }
 
     /// The channel to an address. If there is none, `open` makes one that runs on the given executor.
-    pub(super) fn channel<E>(
+    pub(crate) fn channel<E>(
         &mut self,
         address: &str,
         purpose: Purpose,
@@ -111,7 +106,12 @@ impl Pool {
         Ok(slot.hand_over(channel))
     }
 
-    pub(super) fn close_idle(&mut self, now: Instant, is_needed: impl Fn(&str) -> bool) {
+    pub(crate) fn is_open(&self, address: &str, purpose: Purpose) -> bool {
+        let slot = self.slots.get(&(address.to_owned(), purpose));
+        slot.is_some_and(|slot| slot.open.is_some())
+    }
+
+    pub(crate) fn close_idle(&mut self, now: Instant, is_needed: impl Fn(&str) -> bool) {
         self.slots.retain(|(address, purpose), slot| {
             // A second channel stays while the first is closing. Otherwise each long stream could end up with a
             // connection of its own.
@@ -119,7 +119,7 @@ impl Pool {
                 return true;
             }
             let is_idle = |open: &mut OpenChannel| {
-                now.saturating_duration_since(open.used_at) >= idle_timeout(*purpose)
+                now.saturating_duration_since(open.used_at) >= purpose.idle_timeout()
                     && !is_needed(address)
             };
             if let Some(idle) = slot.open.take_if(is_idle) {
@@ -159,14 +159,6 @@ async fn connect(channel: Channel) {
     let _ = tokio::time::timeout(HANDOVER_TIMEOUT, request).await;
 }
 
-fn idle_timeout(purpose: Purpose) -> Duration {
-    if purpose == Purpose::Heartbeat {
-        HEARTBEAT_IDLE_TIMEOUT
-    } else {
-        IDLE_TIMEOUT
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use std::convert::Infallible;
@@ -195,8 +187,8 @@ mod tests {
         for address in ["idle", "used", "needed"] {
             ask(&mut pool, address, start);
         }
-        ask(&mut pool, "used", start + IDLE_TIMEOUT / 2);
-        let later = start + IDLE_TIMEOUT;
+        ask(&mut pool, "used", start + Purpose::Bulk.idle_timeout() / 2);
+        let later = start + Purpose::Bulk.idle_timeout();
         pool.close_idle(later, |address| address == "needed");
         let are_new = ["idle", "used", "needed"].map(|address| ask(&mut pool, address, later).1);
         assert_eq!(are_new, [true, false, false]);
@@ -207,14 +199,14 @@ mod tests {
         let mut pool = Pool::default();
         let start = Instant::now();
         let (in_use, _) = ask(&mut pool, "node", start);
-        pool.close_idle(start + IDLE_TIMEOUT, |_| false);
-        assert!(ask(&mut pool, "node", start + IDLE_TIMEOUT).1);
-        pool.close_idle(start + 2 * IDLE_TIMEOUT, |_| false);
-        assert!(!ask(&mut pool, "node", start + 2 * IDLE_TIMEOUT).1);
+        pool.close_idle(start + Purpose::Bulk.idle_timeout(), |_| false);
+        assert!(ask(&mut pool, "node", start + Purpose::Bulk.idle_timeout()).1);
+        pool.close_idle(start + 2 * Purpose::Bulk.idle_timeout(), |_| false);
+        assert!(!ask(&mut pool, "node", start + 2 * Purpose::Bulk.idle_timeout()).1);
 
         drop(in_use);
         wait_until_async("both channels have ended", || {
-            pool.close_idle(start + 3 * IDLE_TIMEOUT, |_| false);
+            pool.close_idle(start + 3 * Purpose::Bulk.idle_timeout(), |_| false);
             pool.slots.is_empty()
         })
         .await;

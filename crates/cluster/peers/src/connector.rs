@@ -10,14 +10,13 @@ use tokio::net::TcpStream;
 use tonic::transport::{Channel, Endpoint};
 use tower::{BoxError, ServiceExt as _};
 
-use super::MAX_UNSENT_BYTES;
+use crate::MAX_UNSENT_BYTES;
 
 /// A channel to the member at `address` that connects on first use, and again when its connection is lost.
 ///
 /// The scheme of `endpoint` must be `http`: with a `trust`, the connector itself adds TLS. `timeout` is that of TCP's
 /// handshake.
-#[must_use]
-pub fn connect_lazy(
+pub(crate) fn connect_lazy(
     endpoint: &Endpoint,
     address: &str,
     timeout: Duration,

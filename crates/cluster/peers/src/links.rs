@@ -4,9 +4,10 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Mutex;
 use std::time::Duration;
 
-use tandem_consensus::{NodeId, Status};
 use tandem_model::Timestamp;
 use tandem_tasks::lock;
+
+use crate::NodeId;
 
 /// The number of measurements that are kept for each member: about four seconds in a small cluster.
 const SAMPLES: usize = 16;
@@ -24,20 +25,17 @@ pub struct Link {
 
 impl Link {
     /// The link over which an answer has arrived at `now`, which the member had sent at its own time `sent_at_us`.
-    pub(super) fn measured(round_trip: Duration, sent_at_us: i64, now: Timestamp) -> Self {
+    #[must_use]
+    pub fn measured(round_trip: Duration, sent_at_us: i64, now: Timestamp) -> Self {
         let one_way = i64::try_from(round_trip.as_micros() / 2).unwrap_or(i64::MAX);
         let clock_skew_us = sent_at_us
             .saturating_add(one_way)
-            .saturating_sub(micros(now));
+            .saturating_sub((now.unix_nanos / 1_000).cast_signed());
         Self {
             round_trip,
             clock_skew_us,
         }
     }
-}
-
-pub(super) fn micros(time: Timestamp) -> i64 {
-    (time.unix_nanos / 1_000).cast_signed()
 }
 
 /// The links to all members.
@@ -55,8 +53,6 @@ struct State {
 struct Measurements {
     region: String,
     newest: VecDeque<Link>,
-    /// Whether the log says that the round trip is too long.
-    is_reported: bool,
 }
 
 impl Links {
@@ -73,21 +69,17 @@ impl Links {
         self.estimate(node).unwrap_or_default()
     }
 
-    /// The time that a request to a member takes longer if the connection must be opened first: a round trip each for TCP,
-    /// TLS and the settings of HTTP/2. In a large cluster, every timeout must allow for it.
+    /// Like [`Self::round_trip`], but `None` before the first measurement.
     #[must_use]
-    pub fn connect_time(&self, node: NodeId) -> Duration {
-        3 * self.round_trip(node)
-    }
-
-    pub(super) fn estimate(&self, node: NodeId) -> Option<Duration> {
+    pub fn estimate(&self, node: NodeId) -> Option<Duration> {
         let state = lock(&self.0);
         let member = state.members.get(&node)?;
         let of_region = || state.regions.get(&member.region).copied();
         member.reliable_round_trip().or_else(of_region)
     }
 
-    pub(super) fn add(&self, node: NodeId, link: Link) {
+    /// Adds a measurement.
+    pub fn add(&self, node: NodeId, link: Link) {
         let state = &mut *lock(&self.0);
         let member = state.members.entry(node).or_default();
         if member.newest.is_empty() {
@@ -104,7 +96,7 @@ impl Links {
     }
 
     /// Takes the region of each member, and forgets all other nodes.
-    pub(super) fn set_members(&self, regions: BTreeMap<NodeId, String>) {
+    pub fn set_members(&self, regions: BTreeMap<NodeId, String>) {
         let members = &mut lock(&self.0).members;
         members.retain(|node, _| regions.contains_key(node));
         for (node, region) in regions {
@@ -112,42 +104,15 @@ impl Links {
         }
     }
 
-    /// Warns once about each voter that is too far from this one for the present timeouts.
-    pub(super) fn report_far_voters(&self, status: &Status) {
-        let votes = |node: &NodeId| {
-            status
-                .members
-                .get(node)
-                .is_some_and(|member| member.is_voter)
-        };
-        for (node, measurements) in &mut lock(&self.0).members {
-            let round_trip = measurements
-                .best()
-                .map_or(Duration::ZERO, |link| link.round_trip);
-            let is_too_far = votes(node)
-                && votes(&status.node_id)
-                // One slow answer, as on a new connection, is no reason to warn.
-                && measurements.newest.len() == SAMPLES
-                && round_trip > status.max_round_trip;
-            if is_too_far && !measurements.is_reported {
-                let remedy = if status.is_slow {
-                    "take its vote with `tandem cluster demote`"
-                } else {
-                    "set cluster.timing = \"regions\" on all voters"
-                };
-                let limit = status.max_round_trip;
-                tracing::warn!(
-                    node,
-                    ?round_trip,
-                    ?limit,
-                    "a voter is too far away for the timeouts: {remedy}"
-                );
-            }
-            if measurements.is_reported && !is_too_far {
-                tracing::debug!(node, ?round_trip, "link suits the timeouts again");
-            }
-            measurements.is_reported = is_too_far;
-        }
+    /// The shortest recent round trip to a member, once there are so many measurements that one slow answer does not count.
+    #[must_use]
+    pub fn steady_round_trip(&self, node: NodeId) -> Option<Duration> {
+        let state = lock(&self.0);
+        let member = state
+            .members
+            .get(&node)
+            .filter(|member| member.newest.len() == SAMPLES)?;
+        Some(member.best()?.round_trip)
     }
 }
 
