@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 
 use tandem_consensus::{Member, Roles};
-use tandem_coordination::nodes::NodeFacts;
+use tandem_membership::nodes::NodeFacts;
 use tandem_model::Region;
 
 use crate::config::Config;

@@ -1,27 +1,27 @@
 //! Follows the other nodes. Their state decides where rooms run and which gateway places a call.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
-use tandem_coordination::Coordination;
-use tandem_coordination::nodes::{NodeState, Nodes, PULSE_INTERVAL};
+use tandem_membership::nodes::{NodeState, Nodes, PULSE_INTERVAL};
 use tandem_model::Region;
 use tandem_rooms::{Cluster, RoomNode, RoomNodeState};
 use tokio::time::sleep;
 
 /// Runs the failure detector and passes its verdicts to the rooms, until aborted.
-pub(crate) async fn poll_nodes(coordination: Coordination, rooms: Cluster) {
+pub(crate) async fn poll_nodes(nodes: Arc<Nodes>, rooms: Cluster) {
     tokio::join!(
-        coordination.nodes().detect_failures(),
-        update_room_nodes(&coordination, &rooms),
-        watch_shared_nodes(coordination.nodes(), &rooms),
+        nodes.detect_failures(),
+        update_room_nodes(&nodes, &rooms),
+        watch_shared_nodes(&nodes, &rooms),
         rooms.keep_reporting(),
     );
 }
 
-async fn update_room_nodes(coordination: &Coordination, rooms: &Cluster) {
-    let mut liveness = coordination.nodes().watch_liveness();
+async fn update_room_nodes(nodes: &Nodes, rooms: &Cluster) {
+    let mut liveness = nodes.watch_liveness();
     loop {
-        rooms.set_nodes(room_nodes(coordination));
+        rooms.set_nodes(room_nodes(nodes));
         tokio::select! {
             Ok(()) = liveness.changed() => {}
             // Members and their draining flags can change while liveness stays the same, so they are polled.
@@ -30,10 +30,9 @@ async fn update_room_nodes(coordination: &Coordination, rooms: &Cluster) {
     }
 }
 
-fn room_nodes(coordination: &Coordination) -> Vec<RoomNode> {
-    let nodes = coordination.nodes();
+fn room_nodes(nodes: &Nodes) -> Vec<RoomNode> {
     let liveness = nodes.watch_liveness().borrow().clone();
-    let members = coordination.plane().status().members.into_iter();
+    let members = nodes.plane().status().members.into_iter();
     let room_nodes = members.map(|(id, status)| {
         let liveness = liveness.get(&id);
         let is_draining = nodes

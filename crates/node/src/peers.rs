@@ -7,8 +7,8 @@ use anyhow::{Context as _, Result, anyhow};
 use tandem_api::Running;
 use tandem_consensus::Timing;
 use tandem_control_plane::ClusterConfig;
-use tandem_coordination::Coordination;
-use tandem_enrolment::{Admission, Reception};
+use tandem_membership::enrolment::{Admission, Reception};
+use tandem_membership::nodes::Nodes;
 use tandem_node::config::Config;
 use tandem_node::config::sections::{Cluster, Tls};
 use tandem_node::member;
@@ -31,7 +31,8 @@ impl ClusterPort {
     /// Starts both; `None` without a cluster.
     pub(crate) async fn start(
         config: &Config,
-        coordination: &Coordination,
+        nodes: &Arc<Nodes>,
+        services: Routes,
         rooms: &tandem_rooms::Cluster,
         api: &Running,
         joining: &Admission,
@@ -43,13 +44,20 @@ impl ClusterPort {
             .await
             .with_context(|| format!("cluster.listen {}", cluster.listen))?;
         let address = server.address();
-        let reception = Reception::new(coordination.plane().clone(), joining.clone());
-        let services = services(coordination, rooms, api).add_service(reception.server());
+        let reception = Reception::new(nodes.plane().clone(), joining.clone());
+        let mut services = services
+            .add_service(api.forward.clone())
+            .add_service(api.webhook_copies())
+            .add_service(api.call_records())
+            .add_service(reception.server());
+        if let Some(rooms) = rooms.service() {
+            services = services.add_service(rooms);
+        }
         let tasks = TaskGroup::current();
-        server.serve(coordination.plane().peers(), services, &tasks);
+        server.serve(nodes.peers(), services, &tasks);
         tasks.spawn(
             "failure detector",
-            poll_nodes(coordination.clone(), rooms.clone()),
+            poll_nodes(Arc::clone(nodes), rooms.clone()),
         );
         Ok(Some(Self {
             address,
@@ -65,31 +73,6 @@ impl ClusterPort {
     pub(crate) async fn shutdown(self) {
         self.tasks.finish().await;
     }
-}
-
-/// The gRPC services that nodes offer each other.
-fn services(coordination: &Coordination, rooms: &tandem_rooms::Cluster, api: &Running) -> Routes {
-    let mut services = Routes::new(coordination.plane().raft_server())
-        .add_service(api.forward.clone())
-        .add_service(api.webhook_copies())
-        .add_service(api.call_records())
-        .add_service(coordination.nodes().server())
-        .add_service(coordination.vault_keys().server())
-        .add_service(coordination.usage().server())
-        .add_service(coordination.phones().server())
-        .add_service(coordination.sip_relay().server())
-        .add_service(coordination.lines().server())
-        .add_service(coordination.pacer().queues().server())
-        .add_service(coordination.gateway().server())
-        .add_service(coordination.replication().server())
-        .add_service(coordination.hand_over().server());
-    if let Some(certificates) = coordination.certificates() {
-        services = services.add_service(certificates.server());
-    }
-    if let Some(rooms) = rooms.service() {
-        services = services.add_service(rooms);
-    }
-    services
 }
 
 /// The node's certificate, and the nodes that it accepts.

@@ -1,13 +1,15 @@
 //! Work that is due once a second: metrics, expired rooms and call records, and changed certificates.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use tandem_call_log::trunks::{RegistrationStage, TargetHealth, TrunkStates};
-use tandem_coordination::Coordination;
-use tandem_coordination::nodes::DiskUsage;
+use tandem_membership::nodes::DiskUsage;
+use tandem_membership::nodes::Nodes;
 use tandem_node::certificates::Reloader;
+use tandem_registrar_io::phones::PhoneRegistry;
 use tandem_rooms::Rooms;
 use tandem_rtp_io::{DropReason, Media};
 use tandem_sip_io::Snapshot;
@@ -26,7 +28,9 @@ pub(crate) struct NodeParts {
     pub(crate) metrics: MetricsPage,
     pub(crate) rooms: Rooms,
     pub(crate) media: Media,
-    pub(crate) coordination: Coordination,
+    pub(crate) nodes: Arc<Nodes>,
+    pub(crate) phones: Arc<PhoneRegistry>,
+    pub(crate) trunk_states: TrunkStates,
     pub(crate) call_retention: Duration,
     pub(crate) data_dir: PathBuf,
     pub(crate) capture: Capture,
@@ -36,8 +40,8 @@ pub(crate) struct NodeParts {
 
 /// Does the periodic work, and keeps the state of phones current, until aborted.
 pub(crate) async fn run_periodic_tasks(parts: NodeParts, sip: impl Fn() -> Snapshot + Send + Sync) {
-    let coordination = parts.coordination.clone();
-    tokio::join!(each_second(parts, sip), coordination.phones().maintain());
+    let phones = Arc::clone(&parts.phones);
+    tokio::join!(each_second(parts, sip), phones.maintain());
 }
 
 /// Updates metrics, removes expired rooms and call records, and reloads changed certificates.
@@ -46,12 +50,14 @@ async fn each_second(parts: NodeParts, sip: impl Fn() -> Snapshot + Send + Sync)
         metrics,
         rooms,
         media,
-        coordination,
+        nodes,
+        trunk_states,
         call_retention,
         data_dir,
         capture,
         mut reloader,
         turn,
+        ..
     } = parts;
     let mut ticks = tokio::time::interval(PERIOD);
     let mut cpu = CpuMeter::new();
@@ -60,13 +66,13 @@ async fn each_second(parts: NodeParts, sip: impl Fn() -> Snapshot + Send + Sync)
         // Observations take memory until they are sorted into buckets, and `/metrics` may never be requested.
         metrics.upkeep();
         instruments::tasks(Handle::current().metrics().num_alive_tasks());
-        coordination.nodes().set_cpu(cpu.permille());
-        measure_disk(&data_dir, &coordination);
+        nodes.set_cpu(cpu.permille());
+        measure_disk(&data_dir, &nodes);
         if let Some(reloader) = &mut reloader {
             reloader.check();
         }
         rooms.reap(Instant::now());
-        coordination
+        nodes
             .plane()
             .calls()
             .expire(tandem_telemetry::now(), call_retention);
@@ -75,20 +81,20 @@ async fn each_second(parts: NodeParts, sip: impl Fn() -> Snapshot + Send + Sync)
         update_rtp_metrics(&media);
         let kept = capture.counters();
         instruments::capture(kept.messages, kept.hep_dropped, kept.octets);
-        update_trunk_metrics(coordination.trunk_states());
+        update_trunk_metrics(&trunk_states);
         turn.iter().for_each(update_turn_metrics);
         update_sip_metrics(&sip());
     }
 }
 
-fn measure_disk(dir: &Path, coordination: &Coordination) {
+fn measure_disk(dir: &Path, nodes: &Nodes) {
     if let Ok(disk) = nix::sys::statvfs::statvfs(dir) {
         let usage = DiskUsage {
             free_bytes: disk.blocks_available().saturating_mul(disk.fragment_size()),
             total_bytes: disk.blocks().saturating_mul(disk.fragment_size()),
         };
         instruments::disk_free(usage.free_bytes);
-        coordination.nodes().set_disk(usage);
+        nodes.set_disk(usage);
     }
 }
 

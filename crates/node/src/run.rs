@@ -5,9 +5,9 @@
 mod api;
 mod banner;
 mod drain;
+mod joining;
 mod livekit;
 mod media;
-mod membership;
 mod own_ports;
 mod rooms;
 mod signalling;
@@ -16,12 +16,13 @@ mod sip_servers;
 mod state;
 
 use std::convert::Infallible;
+use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail};
-use tandem_api::Running;
-use tandem_enrolment::JoinError;
+use tandem_api::{Backends, Running};
 use tandem_gateway::{Callbacks, Services};
+use tandem_membership::enrolment::JoinError;
 use tandem_node::certificates::{Reloader, reload, sip_tls};
 use tandem_node::config::{Config, Threads, sections};
 use tandem_node::managed::Managed;
@@ -32,8 +33,8 @@ use tandem_streams::Streams;
 use tandem_tasks::TaskGroup;
 use tandem_telemetry::{LogConfig, LogFormat, TraceExport, instruments};
 
+use self::joining::Joining;
 use self::media::MediaEngine;
-use self::membership::Membership;
 use self::own_ports::refused_networks;
 use self::rooms::{RoomHost, WebRtc};
 use self::signalling::{LastCalls, Signalling};
@@ -114,7 +115,7 @@ struct Node {
     rooms: RoomHost,
     /// `None` without a cluster.
     peers: Option<ClusterPort>,
-    membership: Membership,
+    joining: Joining,
     periodic_tasks: TaskGroup,
 }
 
@@ -128,8 +129,7 @@ impl Node {
         let credentials = Credentials::read(config)?;
 
         let state = State::open(config, &credentials).await?;
-        let coordination = state.coordination();
-        let failover = signalling::open_failover(config, coordination).await;
+        let failover = signalling::open_failover(config, &state).await;
         let threads = Threads::of(config);
         tracing::debug!(?threads, "starting the threads");
         let media = MediaEngine::start(&config.rtp, threads.media)?;
@@ -157,16 +157,28 @@ impl Node {
             &streams,
         )?;
         let test_phone = api::start_test_phone(config, media.handle(), &mut api)?;
-        let api = tandem_api::serve(
-            api,
-            coordination.clone(),
-            rooms.all().clone(),
-            metrics.clone(),
+        let backends = Backends {
+            membership: state.membership.clone(),
+            usage: Arc::clone(&state.usage),
+            phones: Arc::clone(&state.phones),
+            outbound: Arc::clone(&state.outbound),
+            ringer: Arc::clone(&state.ringer),
+            replication: Arc::clone(&state.replication),
+            rooms: rooms.all().clone(),
+            metrics: metrics.clone(),
+        };
+        let api = tandem_api::serve(api, backends).await?;
+        let enrolment = tandem_membership::enrolment::Admission::new(&state.membership);
+        let peers = ClusterPort::start(
+            config,
+            state.nodes(),
+            state.services(),
+            rooms.all(),
+            &api,
+            &enrolment,
         )
         .await?;
-        let joining = tandem_enrolment::Admission::new(coordination);
-        let peers = ClusterPort::start(config, coordination, rooms.all(), &api, &joining).await?;
-        let membership = Membership::start(config, managed, coordination, joining).await?;
+        let joining = Joining::start(config, managed, &state, enrolment).await?;
         // The leader reaches this node through the server for other nodes, so that must run first.
         state.wait_for_recovery().await;
 
@@ -175,7 +187,13 @@ impl Node {
         let api_ports = [api.http, api.grpc].map(OwnPort::not_sip);
         let services = Services {
             plane: state.plane().clone(),
-            coordination: coordination.clone(),
+            nodes: Arc::clone(state.nodes()),
+            usage: Arc::clone(&state.usage),
+            phones: Arc::clone(&state.phones),
+            sip_relay: Arc::clone(&state.sip_relay),
+            outbound: Arc::clone(&state.outbound),
+            ringer: Arc::clone(&state.ringer),
+            replication: Arc::clone(&state.replication),
             rooms: rooms.here().clone(),
             media: media.handle().clone(),
             callbacks,
@@ -190,9 +208,9 @@ impl Node {
             rooms.all(),
             &media,
             tls.clone(),
-            failover,
+            failover.map(|failover| (failover, &*state.hand_over)),
         )?;
-        coordination.nodes().set_ready();
+        state.nodes().set_ready();
 
         let parts = NodeParts {
             call_retention: config.limits.call_retention,
@@ -200,13 +218,15 @@ impl Node {
             metrics,
             rooms: rooms.here().clone(),
             media: media.handle().clone(),
-            coordination: coordination.clone(),
+            nodes: Arc::clone(state.nodes()),
+            phones: Arc::clone(&state.phones),
+            trunk_states: state.outbound.trunk_states().clone(),
             capture: capture.handle().clone(),
             reloader: tls.clone().map(Reloader::new),
             turn: rooms.webrtc().and_then(|webrtc| webrtc.turn().cloned()),
         };
         let admission = Admission {
-            coordination: coordination.clone(),
+            nodes: Arc::clone(state.nodes()),
             media: media.handle().clone(),
             cores: threads.cores,
             threads: threads.media + rooms.webrtc().map_or(0, WebRtc::threads),
@@ -227,7 +247,7 @@ impl Node {
             state,
             rooms,
             peers,
-            membership,
+            joining,
             periodic_tasks,
         })
     }
@@ -237,7 +257,7 @@ impl Node {
         let gateway = self.signalling.io().command_sender();
         // Created outside the loop, so that a SIGHUP does not cancel a transfer of leadership that is under way.
         let drains = drain::follow_admission(
-            self.state.coordination(),
+            &self.state,
             self.rooms.all(),
             gateway,
             self.signalling.hand_over(),
@@ -252,7 +272,7 @@ impl Node {
                     Request::Drain => break StopReason::Drain,
                     Request::StopNow => break StopReason::Now,
                 },
-                refusal = self.membership.refused() => break StopReason::Refused(refusal),
+                refusal = self.joining.refused() => break StopReason::Refused(refusal),
                 thread = self.lost_thread() => {
                     tracing::error!(thread, "a thread that carries calls has panicked: this node is shutting down");
                     break StopReason::ThreadLost(thread);
@@ -294,40 +314,37 @@ impl Node {
 
     /// Refuses new calls with 503, opens no more rooms, and gives up the leadership.
     async fn refuse_new_work(&mut self) {
-        let coordination = self.state.coordination();
         // First, because providers send calls here until other gateways have registered.
-        coordination.lines().hand_over().await;
+        self.state.outbound.lines().hand_over().await;
         tracing::info!(calls = self.state.plane().calls().live(), "draining");
         self.api.drain();
         self.rooms.all().set_draining(true);
-        coordination.nodes().drain();
+        self.state.nodes().drain();
         // Otherwise the leadership could come back to this node because of its region.
         self.state.plane().decline_lead(true);
         self.signalling.drain().await;
-        drain::transfer_leadership(coordination).await;
+        drain::transfer_leadership(self.state.nodes()).await;
     }
 
     /// Moves the rooms and calls to other nodes. Calls that cannot move may continue here for `grace`.
     async fn hand_over(&mut self, grace: Duration) -> LastCalls {
         // The servers still run meanwhile: the remaining calls need them for their agents and for rooms on other nodes.
-        let coordination = self.state.coordination();
         // The rooms go first, so that the next gateway of each call finds its room at its new place.
         let rooms = RoomMover::new(self.rooms.all());
         rooms.move_all().await;
         tokio::select! {
-            last_calls = self.signalling.move_calls(coordination, grace) => last_calls,
+            last_calls = self.signalling.move_calls(&self.state, grace) => last_calls,
             never = rooms.keep_moving() => match never {},
         }
     }
 
     /// Deals with the remaining calls, and stops all parts.
     async fn shut_down(mut self, last_calls: LastCalls) -> Result<()> {
-        let coordination = self.state.coordination();
-        self.signalling.finish_calls(coordination, last_calls).await;
+        self.signalling.finish_calls(&self.state, last_calls).await;
 
         tracing::debug!("stopping the servers");
         self.periodic_tasks.finish().await;
-        self.membership.shutdown().await;
+        self.joining.shutdown().await;
         self.api.shutdown(SHUTDOWN_TIMEOUT).await;
         self.call_tasks.shutdown(SHUTDOWN_TIMEOUT).await;
         if let Some(peers) = self.peers {

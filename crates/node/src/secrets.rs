@@ -7,7 +7,7 @@ use std::{fs, io};
 
 use anyhow::{Context as _, Result, bail, ensure};
 use tandem_control_plane::{ControlPlane, KeyFiles, Vault};
-use tandem_coordination::vault_keys::{VaultKeys, learn_former_keys};
+use tandem_membership::vault_keys::{VaultKeys, learn_former_keys};
 use tandem_model::VaultKeyId;
 use tokio::time::sleep;
 

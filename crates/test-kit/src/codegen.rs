@@ -3,7 +3,7 @@
 /// Rewrites the traits of services, so that they are implemented with a plain `async fn`.
 ///
 /// `#[async_trait]` gives each method lifetime bounds, under which rustc cannot use its cache of the types that are `Send`. It
-/// then proves that again for every type that the service reaches, which took two thirds of the time of `coordination`.
+/// then proves that again for every type that the service reaches, which took two thirds of the time of a crate of services.
 #[must_use]
 pub fn without_async_trait(code: &str) -> String {
     // The methods of clients are `pub`, so this finds only those of traits.

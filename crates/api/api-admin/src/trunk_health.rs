@@ -12,8 +12,8 @@ use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::{Handles, Outcome};
 use tandem_call_log::trunks::{RegistrationState, TargetState, TrunkState, TrunkStates};
 use tandem_control_plane::ControlPlane;
-use tandem_coordination::outbound::{TrunkChooser, TrunkFailure};
 use tandem_model::TrunkId;
+use tandem_outbound::{TrunkChooser, TrunkFailure};
 use tandem_wire::admin as wire;
 
 /// The method `ListTrunkHealth`.
@@ -29,8 +29,8 @@ impl TrunkHealthService {
     pub(crate) fn new(handles: &Handles) -> Self {
         Self {
             plane: handles.plane.clone(),
-            trunk_states: handles.coordination.trunk_states().clone(),
-            chooser: Arc::clone(handles.coordination.trunk_chooser()),
+            trunk_states: handles.outbound.trunk_states().clone(),
+            chooser: Arc::clone(handles.outbound.trunk_chooser()),
             forwarder: handles.forwarder.clone(),
         }
     }

@@ -9,8 +9,8 @@ use tandem_api_base::messages::options::shown_limits;
 use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::{Answer, Handles, Outcome};
 use tandem_control_plane::ControlPlane;
-use tandem_coordination::usage::{QuotaOwner, Totals, Usage};
 use tandem_model::{Account, Quota, UsageLimits};
+use tandem_usage::{QuotaOwner, Totals, Usage};
 use tandem_wire::admin as wire;
 
 /// The order of the list.
@@ -28,7 +28,7 @@ impl UsageService {
     pub(crate) fn new(handles: &Handles) -> Self {
         Self {
             plane: handles.plane.clone(),
-            usage: handles.coordination.usage().clone(),
+            usage: handles.usage.clone(),
             key_limits: handles.key_limits.clone(),
         }
     }

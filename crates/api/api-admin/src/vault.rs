@@ -10,7 +10,7 @@ use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
 use tandem_catalog::{Command, Event, Rotations, VaultEvent};
 use tandem_control_plane::{ControlPlane, NodeId, Receipt};
-use tandem_coordination::vault_keys::{NodeKeys, VaultKeys};
+use tandem_membership::vault_keys::{NodeKeys, VaultKeys};
 use tandem_model::VaultKeyId;
 use tandem_wire::admin as wire;
 
@@ -27,7 +27,7 @@ impl VaultService {
         Self {
             plane: handles.plane.clone(),
             commands: handles.commands.clone(),
-            keys: Arc::clone(handles.coordination.vault_keys()),
+            keys: Arc::clone(&handles.membership.vault_keys),
         }
     }
 

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use futures::future::try_join_all;
-use tandem_coordination::failover::{NotCopied, Replication};
-use tandem_coordination::outbound::{CallChange, LocalGateway};
+use tandem_failover_io::{NotCopied, Replication};
 use tandem_model::CallId;
+use tandem_outbound::{CallChange, LocalGateway};
 use tandem_rooms::{ChangedCall, ChangedCalls};
 
 use crate::{ApiError, Code, Handles};
@@ -22,8 +22,8 @@ impl CallChanges {
     #[must_use]
     pub fn new(handles: &Handles) -> Self {
         Self {
-            gateway: Arc::clone(handles.coordination.gateway()),
-            replication: Arc::clone(handles.coordination.replication()),
+            gateway: Arc::clone(handles.outbound.gateway()),
+            replication: Arc::clone(&handles.replication),
         }
     }
 

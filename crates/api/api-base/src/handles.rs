@@ -3,11 +3,15 @@
 use std::sync::Arc;
 
 use tandem_control_plane::ControlPlane;
-use tandem_coordination::Coordination;
+use tandem_failover_io::Replication;
+use tandem_membership::Membership;
 use tandem_model::SigningKeys;
+use tandem_outbound::{Outbound, Ringer};
+use tandem_registrar_io::phones::PhoneRegistry;
 use tandem_rooms::Cluster;
 use tandem_sip_proto::RefusedNetworks;
 use tandem_streams::Streams;
+use tandem_usage::Usage;
 
 use crate::audit::Audit;
 use crate::commands::Commands;
@@ -23,8 +27,18 @@ use crate::warnings::{KnownWorkers, RuleWarnings};
 pub struct Handles {
     /// The catalog, its log and the vault.
     pub plane: ControlPlane,
-    /// The state that nodes exchange outside the log.
-    pub coordination: Coordination,
+    /// The members of the cluster.
+    pub membership: Membership,
+    /// The calls that count for quotas.
+    pub usage: Arc<Usage>,
+    /// The state of the accounts' phones.
+    pub phones: Arc<PhoneRegistry>,
+    /// Places outbound calls at any gateway, and reaches the calls of this one.
+    pub outbound: Arc<Outbound>,
+    /// Rings several callees for one answer.
+    pub ringer: Arc<Ringer>,
+    /// The copies of calls, for failover.
+    pub replication: Arc<Replication>,
     /// The rooms of all nodes.
     pub rooms: Cluster,
     /// The media streams of this node.

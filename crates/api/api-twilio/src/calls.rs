@@ -12,8 +12,8 @@ use tandem_api_base::{ApiError, Code, Handles};
 use tandem_api_livekit::CallService;
 use tandem_call_log::{CallRecord, CallState};
 use tandem_control_plane::ControlPlane;
-use tandem_coordination::outbound::{LocalGateway, ScriptRefusal, ScriptRequest};
 use tandem_model::{CallId, IdSuffix, PhoneNumber, ReasonCode, RoomName, TrunkId};
+use tandem_outbound::{LocalGateway, ScriptRefusal, ScriptRequest};
 use tandem_rooms::Cluster;
 use tandem_twiml::{ScriptChange, Verb};
 
@@ -41,7 +41,7 @@ impl Calls {
             plane: handles.plane.clone(),
             rooms: handles.rooms.clone(),
             call_changes: CallChanges::new(handles),
-            gateway: handles.coordination.gateway().clone(),
+            gateway: handles.outbound.gateway().clone(),
             service: CallService::new(handles),
             key_limits: handles.key_limits.clone(),
         }

@@ -12,6 +12,7 @@
 //! has no method of its own. Read [`serve()`] first.
 
 mod access;
+mod backends;
 mod config;
 mod error;
 mod grpc;
@@ -21,6 +22,7 @@ mod ready;
 mod serve;
 mod webhooks;
 
+pub use backends::Backends;
 pub use config::access::{AccessConfig, ClientLimits};
 pub use config::webhooks::LiveKitWebhooks;
 pub use config::{ApiConfig, OidcConfig, Options};

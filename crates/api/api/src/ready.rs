@@ -4,22 +4,22 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
 use tandem_control_plane::{CONTACT_TIMEOUT, Status};
-use tandem_coordination::Coordination;
+use tandem_membership::nodes::Nodes;
 use tokio::time::Instant;
 
 /// Determines the responses of `/readyz` and of gRPC's health checks. Clones share their state.
 #[derive(Clone)]
 pub(crate) struct Readiness {
-    coordination: Coordination,
+    nodes: Arc<Nodes>,
     is_draining: Arc<AtomicBool>,
     catching_up: Arc<CatchingUp>,
 }
 
 impl Readiness {
     /// The readiness of a starting node; `is_draining` is set when it takes no new work.
-    pub(crate) fn new(coordination: Coordination, is_draining: Arc<AtomicBool>) -> Self {
+    pub(crate) fn new(nodes: Arc<Nodes>, is_draining: Arc<AtomicBool>) -> Self {
         Self {
-            coordination,
+            nodes,
             is_draining,
             catching_up: Arc::new(CatchingUp::new()),
         }
@@ -27,24 +27,24 @@ impl Readiness {
 
     /// The reason why the node is not ready; `None` if it is.
     pub(crate) fn not_ready_reason(&self) -> Option<String> {
-        let status = self.coordination.plane().status();
+        let status = self.nodes.plane().status();
         if let Some(cause) = &status.stopped {
             return Some(format!("the log has stopped: {cause}"));
         }
-        if self.is_draining.load(Ordering::Relaxed) || self.coordination.nodes().is_draining() {
+        if self.is_draining.load(Ordering::Relaxed) || self.nodes.is_draining() {
             return Some("draining".to_owned());
         }
-        if let Some(key) = self.coordination.plane().vault().ring().missing() {
+        if let Some(key) = self.nodes.plane().vault().ring().missing() {
             return Some(format!(
                 "not ready: no member has sent the vault key {key} yet"
             ));
         }
         // The first node has its log before it has made the authority, without which no node can join.
-        let trust = self.coordination.plane().trust();
+        let trust = self.nodes.plane().trust();
         if trust.is_some_and(|trust| trust.key().is_none()) {
             return Some("not ready: this node has no certificate yet".to_owned());
         }
-        let missing_step = if self.coordination.plane().has_log() {
+        let missing_step = if self.nodes.plane().has_log() {
             self.catching_up.missing_step(&status)
         } else {
             Some(why_no_log(&status))

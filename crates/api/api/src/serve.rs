@@ -27,14 +27,11 @@ use tandem_api_base::warnings::{KnownWorkers, RuleWarnings};
 use tandem_api_livekit::{CallRecordings, EgressService, LiveKitMethods};
 use tandem_api_twilio::Twilio;
 use tandem_api_videosdk::VideoSdk;
-use tandem_coordination::Coordination;
 use tandem_oidc::Provider;
-use tandem_rooms::Cluster;
 use tandem_signalling::{Agents, DispatchService, Signalling};
 use tandem_sip_proto::OwnPort;
 use tandem_tasks::{Spawner, TaskGroup};
 use tandem_tcp_io::{FairListener, PortLimits};
-use tandem_telemetry::instruments::MetricsPage;
 use tandem_wire::DESCRIPTORS;
 use tandem_wire::internal::forward_server::ForwardServer;
 use tandem_wire::internal::records_server::RecordsServer;
@@ -48,6 +45,7 @@ use crate::access::callers::Callers;
 use crate::access::limiter::Limiter;
 use crate::access::middleware::limit;
 use crate::access::sites;
+use crate::backends::Backends;
 use crate::config::{ApiConfig, OidcConfig, Options};
 use crate::error::ServeError;
 use crate::grpc::health::HealthService;
@@ -97,11 +95,9 @@ pub struct Running {
 /// [`ServeError`].
 pub fn serve(
     config: ApiConfig,
-    coordination: Coordination,
-    rooms: Cluster,
-    metrics: MetricsPage,
+    backends: Backends,
 ) -> BoxFuture<'static, Result<Running, ServeError>> {
-    serve_with(config, coordination, rooms, metrics, Options::default())
+    serve_with(config, backends, Options::default())
 }
 
 /// [`serve`] with other limits.
@@ -110,23 +106,22 @@ pub fn serve(
 /// As [`serve`].
 pub fn serve_with(
     config: ApiConfig,
-    coordination: Coordination,
-    rooms: Cluster,
-    metrics: MetricsPage,
+    backends: Backends,
     options: Options,
 ) -> BoxFuture<'static, Result<Running, ServeError>> {
     // Boxed, so that the servers are compiled in this crate, and not with each change of the binary.
-    Box::pin(start(config, coordination, rooms, metrics, options))
+    Box::pin(start(config, backends, options))
 }
 
 async fn start(
     config: ApiConfig,
-    coordination: Coordination,
-    rooms: Cluster,
-    metrics: MetricsPage,
+    backends: Backends,
     options: Options,
 ) -> Result<Running, ServeError> {
-    let mut config = config.with_stored_keys(coordination.plane().stored_keys());
+    let nodes = &backends.membership.nodes;
+    let plane = nodes.plane();
+    let metrics = backends.metrics.clone();
+    let mut config = config.with_stored_keys(plane.stored_keys());
     // Bound before any task starts, so that a port in use leaves nothing to stop.
     let listeners = Listeners::bind(&config).await?;
     let http = listeners.http.address();
@@ -137,26 +132,22 @@ async fn start(
     let stopping = tasks.stopping();
 
     // First, because agents, recordings and the limits of clients all send events to it.
-    let notifier = NotifierOwner::start(&config, &coordination, rooms.here()).await?;
-    let copies = CopiesOwner::start(&coordination, &notifier.webhooks);
-    let records = RecordsOwner::start(
-        config.records.clone(),
-        &coordination,
-        config.capture.clone(),
-    );
+    let notifier = NotifierOwner::start(&config, &backends).await?;
+    let copies = CopiesOwner::start(nodes, &notifier.webhooks);
+    let records = RecordsOwner::start(config.records.clone(), nodes, config.capture.clone());
     let records = records.await.map_err(ServeError::Records)?;
     let (forwarder, leader_connection) = Forwarder::new(
-        coordination.plane().clone(),
-        Arc::clone(coordination.nodes()),
+        plane.clone(),
+        Arc::clone(nodes),
         config.limits_by_key(),
         options.forward_timeout,
     );
     tasks.spawn_graceful("client of the leader", leader_connection);
-    let (audit, audit_sender) = Audit::new(outbox, coordination.plane().clone(), forwarder.clone());
+    let (audit, audit_sender) = Audit::new(outbox, plane.clone(), forwarder.clone());
     tasks.spawn("sender of audit entries", audit_sender);
     let agents = Agents::new(
-        coordination.clone(),
-        rooms.here().clone(),
+        Arc::clone(nodes),
+        backends.rooms.here().clone(),
         config.keys.clone(),
         notifier.livekit_events(),
         config.region_url.as_deref(),
@@ -165,8 +156,7 @@ async fn start(
         &config,
         options,
         [http, grpc],
-        coordination,
-        rooms,
+        backends,
         Writers { forwarder, audit },
         &agents,
     );
@@ -240,7 +230,7 @@ async fn start(
             max_body: config.max_body,
             timeout: config.timeout,
         },
-        readiness: Readiness::new(handles.coordination, Arc::clone(&is_draining)),
+        readiness: Readiness::new(handles.membership.nodes, Arc::clone(&is_draining)),
         test_phone: config.test_phone,
     };
     listeners.serve(&config, state, signalling.routes(), limiter, &tasks)?;
@@ -290,14 +280,13 @@ fn handles(
     config: &ApiConfig,
     options: Options,
     own_addresses: [SocketAddr; 2],
-    coordination: Coordination,
-    rooms: Cluster,
+    backends: Backends,
     writers: Writers,
     agents: &Agents,
 ) -> Handles {
-    let plane = coordination.plane().clone();
+    let plane = backends.membership.nodes.plane().clone();
     // An external LiveKit server uploads from its own network and does not show its workers, so neither is checked.
-    let has_own_rooms = rooms.backend().is_none();
+    let has_own_rooms = backends.rooms.backend().is_none();
     let networks = has_own_rooms.then(|| config.recordings.recorder.networks.clone());
     let workers = has_own_rooms.then(|| Arc::new(agents.clone()) as Arc<dyn KnownWorkers>);
     let endpoints = Endpoints::new(networks, plane.vault().clone());
@@ -326,8 +315,13 @@ fn handles(
         callback_keys: config.callback_keys(plane.stored_keys()),
         key_uses,
         plane,
-        coordination,
-        rooms,
+        membership: backends.membership,
+        usage: backends.usage,
+        phones: backends.phones,
+        outbound: backends.outbound,
+        ringer: backends.ringer,
+        replication: backends.replication,
+        rooms: backends.rooms,
         forwarder: writers.forwarder,
         audit: writers.audit,
         endpoints,

@@ -16,7 +16,7 @@ use tracing_subscriber::layer::SubscriberExt as _;
 use tracing_subscriber::util::SubscriberInitExt as _;
 
 /// Tandem's crates and the log's engine at their finest level, the HTTP libraries at `info`.
-const FILTER: &str = "info,tandem_api=trace,tandem_signalling=trace,tandem_consensus=trace,tandem_control_plane=trace,tandem_coordination=trace,\
+const FILTER: &str = "info,tandem_api=trace,tandem_signalling=trace,tandem_consensus=trace,tandem_control_plane=trace,tandem_membership=trace,tandem_usage=trace,tandem_outbound=trace,tandem_registrar_io=trace,tandem_failover_io=trace,tandem_peers=trace,\
                       tandem_dispatch=trace,tandem_catalog=trace,tandem_rooms=trace,openraft=trace,sled=trace";
 
 /// Long enough not to appear by chance in a port, an identifier or a fraction of a second.

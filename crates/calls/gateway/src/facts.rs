@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use tandem_control_plane::ControlPlane;
-use tandem_coordination::outbound::OutboundRequest;
 use tandem_model::{Account, AccountId, BRIDGE_ATTRIBUTE, Evidence, Residency};
+use tandem_outbound::OutboundRequest;
 use tandem_sip_proto::Message;
 
 use crate::sip::headers;

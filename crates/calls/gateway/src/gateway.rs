@@ -97,7 +97,7 @@ impl Gateway {
         cluster: Cluster,
     ) -> impl FnMut(CommandSender<GatewayCommand>) -> Self {
         let config = Arc::new(config);
-        let trunk_monitor = TrunkMonitor::new(&services.coordination);
+        let trunk_monitor = TrunkMonitor::new(&services.outbound);
         let shared = Arc::new(Shared::new(trunk_monitor));
         let nonce_key = services.plane.vault().key().digest_nonce_key();
         let shared_auth = Arc::new(SharedAuth::new(nonce_key, config.edge.lockout));
@@ -121,8 +121,8 @@ impl Gateway {
                 stale_credentials: StaleCredentials::default(),
                 delayed: DelayedRequests::default(),
                 phones: Phones::new(Arc::clone(&config), services.clone(), sender.clone()),
-                lookups: Lookups::new(Arc::clone(services.coordination.phones())),
-                byes: PendingByes::new(services.coordination.clone()),
+                lookups: Lookups::new(Arc::clone(&services.phones)),
+                byes: PendingByes::new(Arc::clone(&services.replication)),
                 failover: Failover::default(),
                 fallback_calls: FallbackCalls::default(),
                 ringing: Ringing::default(),
@@ -511,7 +511,7 @@ impl TransactionUser for Gateway {
     }
 
     fn handle_keep_alive(&mut self, flow: Flow) {
-        let phones = self.services.coordination.phones();
+        let phones = &self.services.phones;
         phones.with_locations(|locations| locations.handle_keep_alive(flow));
     }
 
@@ -524,7 +524,7 @@ impl TransactionUser for Gateway {
     }
 
     fn handle_connection_lost(&mut self, connection: u64) {
-        let phones = self.services.coordination.phones();
+        let phones = &self.services.phones;
         phones.with_locations(|locations| locations.handle_connection_lost(connection));
     }
 

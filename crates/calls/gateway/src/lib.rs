@@ -6,7 +6,7 @@
 //! writes it.
 //!
 //! `call/inbound/intake.rs` admits or refuses an INVITE, `call/drive.rs` carries out the outputs of the state machine,
-//! and outbound calls begin in `originator.rs`.
+//! and outbound calls begin in `outbound/originator.rs`.
 
 mod auth;
 mod call;
@@ -15,12 +15,12 @@ mod command;
 mod config;
 mod edge;
 mod facts;
+mod failover;
 mod figures;
 mod forwarders;
 mod gateway;
 mod login;
-mod mover;
-mod originator;
+mod outbound;
 mod owner;
 mod pending_byes;
 mod phone_route;
@@ -28,7 +28,6 @@ mod phones;
 mod record;
 mod relay;
 mod residency;
-mod resumer;
 mod routing;
 mod saved_call;
 mod services;
@@ -39,7 +38,6 @@ mod slot;
 mod status_callbacks;
 mod test_phone;
 mod toll;
-mod trunk_search;
 mod trunks;
 
 pub use callbacks::{CallbackError, Callbacks, PendingCallback};
@@ -48,11 +46,11 @@ pub use command::{FailoverOrder, GatewayCommand, RouteResponse, TrunkPlan};
 pub use config::{
     DigestAlgorithm, EdgeConfig, GatewayConfig, RedirectPolicy, RegistrarConfig, SiprecConfig,
 };
+pub use failover::mover::Mover;
+pub use failover::resumer::Resumer;
 pub use forwarders::MediaEventForwarder;
 pub use gateway::Gateway;
-pub use mover::Mover;
-pub use originator::Originator;
-pub use resumer::Resumer;
+pub use outbound::originator::Originator;
 pub use services::Services;
 pub use tandem_call::AnswerPolicy;
 pub use tandem_limits::LockoutPolicy;

@@ -4,8 +4,8 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use tandem_control_plane::Vault;
-use tandem_coordination::outbound::OutboundRequest;
 use tandem_model::{Auth, InboundTrunk};
+use tandem_outbound::OutboundRequest;
 use tandem_sip_proto::Message;
 use tandem_sip_proto::digest::Login;
 

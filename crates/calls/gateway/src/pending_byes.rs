@@ -1,10 +1,11 @@
 //! BYEs that wait for their responses. Their calls are over already, or go on with another peer.
 
 use std::collections::HashMap;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
-use tandem_coordination::Coordination;
+use tandem_failover_io::Replication;
 use tandem_model::CallId;
 use tandem_sip_proto::digest::Login;
 use tandem_sip_proto::{ClientTx, Dialog, DialogClient, DialogRequest, Endpoint, Failure, Message};
@@ -102,9 +103,9 @@ impl PendingBye {
         self.copy = copy;
     }
 
-    fn end(self, coordination: &Coordination) {
+    fn end(self, replication: &Replication) {
         if let Some(copy) = &self.copy {
-            coordination.copies().end_bye(copy);
+            replication.copies().end_bye(copy);
         }
     }
 
@@ -161,7 +162,7 @@ impl PendingBye {
 
 /// All pending BYEs, by their owners.
 pub(crate) struct PendingByes {
-    coordination: Coordination,
+    replication: Arc<Replication>,
     by_owner: HashMap<u64, PendingBye, RandomState>,
     count: u32,
     /// When the BYEs that follow their phones are examined next; `None` without any.
@@ -171,9 +172,9 @@ pub(crate) struct PendingByes {
 }
 
 impl PendingByes {
-    pub(crate) fn new(coordination: Coordination) -> Self {
+    pub(crate) fn new(replication: Arc<Replication>) -> Self {
         Self {
-            coordination,
+            replication,
             by_owner: HashMap::default(),
             count: 0,
             follows_at: None,
@@ -194,7 +195,7 @@ impl PendingByes {
 
     fn remove(&mut self, owner: u64) {
         if let Some(pending) = self.by_owner.remove(&owner) {
-            pending.end(&self.coordination);
+            pending.end(&self.replication);
         }
         self.notify_waiters();
     }
@@ -227,7 +228,7 @@ impl PendingByes {
             .requests
             .ask(&mut pending.dialog, bye, endpoint, now);
         if sent.is_err() || self.by_owner.len() >= MAX_PENDING {
-            return pending.end(&self.coordination);
+            return pending.end(&self.replication);
         }
         if pending.follower.is_some() {
             self.follows_at.get_or_insert(now + FOLLOW_INTERVAL);
@@ -248,7 +249,7 @@ impl PendingByes {
             .by_owner
             .extract_if(|_, pending| !pending.keep_following(endpoint, now));
         for (_, pending) in given_up {
-            pending.end(&self.coordination);
+            pending.end(&self.replication);
         }
         let has_followers = self
             .by_owner

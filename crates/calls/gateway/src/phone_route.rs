@@ -1,15 +1,22 @@
 //! Leads the requests of a dialog to the newest binding of its phone, at this node or at another one.
 
-use tandem_coordination::Coordination;
-use tandem_coordination::phones::{Binding, Lookup};
+use std::sync::Arc;
+
 use tandem_model::{AccountId, Residency};
 use tandem_registrar::{CallPhone, SavedPhone};
+use tandem_registrar_io::phones::PhoneRegistry;
+use tandem_registrar_io::phones::{Binding, Lookup};
+use tandem_registrar_io::sip_relay::SipRelay;
 use tandem_sip_proto::{Dialog, Flow};
+
+use crate::services::Services;
 
 /// The way from a call to the phone of its account.
 #[derive(Clone)]
 pub(crate) struct PhoneRoute {
-    coordination: Coordination,
+    own_node: u64,
+    phones: Arc<PhoneRegistry>,
+    sip_relay: Arc<SipRelay>,
     account: AccountId,
     phone: CallPhone,
     residency: Residency,
@@ -20,7 +27,7 @@ pub(crate) struct PhoneRoute {
 impl PhoneRoute {
     /// The route to the phone at the other end of `flow`. `saved` is for a call that another process had.
     pub(crate) fn new(
-        coordination: &Coordination,
+        services: &Services,
         account: AccountId,
         residency: Residency,
         flow: Flow,
@@ -28,10 +35,12 @@ impl PhoneRoute {
     ) -> Self {
         let phone = match saved {
             Some(saved) => CallPhone::restore(saved),
-            None => CallPhone::at(flow, &coordination.phones().bindings(&account)),
+            None => CallPhone::at(flow, &services.phones.bindings(&account)),
         };
         Self {
-            coordination: coordination.clone(),
+            own_node: services.plane.node_id(),
+            phones: Arc::clone(&services.phones),
+            sip_relay: Arc::clone(&services.sip_relay),
             account,
             phone,
             residency,
@@ -45,7 +54,7 @@ impl PhoneRoute {
 
     /// Whether this node still waits for the account's bindings.
     pub(crate) fn is_looking_up(&self) -> bool {
-        self.coordination.phones().poll_lookup(&self.account) == Lookup::Waiting
+        self.phones.poll_lookup(&self.account) == Lookup::Waiting
     }
 
     /// Moves the dialog to the phone's newest binding, if that is news. Returns whether its flow has changed. `is_lost`
@@ -55,8 +64,8 @@ impl PhoneRoute {
         if !dialog.is_direct() {
             return false;
         }
-        let registry = self.coordination.phones();
-        let own_node = self.coordination.plane().node_id();
+        let registry = &self.phones;
+        let own_node = self.own_node;
         let bindings = registry.bindings(&self.account);
         let is_lost = is_lost || self.phone.has_lost_flow(own_node, &bindings);
         let is_usable = |binding: &Binding| {
@@ -66,10 +75,7 @@ impl PhoneRoute {
                 binding.flow.connection != 0
             } else {
                 registry.can_reach(binding.node)
-                    && self
-                        .coordination
-                        .sip_relay()
-                        .may_carry(binding.node, &self.residency)
+                    && self.sip_relay.may_carry(binding.node, &self.residency)
             }
         };
         let former = dialog.flow();

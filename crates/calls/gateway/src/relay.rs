@@ -1,10 +1,10 @@
-//! Connects the SIP threads with the relay of `tandem-coordination`, for peers whose connection is at another node than
+//! Connects the SIP threads with the relay of `tandem-registrar-io`, for peers whose connection is at another node than
 //! their call.
 
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
-use tandem_coordination::sip_relay::SipThreads;
 use tandem_model::CallId;
+use tandem_registrar_io::sip_relay::SipThreads;
 use tandem_sip_io::CommandSender;
 use tandem_sip_proto::{Flow, Limits, Message, Method, Transmit};
 use tokio::sync::oneshot;
@@ -36,10 +36,7 @@ impl SipThreads for Threads {
 
 /// Lets the relay reach all SIP threads, through the sender of any of them.
 pub(crate) fn attach(sender: CommandSender<GatewayCommand>, services: &Services) {
-    services
-        .coordination
-        .sip_relay()
-        .attach(Box::new(Threads(sender)));
+    services.sip_relay.attach(Box::new(Threads(sender)));
 }
 
 /// Passes a received message on if it belongs to a call that another node may have. `is_here` says whether this thread
@@ -74,8 +71,7 @@ pub(crate) fn divert(
     is_foreign
         && services.tags().has_secret(tag)
         && services
-            .coordination
-            .sip_relay()
+            .sip_relay
             .pass_to_call(&call, message.clone(), flow)
 }
 
@@ -83,10 +79,7 @@ pub(crate) fn divert(
 pub(crate) fn send(transmit: Transmit, services: &Services) {
     // Only calls get relayed messages or use such flows, so each message has the tag of one.
     if let Some(call) = call_of_sent(&transmit) {
-        services
-            .coordination
-            .sip_relay()
-            .pass_to_phone(call, transmit);
+        services.sip_relay.pass_to_phone(call, transmit);
     }
 }
 

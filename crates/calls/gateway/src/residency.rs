@@ -2,10 +2,10 @@
 //!
 //! Rooms, workers and copies check for themselves, with the residency that the call gives them.
 
-use tandem_coordination::outbound::OutboundRequest;
 use tandem_dispatch::parts::external_rooms_text;
 use tandem_dispatch::{Decision, residency};
 use tandem_model::Residency;
+use tandem_outbound::OutboundRequest;
 use tandem_rooms::Cluster;
 
 use crate::facts::Facts;
@@ -78,7 +78,7 @@ impl<'a> Location<'a> {
     }
 
     fn is_within(&self, residency: &Residency) -> bool {
-        let nodes = self.services.coordination.nodes();
+        let nodes = &self.services.nodes;
         // Asked first, because `here` takes a lock, and most calls have no regions.
         !residency.is_restricted() || residency.allows(nodes.here().region.as_ref())
     }

@@ -1,20 +1,26 @@
 //! The handles of other crates that a gateway works with.
 
 use std::net::IpAddr;
+use std::sync::Arc;
 
 use tandem_call_log::{CallEvent, TransferStep};
 use tandem_catalog::Catalog;
 use tandem_control_plane::ControlPlane;
-use tandem_coordination::Coordination;
-use tandem_coordination::nodes::Capacity;
-use tandem_coordination::outbound::{NamedTrunk, OutboundRequest};
 use tandem_dispatch::placement::may_serve;
+use tandem_failover_io::Replication;
+use tandem_membership::nodes::Capacity;
+use tandem_membership::nodes::Nodes;
 use tandem_model::{CallId, OutboundTrunk, PhoneNumber, ReasonCode, TrunkId};
+use tandem_outbound::{NamedTrunk, OutboundRequest};
+use tandem_outbound::{Outbound, Ringer};
+use tandem_registrar_io::phones::PhoneRegistry;
+use tandem_registrar_io::sip_relay::SipRelay;
 use tandem_rooms::Rooms;
 use tandem_rtp_io::Media;
 use tandem_sip_proto::{Flow, Message, RefusedNetworks};
 use tandem_sip_trace::Capture;
 use tandem_streams::Streams;
+use tandem_usage::Usage;
 
 use crate::callbacks::Callbacks;
 use crate::record::{repair, steps};
@@ -25,8 +31,20 @@ use crate::sip::dialog_tags::DialogTags;
 pub struct Services {
     /// Catalog, matcher, secrets and call records.
     pub plane: ControlPlane,
-    /// Nodes, quotas, phones, ringing and the copies of calls.
-    pub coordination: Coordination,
+    /// The state of this node and of the other members.
+    pub nodes: Arc<Nodes>,
+    /// The calls that count for quotas.
+    pub usage: Arc<Usage>,
+    /// The state of the accounts' phones.
+    pub phones: Arc<PhoneRegistry>,
+    /// Carries SIP to and from the connections of other nodes.
+    pub sip_relay: Arc<SipRelay>,
+    /// Places outbound calls at any gateway, and knows the state of trunks.
+    pub outbound: Arc<Outbound>,
+    /// Rings several callees for one answer.
+    pub ringer: Arc<Ringer>,
+    /// The copies of calls, for failover.
+    pub replication: Arc<Replication>,
     /// Rooms.
     pub rooms: Rooms,
     /// Media.
@@ -43,7 +61,7 @@ pub struct Services {
 
 impl Services {
     pub(crate) fn capacity(&self) -> &Capacity {
-        self.coordination.nodes().capacity()
+        self.nodes.capacity()
     }
 
     /// Adds a notice to the record of a live call.
@@ -95,7 +113,7 @@ impl Services {
         let trunk = request.dial.trunk_id.as_ref();
         request.rate().is_some()
             || request.dial.route.is_some()
-            || trunk.is_some_and(|trunk| !self.coordination.lines().may_call_here(trunk))
+            || trunk.is_some_and(|trunk| !self.outbound.lines().may_call_here(trunk))
     }
 
     /// The trunk for a call that a peer or a rule requests. `None` if there is none, or if it cannot be called from here.
@@ -105,7 +123,7 @@ impl Services {
         id: &TrunkId,
         number: &PhoneNumber,
     ) -> Option<NamedTrunk> {
-        let router = self.coordination.outbound().router();
+        let router = self.outbound.router();
         let named = router.resolve(catalog, id, number)?;
         // The call of a route set is placed by any gateway.
         (named.route.is_some() || self.may_call(catalog, &named.trunk)).then_some(named)
@@ -114,7 +132,7 @@ impl Services {
     /// Whether calls over a trunk may leave from this gateway. Calls that a peer requests cannot leave from another
     /// one.
     pub(crate) fn may_call(&self, catalog: &Catalog, trunk: &OutboundTrunk) -> bool {
-        let gateways = self.coordination.nodes().gateways();
+        let gateways = self.nodes.gateways();
         let own = self.plane.node_id();
         let here = gateways.iter().find(|gateway| gateway.node == own);
         let country = trunk.spec.destination_country;

@@ -1,21 +1,26 @@
 //! Calls into rooms of other nodes: SIP and RTP with the phones, gRPC and relayed audio between the nodes.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_catalog::{Actor, Command};
 use tandem_control_plane::{Config, ControlPlane, ControlPlaneOwner, Vault};
-use tandem_coordination::Coordination;
+use tandem_failover_io::Replication;
 use tandem_gateway::{
     AnswerPolicy, Callbacks, Gateway, GatewayCommand, GatewayConfig, MediaEventForwarder, Services,
 };
 use tandem_http_client::Networks;
+use tandem_membership::nodes::Nodes;
 use tandem_model::{
     DispatchRuleSpec, MediaEncryption, RoomName, RoomOptions, RuleAttributes, RuleKind, RuleScope,
     SigningKeys,
 };
+use tandem_outbound::{Outbound, Ringer};
 use tandem_peers::Peers;
+use tandem_registrar_io::phones::PhoneRegistry;
+use tandem_registrar_io::sip_relay::SipRelay;
 use tandem_rooms::{Cluster, RoomDefaults, RoomNode, RoomNodeState, Rooms};
 use tandem_rtp_io::{
     MediaConfig, MediaOwner, PortRange, Relay, RelayConfig, RelayOwner, start as start_media,
@@ -26,6 +31,7 @@ use tandem_sip_proto::{RefusedNetworks, Transport};
 use tandem_streams::{StreamLimits, Streams};
 use tandem_tasks::TaskGroup;
 use tandem_test_kit::{Phone, TIMEOUT, media_ports, talk, talk_until};
+use tandem_usage::Usage;
 use tokio::net::TcpListener;
 use tokio_stream::wrappers::TcpListenerStream;
 use tonic::transport::Server;
@@ -45,7 +51,7 @@ struct Node {
 }
 
 impl Node {
-    fn start(id: u64, coordination: &Coordination, tasks: &TaskGroup) -> Self {
+    fn start(id: u64, plane: &ControlPlane, dir: &Path, tasks: &TaskGroup) -> Self {
         let runtime = runtime();
         let config = MediaConfig {
             ports: PortRange(media_ports(100)),
@@ -86,12 +92,35 @@ impl Node {
             tasks,
         );
         let callbacks = Callbacks::start(http(), SigningKeys::default(), tasks);
+        let nodes = Nodes::start(plane.clone(), tasks);
+        let usage = runtime.block_on(Usage::start(Arc::clone(&nodes), dir, tasks));
+        let phones = runtime.block_on(PhoneRegistry::start(Arc::clone(&nodes), dir, tasks));
+        let outbound = runtime.block_on(Outbound::start(
+            Arc::clone(&nodes),
+            &usage,
+            dir,
+            Arc::new(()),
+            tasks,
+        ));
         let services = Services {
             callbacks,
             streams,
             capture: tandem_sip_trace::Capture::new(tandem_sip_trace::Bounds::default()),
-            plane: coordination.plane().clone(),
-            coordination: coordination.clone(),
+            plane: plane.clone(),
+            sip_relay: Arc::new(SipRelay::new(Arc::clone(&nodes), tasks)),
+            ringer: Arc::new(Ringer::new(
+                Arc::clone(&outbound),
+                Arc::clone(&phones),
+                tasks,
+            )),
+            replication: Arc::new(Replication::new(
+                Arc::clone(&nodes),
+                Arc::clone(outbound.gateway()),
+            )),
+            nodes,
+            usage,
+            phones,
+            outbound,
             rooms,
             media,
             refused: RefusedNetworks::default(),
@@ -169,10 +198,8 @@ impl Net {
         let opened = runtime.block_on(ControlPlane::open(config, Vault::from_key([7; 32])));
         let (plane, owner) = opened.expect("opens");
         let tasks = TaskGroup::on(runtime.handle().clone());
-        let started = Coordination::start(plane.clone(), dir.path(), Arc::new(()), &tasks);
-        let coordination = runtime.block_on(started);
         let nodes: Vec<Node> = (1..=count)
-            .map(|id| Node::start(id, &coordination, &tasks))
+            .map(|id| Node::start(id, &plane, dir.path(), &tasks))
             .collect();
         for node in &nodes {
             node.peers.set_members(|| {

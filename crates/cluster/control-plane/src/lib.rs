@@ -2,7 +2,7 @@
 //!
 //! This crate submits commands to the replicated log, publishes the catalog and the matcher of the last applied
 //! revision, and seals secrets. `tandem-catalog` decides commands, `tandem-consensus` stores the log, and
-//! `tandem-coordination` has the state that nodes exchange outside the log. Read [`ControlPlane`] first.
+//! `tandem-peers` carries requests to other nodes. Read [`ControlPlane`] first.
 
 mod backup;
 mod changes;

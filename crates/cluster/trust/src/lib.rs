@@ -3,7 +3,7 @@
 //! A cluster either has certificate files from its operator, or is *managed*: it has its own authority, which signs
 //! short-lived certificates that name their node. [`Trust`] holds one node's certificate, the accepted authorities and
 //! the members, and judges every connection and request by them. Read it first. The crate knows no log:
-//! `tandem-coordination` keeps a `Trust` current, and renews its certificate.
+//! `tandem-membership` keeps a `Trust` current, and renews its certificate.
 
 mod anchors;
 mod authority;

@@ -2,11 +2,12 @@
 
 mod threads;
 
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use tandem_coordination::Coordination;
 use tandem_limits::{CallCounts, Headroom};
+use tandem_membership::nodes::Nodes;
 use tandem_rtp_io::Media;
 
 use self::threads::AudioThreads;
@@ -19,7 +20,7 @@ const NO_LIMIT: u8 = 100;
 
 /// Keeps the node's capacity current.
 pub(crate) struct Admission {
-    pub(crate) coordination: Coordination,
+    pub(crate) nodes: Arc<Nodes>,
     pub(crate) media: Media,
     pub(crate) cores: usize,
     /// The number of media and WebRTC threads.
@@ -33,7 +34,7 @@ impl Admission {
     pub(crate) async fn run(self) {
         let mut threads = self.find_threads().await;
         let mut headroom = Headroom::default();
-        let capacity = self.coordination.nodes().capacity();
+        let capacity = self.nodes.capacity();
         loop {
             let now = Instant::now();
             threads.measure(now);
@@ -71,8 +72,8 @@ impl Admission {
     fn counts(&self) -> CallCounts {
         let media = self.media.counters();
         CallCounts {
-            calls: self.coordination.plane().calls().live() as u64,
-            agent_calls: self.coordination.nodes().capacity().agent_calls(),
+            calls: self.nodes.plane().calls().live() as u64,
+            agent_calls: self.nodes.capacity().agent_calls(),
             tracks: media.tracks.load(Ordering::Relaxed),
             opened_tracks: media.opened_tracks.load(Ordering::Relaxed),
         }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use clap::{ArgGroup, Args};
 use tandem_cli::Fault;
-use tandem_enrolment::ClusterUrl;
+use tandem_membership::enrolment::ClusterUrl;
 use tandem_model::Region;
 
 use crate::config::values::Secret;

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result};
 use serde::{Deserialize, Serialize};
-use tandem_enrolment::Secret;
+use tandem_membership::enrolment::Secret;
 
 /// The node's place in its cluster. The file is written last, so it also says that the node has joined.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]

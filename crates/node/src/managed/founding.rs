@@ -3,8 +3,8 @@
 use anyhow::{Context as _, Result};
 use tandem_catalog::Actor;
 use tandem_control_plane::{ControlPlane, MembershipError};
-use tandem_coordination::Coordination;
-use tandem_enrolment::Admission;
+use tandem_membership::Membership;
+use tandem_membership::enrolment::Admission;
 use tandem_model::{ApiKeySpec, Role};
 
 use super::files::{NodeFiles, Place};
@@ -18,16 +18,17 @@ use crate::config::Config;
 pub async fn found(
     config: &Config,
     managed: &Managed,
-    coordination: &Coordination,
+    membership: &Membership,
     admission: &Admission,
 ) -> Result<()> {
-    let plane = coordination.plane();
+    let plane = membership.nodes.plane();
     match plane.initialize().await {
         Ok(()) | Err(MembershipError::Initialized) => {}
         Err(error) => return Err(error.into()),
     }
-    let certificates = coordination
-        .certificates()
+    let certificates = membership
+        .certificates
+        .as_ref()
         .context("no TLS between the nodes")?;
     certificates.founded().await;
     // After a crash, the certificate is there before the node leads again.

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 use tandem_control_plane::Vault;
-use tandem_enrolment::{Applicant, ClusterUrl, Enrolled, JoinError, Token};
 use tandem_http_client::HttpClient;
+use tandem_membership::enrolment::{Applicant, ClusterUrl, Enrolled, JoinError, Token};
 use tandem_tasks::Backoff;
 use tandem_trust::Directory;
 

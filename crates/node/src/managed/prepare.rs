@@ -4,7 +4,7 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result, ensure};
 use tandem_cli::Fault;
-use tandem_enrolment::Secret;
+use tandem_membership::enrolment::Secret;
 use tandem_trust::Directory;
 
 use super::files::{NodeFiles, Place};

@@ -1,13 +1,15 @@
 //! Keeps a running node a member: it announces its addresses, and returns after it was removed for its absence.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 use tandem_control_plane::{ControlPlane, Leader, Member};
-use tandem_coordination::Coordination;
-use tandem_coordination::nodes::Admission as Calls;
-use tandem_enrolment::{Admission, Announced, Applicant, JoinError, LeaderClient};
+use tandem_failover_io::Replication;
 use tandem_http_client::HttpClient;
+use tandem_membership::enrolment::{Admission, Announced, Applicant, JoinError, LeaderClient};
+use tandem_membership::nodes::Admission as Calls;
+use tandem_membership::nodes::Nodes;
 use tandem_trust::{Fingerprint, Trust};
 use tokio::time::{Instant, sleep};
 
@@ -24,7 +26,8 @@ const WARNING_INTERVAL: Duration = Duration::from_secs(30);
 
 /// The task that keeps a node a member.
 pub struct Presence {
-    coordination: Coordination,
+    nodes: Arc<Nodes>,
+    replication: Arc<Replication>,
     admission: Admission,
     managed: Managed,
     own: Member,
@@ -43,12 +46,14 @@ impl Presence {
     pub fn new(
         config: &Config,
         managed: Managed,
-        coordination: &Coordination,
+        nodes: Arc<Nodes>,
+        replication: Arc<Replication>,
         admission: Admission,
     ) -> Result<Self> {
-        let plane = coordination.plane();
+        let plane = nodes.plane().clone();
         Ok(Self {
-            coordination: coordination.clone(),
+            nodes,
+            replication,
             admission,
             managed,
             own: plane.cluster().context("no cluster")?.own.clone(),
@@ -74,7 +79,7 @@ impl Presence {
     }
 
     fn plane(&self) -> &ControlPlane {
-        self.coordination.plane()
+        self.nodes.plane()
     }
 
     fn is_member(&self) -> bool {
@@ -91,7 +96,7 @@ impl Presence {
         let mut backoff = RETRIES;
         while let Err(error) = self.announce().await {
             if let JoinError::Refused(_) = error {
-                self.coordination.copies().set_node_removed(true);
+                self.replication.copies().set_node_removed(true);
                 self.refuse_new_calls(&error);
             }
             // A node with calls goes on asking, because an operator may still replace its token file.
@@ -102,9 +107,9 @@ impl Presence {
             self.attempts += 1;
             backoff.wait().await;
         }
-        self.coordination.copies().set_node_removed(false);
+        self.replication.copies().set_node_removed(false);
         if std::mem::take(&mut self.has_drained) {
-            self.coordination.nodes().set_admission(Calls::Open);
+            self.nodes.set_admission(Calls::Open);
         }
         self.warned_at = None;
         Ok(())
@@ -112,7 +117,7 @@ impl Presence {
 
     /// The node would route new calls by a catalog that never changes again.
     fn refuse_new_calls(&mut self, error: &JoinError) {
-        let nodes = self.coordination.nodes();
+        let nodes = &self.nodes;
         if !nodes.is_draining() {
             tracing::error!(%error, "this node is no member: it takes no new calls, and stops after its last one");
             nodes.set_admission(Calls::Drained);

@@ -1,34 +1,35 @@
 //! Carries out an operator's Drain and Undrain.
 
 use tandem_consensus::Role as RaftRole;
-use tandem_coordination::Coordination;
-use tandem_coordination::failover::HandOverOwner;
-use tandem_coordination::nodes::{Admission, HEARTBEAT_EXPIRY};
+use tandem_failover_io::HandOverOwner;
 use tandem_gateway::GatewayCommand;
+use tandem_membership::nodes::{Admission, HEARTBEAT_EXPIRY, Nodes};
 use tandem_rooms::{Cluster, RoomMover};
 use tandem_sip_io::CommandSender;
+
+use super::state::State;
 
 /// Passes each Drain and Undrain on to the gateway and the rooms, until the future is dropped. Other nodes, and the
 /// registrations of trunks, follow the node's heartbeat instead.
 pub(super) async fn follow_admission(
-    coordination: &Coordination,
+    state: &State,
     rooms: &Cluster,
     gateway: CommandSender<GatewayCommand>,
     hand_over: Option<&HandOverOwner>,
 ) {
-    let mut admission = coordination.nodes().watch_admission();
+    let mut admission = state.nodes().watch_admission();
     let room_mover = RoomMover::new(rooms);
     // The API starts before the gateway, so a Drain may have arrived already.
     admission.mark_changed();
     while admission.changed().await.is_ok() {
-        if coordination.nodes().is_draining() {
+        if state.nodes().is_draining() {
             // Providers send calls here until other gateways have registered.
-            coordination.lines().wait_for_successors().await;
+            state.outbound.lines().wait_for_successors().await;
         }
-        let is_draining = coordination.nodes().is_draining();
+        let is_draining = state.nodes().is_draining();
         rooms.set_draining(is_draining);
         // Otherwise the leadership could come back to a drained node because of its region.
-        coordination.plane().decline_lead(is_draining);
+        state.plane().decline_lead(is_draining);
         for thread in gateway.to_each() {
             if thread
                 .post(GatewayCommand::SetDraining(is_draining))
@@ -39,7 +40,7 @@ pub(super) async fn follow_admission(
         }
         if is_draining {
             tracing::info!("drained: new calls and rooms are refused");
-            transfer_leadership(coordination).await;
+            transfer_leadership(state.nodes()).await;
         }
         let is_handing_over = *admission.borrow() == Admission::HandingOver;
         if is_handing_over {
@@ -48,7 +49,7 @@ pub(super) async fn follow_admission(
         }
         if let Some(hand_over) = hand_over {
             hand_over.set_moving(is_handing_over);
-        } else if is_handing_over && coordination.plane().calls().live() > 0 {
+        } else if is_handing_over && state.plane().calls().live() > 0 {
             tracing::warn!("calls cannot be handed over, and stay: set failover.enabled");
         }
         if is_handing_over {
@@ -62,8 +63,8 @@ pub(super) async fn follow_admission(
 }
 
 /// Transfers leadership to the ready voter with the most log entries, which saves the cluster an election.
-pub(super) async fn transfer_leadership(coordination: &Coordination) {
-    let plane = coordination.plane();
+pub(super) async fn transfer_leadership(nodes: &Nodes) {
+    let plane = nodes.plane();
     let status = plane.status();
     if status.state != RaftRole::Leader {
         return;
@@ -71,7 +72,7 @@ pub(super) async fn transfer_leadership(coordination: &Coordination) {
     let others = status.members.iter();
     let voters = others.filter(|(id, member)| member.is_voter && **id != status.node_id);
     let is_ready = |id: u64| {
-        let heard = coordination.nodes().pulse_of(id);
+        let heard = nodes.pulse_of(id);
         heard.is_some_and(|(pulse, age)| !pulse.is_draining && age < HEARTBEAT_EXPIRY)
     };
     // Readiness is only a preference: if no voter is ready, the most current one is still tried.

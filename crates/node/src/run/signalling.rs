@@ -6,8 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
-use tandem_coordination::Coordination;
-use tandem_coordination::failover::{Failover, FailoverConfig, HandOverOwner};
+use tandem_failover_io::{Failover, FailoverConfig, HandOver, HandOverOwner};
 use tandem_gateway::{
     Gateway, GatewayCommand, GatewayConfig, Mover, Originator, RedirectPolicy, Resumer, Services,
     TrunkPlanner,
@@ -28,6 +27,7 @@ use tokio::time::Instant;
 use super::SHUTDOWN_TIMEOUT;
 use super::media::MediaEngine;
 use super::own_ports::sip_listeners;
+use super::state::State;
 
 /// How often the node checks for remaining calls and registrations while draining.
 const DRAIN_POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -63,9 +63,8 @@ impl Signalling {
         rooms: &Cluster,
         media: &MediaEngine,
         tls: Option<Tls>,
-        mut failover: Option<Failover>,
+        failover: Option<(Failover, &HandOver)>,
     ) -> Result<Self> {
-        let coordination = services.coordination.clone();
         // All nodes derive the same key, so a caller can answer one gateway's digest challenge at another.
         let sip_config = sip_config(config, tls, &services.capture, services.refused.clone());
         let resolver_config = resolver_config(config, services.refused.clone());
@@ -78,17 +77,17 @@ impl Signalling {
         let trunk_monitor = start_calling(config, &services, rooms, resolver, io.command_sender());
         // The gateway must have its resolver before it takes over calls.
         let mut hand_over = None;
-        if let Some(failover) = &mut failover {
+        if let Some((failover, successor)) = &failover {
             let resumer = Resumer::new(services, io.command_sender(), io.locals());
             failover.start(Arc::new(resumer));
             let mover = Arc::new(Mover::new(io.command_sender(), io.locals()));
-            hand_over = Some(HandOverOwner::start(coordination.hand_over(), mover));
+            hand_over = Some(HandOverOwner::start(successor, mover));
         }
         Ok(Self {
             io,
             resolver_owner,
             trunk_monitor,
-            failover,
+            failover: failover.map(|(failover, _)| failover),
             hand_over,
             journal: config.call_journal(),
         })
@@ -116,11 +115,7 @@ impl Signalling {
     /// Hands the calls to other gateways. Those that cannot move may continue here for `grace`.
     ///
     /// If the future is dropped, [`Self::finish_calls`] must follow with [`LastCalls::End`].
-    pub(super) async fn move_calls(
-        &mut self,
-        coordination: &Coordination,
-        grace: Duration,
-    ) -> LastCalls {
+    pub(super) async fn move_calls(&mut self, state: &State, grace: Duration) -> LastCalls {
         let deadline = Instant::now() + grace;
         if let Some(hand_over) = self.hand_over.take() {
             let except = hand_over.finish(grace).await;
@@ -130,14 +125,14 @@ impl Signalling {
             }
         }
         let rest = deadline.saturating_duration_since(Instant::now());
-        wait_until(rest, || coordination.plane().calls().live() == 0).await;
+        wait_until(rest, || state.plane().calls().live() == 0).await;
         LastCalls::End
     }
 
     /// Ends or leaves the remaining calls, and stops copying them. [`Self::drain`] must have run.
-    pub(super) async fn finish_calls(&mut self, coordination: &Coordination, last: LastCalls) {
+    pub(super) async fn finish_calls(&mut self, state: &State, last: LastCalls) {
         self.hand_over = None;
-        let has_no_registrations = || coordination.trunk_states().list().is_empty();
+        let has_no_registrations = || state.outbound.trunk_states().list().is_empty();
         // A draining gateway removes the registrations of its trunks. That needs time even in a stop at once.
         wait_until(SHUTDOWN_TIMEOUT, has_no_registrations).await;
         let left = match last {
@@ -148,10 +143,7 @@ impl Signalling {
             }
             LastCalls::Leave { except } => self.leave_calls(except.into()).await,
         };
-        wait_until(SHUTDOWN_TIMEOUT, || {
-            coordination.plane().calls().live() <= left
-        })
-        .await;
+        wait_until(SHUTDOWN_TIMEOUT, || state.plane().calls().live() <= left).await;
         self.wait_for_byes().await;
         // Failover stops last, so that it still records the end of each call and no node resumes an ended one.
         if let Some(failover) = self.failover.take() {
@@ -221,10 +213,7 @@ async fn wait_until(timeout: Duration, is_done: impl Fn() -> bool) {
 }
 
 /// Opens the journal of calls; `None` if this node takes no part in failover.
-pub(super) async fn open_failover(
-    config: &Config,
-    coordination: &Coordination,
-) -> Option<Failover> {
+pub(super) async fn open_failover(config: &Config, state: &State) -> Option<Failover> {
     if !config.failover.enabled || !config.node.has_role(Role::Gateway) {
         return None;
     }
@@ -233,7 +222,7 @@ pub(super) async fn open_failover(
         silence_timeout: config.failover.silence_timeout,
         max_outage: config.failover.max_outage,
     };
-    Some(Failover::open(Arc::clone(coordination.replication()), settings).await)
+    Some(Failover::open(Arc::clone(&state.replication), settings).await)
 }
 
 /// Enables outbound calls and monitors outbound trunks, if this node is a gateway.
@@ -247,14 +236,13 @@ fn start_calling(
     if !config.node.has_role(Role::Gateway) {
         return None;
     }
-    let coordination = &services.coordination;
     let originator = Originator::new(
         services,
         command_sender.clone(),
         rooms.clone(),
         resolver.clone(),
     );
-    coordination.gateway().register(Arc::new(originator));
+    services.outbound.gateway().register(Arc::new(originator));
     for sender in command_sender.to_each() {
         if sender
             .post(GatewayCommand::Resolver(resolver.clone()))
@@ -264,7 +252,8 @@ fn start_calling(
         }
     }
     Some(TrunkPlanner::start(
-        coordination.clone(),
+        Arc::clone(&services.nodes),
+        Arc::clone(&services.outbound),
         resolver,
         command_sender,
     ))

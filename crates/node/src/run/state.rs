@@ -4,65 +4,104 @@ use std::sync::Arc;
 
 use anyhow::{Context as _, Result};
 use tandem_control_plane::{CONTACT_TIMEOUT, ControlPlane, ControlPlaneOwner, Metrics};
-use tandem_coordination::Coordination;
-use tandem_coordination::outbound::{CallPlaced, PlacementMetrics};
+use tandem_failover_io::{HandOver, Replication};
+use tandem_membership::Membership;
+use tandem_membership::nodes::Nodes;
 use tandem_model::Revision;
 use tandem_node::config::Config;
 use tandem_node::{member, private_data};
+use tandem_outbound::{CallPlaced, Outbound, PlacementMetrics, Ringer};
+use tandem_registrar_io::phones::PhoneRegistry;
+use tandem_registrar_io::sip_relay::SipRelay;
 use tandem_tasks::TaskGroup;
 use tandem_telemetry::instruments;
+use tandem_usage::Usage;
+use tonic::service::Routes;
 
 use crate::peers::Credentials;
 
-/// The control plane and the coordination, with their owners.
+/// The log, and the parts of a node that exchange state with other nodes outside it.
 pub(super) struct State {
+    pub(super) membership: Membership,
+    pub(super) usage: Arc<Usage>,
+    pub(super) phones: Arc<PhoneRegistry>,
+    pub(super) sip_relay: Arc<SipRelay>,
+    pub(super) outbound: Arc<Outbound>,
+    pub(super) ringer: Arc<Ringer>,
+    pub(super) replication: Arc<Replication>,
+    pub(super) hand_over: Arc<HandOver>,
     tasks: TaskGroup,
-    coordination: Coordination,
     plane_owner: ControlPlaneOwner,
-    plane: ControlPlane,
 }
 
 impl State {
     /// Opens the data directory, and joins the cluster if there is one.
     pub(super) async fn open(config: &Config, credentials: &Credentials) -> Result<Self> {
         let (plane, plane_owner) = open_log(config, credentials).await?;
-        let tasks = TaskGroup::current();
-        let coordination = Coordination::start(
-            plane.clone(),
-            &config.log_dir(),
-            Arc::new(NodeMetrics),
-            &tasks,
-        )
-        .await;
-        coordination.nodes().introduce(member::facts(config));
         tracing::debug!(node = config.node.id, revision = %plane.revision(), "opened the log");
+        let dir = config.log_dir();
+        let tasks = TaskGroup::current();
+        let membership = Membership::start(&plane, &tasks);
+        let nodes = || Arc::clone(&membership.nodes);
+        nodes().introduce(member::facts(config));
         if config.secrets.accept_new_key {
-            let keys = Arc::clone(coordination.vault_keys());
-            tasks.spawn(
-                "replacement of a lost vault key",
-                tandem_node::secrets::replace_lost_key(plane.clone(), keys),
-            );
+            let replace =
+                tandem_node::secrets::replace_lost_key(plane, Arc::clone(&membership.vault_keys));
+            tasks.spawn("replacement of a lost vault key", replace);
         }
+        let usage = Usage::start(nodes(), &dir, &tasks).await;
+        let phones = PhoneRegistry::start(nodes(), &dir, &tasks).await;
+        let outbound = Outbound::start(nodes(), &usage, &dir, Arc::new(NodeMetrics), &tasks).await;
+        let replication = Arc::new(Replication::new(nodes(), Arc::clone(outbound.gateway())));
         Ok(Self {
+            sip_relay: Arc::new(SipRelay::new(nodes(), &tasks)),
+            ringer: Arc::new(Ringer::new(
+                Arc::clone(&outbound),
+                Arc::clone(&phones),
+                &tasks,
+            )),
+            hand_over: Arc::new(HandOver::new(Arc::clone(&replication))),
+            membership,
+            usage,
+            phones,
+            outbound,
+            replication,
             tasks,
-            coordination,
             plane_owner,
-            plane,
         })
     }
 
     pub(super) fn plane(&self) -> &ControlPlane {
-        &self.plane
+        self.nodes().plane()
     }
 
-    pub(super) fn coordination(&self) -> &Coordination {
-        &self.coordination
+    pub(super) fn nodes(&self) -> &Arc<Nodes> {
+        &self.membership.nodes
+    }
+
+    /// The gRPC services that these parts offer to other nodes.
+    pub(super) fn services(&self) -> Routes {
+        let services = Routes::new(self.plane().raft_server())
+            .add_service(self.nodes().server())
+            .add_service(self.membership.vault_keys.server())
+            .add_service(self.usage.server())
+            .add_service(self.phones.server())
+            .add_service(self.sip_relay.server())
+            .add_service(self.outbound.gateway().server())
+            .add_service(self.outbound.lines().server())
+            .add_service(self.outbound.pacer().queues().server())
+            .add_service(self.replication.server())
+            .add_service(self.hand_over.server());
+        match &self.membership.certificates {
+            Some(certificates) => services.add_service(certificates.server()),
+            None => services,
+        }
     }
 
     /// Waits until the node has caught up with the leader, so that no SIP call is matched to outdated trunks and rules.
     /// An isolated node gives up after the timeout, and admits calls by the state that it has.
     pub(super) async fn wait_for_recovery(&self) {
-        if !self.plane.recovered(CONTACT_TIMEOUT).await {
+        if !self.plane().recovered(CONTACT_TIMEOUT).await {
             tracing::warn!("no leader responds: calls may be matched to outdated trunks and rules");
         }
     }
@@ -72,11 +111,12 @@ impl State {
         self.plane_owner.stopped().await
     }
 
-    /// Stops the coordination first, because it uses the control plane.
+    /// Saves the usage and the phones, and closes the log.
     pub(super) async fn shutdown(self) {
-        drop(self.coordination);
         self.tasks.finish().await;
-        drop(self.plane);
+        // Each part has a handle to the log, which closes only after the last one.
+        drop((self.membership, self.usage, self.phones, self.sip_relay));
+        drop((self.outbound, self.ringer, self.replication, self.hand_over));
         self.plane_owner.shutdown().await;
     }
 }

@@ -17,7 +17,7 @@ use serde_json::Value;
 use tandem_api_base::Handles;
 use tandem_api_base::messages::limits::MAX_NAME_LEN;
 use tandem_control_plane::ControlPlane;
-use tandem_coordination::nodes::Nodes;
+use tandem_membership::nodes::Nodes;
 use tandem_model::WorkerId;
 use tandem_peers::Purpose;
 use tandem_wire::internal::WorkerJoin;
@@ -58,7 +58,7 @@ impl Workers {
     pub(crate) fn new(handles: &Handles, agents: Agents, signal: Signal) -> Self {
         Self {
             plane: handles.plane.clone(),
-            members: Arc::clone(handles.coordination.nodes()),
+            members: Arc::clone(&handles.membership.nodes),
             agents,
             signal,
         }

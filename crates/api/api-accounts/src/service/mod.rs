@@ -14,8 +14,8 @@ use tandem_api_base::warnings::about_former_account;
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
 use tandem_catalog::{Command, Event, texts};
 use tandem_control_plane::ControlPlane;
-use tandem_coordination::phones::PhoneRegistry;
 use tandem_model::{Account, AccountId};
+use tandem_registrar_io::phones::PhoneRegistry;
 use tandem_wire::admin as wire;
 use tandem_wire::admin::update_sip_account_request::Action;
 
@@ -36,7 +36,7 @@ impl AccountService {
     pub fn new(handles: &Handles) -> Self {
         Self {
             plane: handles.plane.clone(),
-            phones: handles.coordination.phones().clone(),
+            phones: handles.phones.clone(),
             commands: handles.commands.clone(),
             secrets: handles.secrets.clone(),
         }

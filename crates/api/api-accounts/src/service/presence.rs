@@ -7,8 +7,8 @@ use tandem_api_base::messages::from_wire::account::wrong;
 use tandem_api_base::messages::to_wire::account::number;
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::{Answer, ApiError, Code, Outcome};
-use tandem_coordination::phones::{Binding, MessageSummary, Presence};
 use tandem_model::{Account, AccountId};
+use tandem_registrar_io::phones::{Binding, MessageSummary, Presence};
 use tandem_wire::admin as wire;
 use tokio::runtime::Handle;
 

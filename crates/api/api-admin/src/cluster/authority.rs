@@ -6,8 +6,8 @@ use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
 use tandem_control_plane::{ControlPlane, NodeId};
-use tandem_coordination::certificates::Certificates;
-use tandem_coordination::nodes::{CertificateReport, HEARTBEAT_EXPIRY, Nodes};
+use tandem_membership::certificates::Certificates;
+use tandem_membership::nodes::{CertificateReport, HEARTBEAT_EXPIRY, Nodes};
 use tandem_wire::admin as wire;
 use tandem_wire::well_known::Timestamp;
 
@@ -30,9 +30,9 @@ impl AuthorityService {
     pub(crate) fn new(handles: &Handles) -> Self {
         Self {
             plane: handles.plane.clone(),
-            nodes: handles.coordination.nodes().clone(),
+            nodes: handles.membership.nodes.clone(),
             commands: handles.commands.clone(),
-            certificates: handles.coordination.certificates().cloned(),
+            certificates: handles.membership.certificates.clone(),
         }
     }
 

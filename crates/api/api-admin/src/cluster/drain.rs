@@ -4,7 +4,7 @@ use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
 use tandem_api_base::{ApiError, Code};
 use tandem_control_plane::MembershipError;
-use tandem_coordination::nodes::Admission;
+use tandem_membership::nodes::Admission;
 use tandem_wire::admin as wire;
 
 use super::{ClusterService, Outcome};

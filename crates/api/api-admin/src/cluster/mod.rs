@@ -15,7 +15,7 @@ use tandem_api_base::{Answer, ApiError, Code, Handles};
 use tandem_catalog::Command;
 use tandem_catalog::joining::JoinCommand;
 use tandem_control_plane::{ControlPlane, Leader, Member, MemberStatus, Role, Roles, Status};
-use tandem_coordination::nodes::{HEARTBEAT_EXPIRY, Nodes};
+use tandem_membership::nodes::{HEARTBEAT_EXPIRY, Nodes};
 use tandem_wire::admin as wire;
 use tokio::time::timeout;
 
@@ -42,7 +42,7 @@ impl ClusterService {
     pub(crate) fn new(handles: &Handles) -> Self {
         Self {
             plane: handles.plane.clone(),
-            nodes: handles.coordination.nodes().clone(),
+            nodes: handles.membership.nodes.clone(),
             commands: handles.commands.clone(),
             forwarder: handles.forwarder.clone(),
             regions: RegionService::new(handles),

@@ -13,8 +13,8 @@ use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
 use tandem_catalog::joining::{JoinCommand, JoinEvent, JoinRole, JoinToken, TokenSpec};
 use tandem_catalog::trust::Fingerprint;
 use tandem_catalog::{Command, Event};
-use tandem_coordination::Coordination;
-use tandem_enrolment::{Secret, Token};
+use tandem_membership::Membership;
+use tandem_membership::enrolment::{Secret, Token};
 use tandem_model::JoinTokenId;
 use tandem_wire::admin as wire;
 
@@ -23,14 +23,14 @@ const DEFAULT_TTL: Duration = Duration::from_hours(24);
 /// The methods for join tokens.
 #[derive(Clone)]
 pub(crate) struct JoinTokenService {
-    coordination: Coordination,
+    membership: Membership,
     commands: Commands,
 }
 
 impl JoinTokenService {
     pub(crate) fn new(handles: &Handles) -> Self {
         Self {
-            coordination: handles.coordination.clone(),
+            membership: handles.membership.clone(),
             commands: handles.commands.clone(),
         }
     }
@@ -76,7 +76,7 @@ impl JoinTokenService {
         request: wire::ListJoinTokensRequest,
     ) -> Outcome<wire::ListJoinTokensResponse> {
         context.caller.check(Grant::Operate)?;
-        let catalog = self.coordination.plane().catalog();
+        let catalog = self.membership.nodes.plane().catalog();
         let size = PageSize::WHOLE.of(request.limit);
         let paging = Paging::read(context, size, &request.page_token)?;
         let tokens = catalog.joining().tokens().map(|token| self.info(token));
@@ -98,22 +98,22 @@ impl JoinTokenService {
             .map_err(|error| ApiError::invalid(format!("id: {error}")).with("field", "id"))?;
         let command = Command::Joining(JoinCommand::RevokeToken(id.clone()));
         let receipt = self.commands.execute(context, command).await?;
-        let catalog = self.coordination.plane().catalog();
+        let catalog = self.membership.nodes.plane().catalog();
         let token = catalog.joining().token(&id).map(|token| self.info(token));
         Ok(Answer::at(receipt.revision, token.unwrap_or_default()))
     }
 
     fn info(&self, token: &JoinToken) -> wire::JoinTokenInfo {
-        let is_superseded = tandem_enrolment::is_superseded(token, self.authority());
+        let is_superseded = tandem_membership::enrolment::is_superseded(token, self.authority());
         to_wire::info(token, tandem_telemetry::now(), is_superseded)
     }
 
     fn authority(&self) -> Option<Fingerprint> {
-        self.coordination.certificates()?.authority()
+        self.membership.certificates.as_ref()?.authority()
     }
 
     fn no_authority(&self) -> ApiError {
-        let text = if self.coordination.plane().cluster().is_some() {
+        let text = if self.membership.nodes.plane().cluster().is_some() {
             "this cluster has no authority of its own, which a join token pins: create one with `tandem cluster authority rotate`"
         } else {
             "this node is not part of a cluster: start the first node of one with `tandem serve --init`"

@@ -7,8 +7,8 @@ use tandem_api_base::forward::other_nodes::unknown_call;
 use tandem_api_base::rooms::room_unreachable;
 use tandem_api_base::{ApiError, Code, Handles};
 use tandem_control_plane::ControlPlane;
-use tandem_coordination::outbound::{LocalGateway, ScriptRefusal, ScriptRequest};
 use tandem_model::{CallId, RoomName, StreamSpec};
+use tandem_outbound::{LocalGateway, ScriptRefusal, ScriptRequest};
 use tandem_rooms::{Cluster, ParticipantKind};
 use tandem_twiml::{ScriptChange, ScriptError};
 use tandem_wire::admin::MediaStream;
@@ -28,7 +28,7 @@ impl CallScripts {
         Self {
             plane: handles.plane.clone(),
             rooms: handles.rooms.clone(),
-            gateway: handles.coordination.gateway().clone(),
+            gateway: handles.outbound.gateway().clone(),
             call_changes: CallChanges::new(handles),
         }
     }

@@ -52,7 +52,7 @@ impl Records {
     ) -> Self {
         Self {
             plane: handles.plane.clone(),
-            others: OtherNodes::new(&handles.coordination),
+            others: OtherNodes::new(&handles.membership.nodes),
             store,
             capture,
             recordings,

@@ -33,7 +33,7 @@ impl StatsService {
         Self {
             plane: handles.plane.clone(),
             store,
-            others: OtherNodes::new(&handles.coordination),
+            others: OtherNodes::new(&handles.membership.nodes),
         }
     }
 

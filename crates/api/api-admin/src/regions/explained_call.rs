@@ -4,15 +4,15 @@ use std::fmt::Display;
 
 use tandem_api_base::{ApiError, Code};
 use tandem_catalog::Catalog;
-use tandem_coordination::nodes::Nodes;
-use tandem_coordination::outbound::Outbound;
 use tandem_dispatch::placement::{Placed, PlacementRequest, Unplaced, place_inbound};
 use tandem_dispatch::residency;
 use tandem_dispatch::route_sets::first_trunk;
+use tandem_membership::nodes::Nodes;
 use tandem_model::{
     AgentDispatch, CallId, CountryCode, DispatchRule, DispatchRuleId, InboundTrunk, OutboundTrunk,
     ReasonCode, Region, Residency, RuleDirection, TrunkId,
 };
+use tandem_outbound::Outbound;
 use tandem_wire::admin as wire;
 
 /// A call that is not placed.

@@ -14,11 +14,11 @@ use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
 use tandem_catalog::{Command, Event, texts};
 use tandem_control_plane::ControlPlane;
-use tandem_coordination::nodes::Nodes;
-use tandem_coordination::outbound::Outbound;
 use tandem_dispatch::parts::Part;
 use tandem_dispatch::placement::{GatewayState, Placed, Step};
+use tandem_membership::nodes::Nodes;
 use tandem_model::{CountryRoute, CountryRouteSpec, Destination, Region, Residency, RoutePolicy};
+use tandem_outbound::Outbound;
 use tandem_wire::admin as wire;
 
 use self::explained_call::ExplainedCall;
@@ -38,8 +38,8 @@ impl RegionService {
     pub(crate) fn new(handles: &Handles) -> Self {
         Self {
             plane: handles.plane.clone(),
-            nodes: handles.coordination.nodes().clone(),
-            outbound: handles.coordination.outbound().clone(),
+            nodes: handles.membership.nodes.clone(),
+            outbound: handles.outbound.clone(),
             commands: handles.commands.clone(),
             surveyor: Surveyor::new(handles),
         }

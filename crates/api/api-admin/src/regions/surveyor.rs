@@ -5,15 +5,17 @@ use std::sync::Arc;
 
 use tandem_api_base::Handles;
 use tandem_api_base::warnings::KnownWorkers;
-use tandem_coordination::Coordination;
 use tandem_dispatch::parts::{RoomServers, Survey};
 use tandem_dispatch::placement::GatewayState;
+use tandem_failover_io::Replication;
+use tandem_membership::nodes::Nodes;
 use tandem_model::{AgentDispatch, Region};
 
 /// Looks at the gateways, rooms and workers of the cluster.
 #[derive(Clone)]
 pub(super) struct Surveyor {
-    coordination: Coordination,
+    nodes: Arc<Nodes>,
+    replication: Arc<Replication>,
     workers: Option<Arc<dyn KnownWorkers>>,
     /// Set if an external server has the rooms.
     external_rooms: Option<RoomServers>,
@@ -23,7 +25,8 @@ impl Surveyor {
     pub(super) fn new(handles: &Handles) -> Self {
         let server = handles.rooms.backend();
         Self {
-            coordination: handles.coordination.clone(),
+            nodes: Arc::clone(&handles.membership.nodes),
+            replication: Arc::clone(&handles.replication),
             workers: handles.workers.clone(),
             external_rooms: server.map(|server| RoomServers::External(server.region().cloned())),
         }
@@ -34,21 +37,21 @@ impl Surveyor {
         let workers = self.workers.as_ref();
         let nodes = || RoomServers::Nodes(self.regions_with_rooms());
         Survey {
-            gateways: self.coordination.nodes().gateways(),
+            gateways: self.nodes.gateways(),
             rooms: self.external_rooms.clone().unwrap_or_else(nodes),
             workers: workers
                 .map(|workers| workers.free_regions(agent))
                 .unwrap_or_default(),
             // A node without a gateway copies no calls itself, and so cannot know that the gateways do not.
-            has_failover: self.coordination.copies().is_enabled()
-                || !self.coordination.nodes().pulse().facts.is_gateway,
+            has_failover: self.replication.copies().is_enabled()
+                || !self.nodes.pulse().facts.is_gateway,
         }
     }
 
     /// The regions with a node that would open a room now.
     fn regions_with_rooms(&self) -> BTreeSet<Region> {
-        let nodes = self.coordination.nodes();
-        let members = self.coordination.plane().status().members;
+        let nodes = &self.nodes;
+        let members = self.nodes.plane().status().members;
         // A node without a cluster has all roles, and its entry among the members has no region.
         if members.len() <= 1 {
             return BTreeSet::from_iter(nodes.here().region);

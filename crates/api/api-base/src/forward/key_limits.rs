@@ -5,8 +5,8 @@
 use std::collections::BTreeMap;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use tandem_coordination::usage::CallOwner;
 use tandem_model::KeyLimits;
+use tandem_usage::CallOwner;
 
 const CALL_LIMITS: &str = "tandem-call-limits";
 const DENY_CHANGES: &str = "tandem-deny-changes";

@@ -28,7 +28,7 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use tandem_control_plane::{ControlPlane, Decided, ForwardError, Leader, NodeId, Undecided};
-use tandem_coordination::nodes::Nodes;
+use tandem_membership::nodes::Nodes;
 use tandem_model::KeyLimits;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::forward_client::ForwardClient;

@@ -11,7 +11,7 @@ use futures::StreamExt as _;
 use futures::future::join_all;
 use futures::stream::FuturesUnordered;
 use prost::Message;
-use tandem_coordination::nodes::NodeState;
+use tandem_membership::nodes::NodeState;
 use tokio::time::timeout;
 
 use super::Forwarder;

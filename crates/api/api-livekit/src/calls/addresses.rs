@@ -2,8 +2,8 @@
 
 use tandem_api_base::ApiError;
 use tandem_api_base::messages::from_wire::transport;
-use tandem_coordination::outbound::OwnAddresses;
 use tandem_model::SipTransport;
+use tandem_outbound::OwnAddresses;
 use tandem_sip_proto::Uri;
 use tandem_wire::livekit as wire;
 

@@ -2,9 +2,9 @@
 
 use tandem_api_base::ApiError;
 use tandem_api_base::auth::Caller;
-use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::placement::Unplaced;
 use tandem_model::{AllowedDestinations, ReasonCode};
+use tandem_usage::CallOwner;
 
 use super::CallService;
 use super::sip_failure::not_placed;

@@ -19,7 +19,7 @@ use tandem_api_base::forward::Forwarder;
 use tandem_api_base::keys::LimitsByKey;
 use tandem_api_base::secrets::Secrets;
 use tandem_control_plane::ControlPlane;
-use tandem_coordination::outbound::{LocalGateway, Outbound, Ringer};
+use tandem_outbound::{LocalGateway, Outbound, Ringer};
 use tandem_rooms::Cluster;
 
 /// The methods that place, transfer and move calls.
@@ -42,10 +42,10 @@ impl CallService {
     pub fn new(handles: &Handles) -> Self {
         Self {
             plane: handles.plane.clone(),
-            gateway: handles.coordination.gateway().clone(),
+            gateway: handles.outbound.gateway().clone(),
             call_changes: CallChanges::new(handles),
-            outbound: handles.coordination.outbound().clone(),
-            ringer: handles.coordination.ringer().clone(),
+            outbound: handles.outbound.clone(),
+            ringer: handles.ringer.clone(),
             rooms: handles.rooms.clone(),
             forwarder: handles.forwarder.clone(),
             secrets: handles.secrets.clone(),

@@ -9,8 +9,8 @@ use tandem_api_base::forward::other_nodes::unknown_call;
 use tandem_api_base::messages::from_wire::two_rooms;
 use tandem_api_base::rooms::{check_own_rooms, participant_of, room_unreachable};
 use tandem_api_base::{ApiError, Code, Outcome};
-use tandem_coordination::outbound::{MoveError, MoveRequest};
 use tandem_model::{RoomConfig, RoomName};
+use tandem_outbound::{MoveError, MoveRequest};
 use tandem_rooms::{ParticipantHandle, ParticipantInfo, ParticipantKind};
 use tandem_wire::livekit as wire;
 

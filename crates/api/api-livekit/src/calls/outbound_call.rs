@@ -11,7 +11,6 @@ use tandem_api_base::messages::from_wire::{encryption, include, map, media, room
 use tandem_api_base::messages::limits::check_call_attributes;
 use tandem_api_base::{Answer, ApiError, Code, Outcome};
 use tandem_catalog::{check_call, check_has_codec, check_inline_trunk, texts};
-use tandem_coordination::outbound::{Dial, OutboundLimits, OutboundParticipant, OutboundRequest};
 use tandem_dispatch::placement::Unplaced;
 use tandem_dispatch::residency;
 use tandem_model::{
@@ -20,6 +19,7 @@ use tandem_model::{
     Region, Residency, Revision, StreamSpec, TrunkId, VoicePolicy, WaitPolicy,
     international_prefix,
 };
+use tandem_outbound::{Dial, OutboundLimits, OutboundParticipant, OutboundRequest};
 use tandem_wire::livekit as wire;
 
 use super::CallService;

@@ -2,8 +2,8 @@
 
 use tandem_api_base::messages::from_wire::{encryption, include, map, media};
 use tandem_api_base::{ApiError, Code};
-use tandem_coordination::outbound::TrunkRoute;
 use tandem_model::{MediaConfig, OutboundTrunkSpec, PhoneNumber, TrunkId};
+use tandem_outbound::TrunkRoute;
 use tandem_wire::livekit as wire;
 
 use super::CallService;

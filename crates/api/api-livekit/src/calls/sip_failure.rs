@@ -2,9 +2,9 @@
 
 use tandem_api_base::error::status_details;
 use tandem_api_base::{ApiError, Code};
-use tandem_coordination::outbound::{CallFailed, PlaceError};
 use tandem_dispatch::placement::Unplaced;
 use tandem_model::ReasonCode;
+use tandem_outbound::{CallFailed, PlaceError};
 use tandem_wire::livekit::SipStatusCode;
 
 /// The prefix that SDKs show before the cause, in every error that is not about reading the request.

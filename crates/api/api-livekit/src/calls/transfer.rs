@@ -12,9 +12,9 @@ use tandem_api_base::messages::from_wire::{map, room_name};
 use tandem_api_base::rooms::participant_of;
 use tandem_api_base::{ApiError, Code, Outcome};
 use tandem_catalog::check_call;
-use tandem_coordination::outbound::{TransferError, TransferRequest, Transferred};
 use tandem_dispatch::placement::Unplaced;
 use tandem_model::{ACCOUNTS_TRUNK, IdSuffix, PhoneNumber};
+use tandem_outbound::{TransferError, TransferRequest, Transferred};
 use tandem_wire::livekit as wire;
 
 use super::CallService;

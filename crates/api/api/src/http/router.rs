@@ -61,7 +61,10 @@ pub(crate) fn router(
         .route("/v1/watch", get(events::watch))
         .route("/v1/watch/calls", get(events::watch_calls))
         .route("/v1/backup", get(backup::backup))
-        .route(tandem_enrolment::ADDRESS_PATH, get(cluster_address))
+        .route(
+            tandem_membership::enrolment::ADDRESS_PATH,
+            get(cluster_address),
+        )
         .route("/v1/recordings/{id}", get(recording::download))
         .fallback(dispatch);
     // LiveKit answers health checks at `/`.

@@ -7,10 +7,11 @@ mod holders;
 mod sender;
 mod service;
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_control_plane::ControlPlane;
-use tandem_coordination::Coordination;
+use tandem_membership::nodes::Nodes;
 use tandem_webhooks::Webhooks;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::webhook_copies_client::WebhookCopiesClient;
@@ -37,22 +38,22 @@ pub(crate) struct CopiesOwner {
 
 impl CopiesOwner {
     /// Starts no task without a cluster.
-    pub(crate) fn start(coordination: &Coordination, webhooks: &Webhooks) -> Self {
+    pub(crate) fn start(nodes: &Arc<Nodes>, webhooks: &Webhooks) -> Self {
         let mut owner = Self {
             service: CopiesService::default(),
             stop: watch::Sender::new(()),
             senders: JoinSet::new(),
             adopter: JoinSet::new(),
         };
-        if coordination.plane().cluster().is_none() {
+        if nodes.plane().cluster().is_none() {
             return owner;
         }
         for place in [Place::Near, Place::Far] {
-            let sender = Sender::new(place, coordination.clone(), webhooks.clone());
+            let sender = Sender::new(place, Arc::clone(nodes), webhooks.clone());
             owner.senders.spawn(sender.run(owner.stop.subscribe()));
         }
         let service = owner.service.clone();
-        let plane = coordination.plane().clone();
+        let plane = nodes.plane().clone();
         owner
             .adopter
             .spawn(service.adopt_orphans(plane, webhooks.clone()));

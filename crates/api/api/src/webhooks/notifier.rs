@@ -7,11 +7,12 @@ use tandem_api_base::events::event::{Event, Format, Report};
 use tandem_api_base::events::intake::Intake;
 use tandem_api_base::events::queue::{EventQueue, Input, Queued};
 use tandem_call_log::{CallEvent, CallRecord, CallState};
-use tandem_coordination::Coordination;
+use tandem_control_plane::ControlPlane;
+use tandem_failover_io::Replication;
 use tandem_tasks::{CancellationToken, TaskGroup};
+use tandem_usage::Usage;
 
 use tandem_model::{ACCOUNTS_TRUNK, CallId, ReasonCode, Timestamp};
-use tandem_rooms::Rooms;
 use tandem_telemetry::instruments::{self, WebhookOutcome};
 use tandem_webhooks::{Subject, Webhooks, WebhooksOwner};
 use tokio::sync::mpsc;
@@ -19,6 +20,7 @@ use tokio::task::yield_now;
 
 use super::subscribers::Subscribers;
 use super::to_wire;
+use crate::backends::Backends;
 use crate::config::ApiConfig;
 use crate::error::ServeError;
 
@@ -40,7 +42,8 @@ pub(crate) struct NotifierOwner {
 
 /// Converts the inputs of the queue to deliveries.
 struct Notifier {
-    coordination: Coordination,
+    plane: ControlPlane,
+    replication: Arc<Replication>,
     events: EventQueue,
     subscribers: Arc<Subscribers>,
     webhooks: Webhooks,
@@ -48,28 +51,23 @@ struct Notifier {
 
 impl NotifierOwner {
     /// Opens the journal, and observes the calls and rooms of this node.
-    pub(crate) async fn start(
-        config: &ApiConfig,
-        coordination: &Coordination,
-        rooms: &Rooms,
-    ) -> Result<Self, ServeError> {
-        let subscribers = Arc::new(Subscribers::new(config, coordination.plane().clone()));
+    pub(crate) async fn start(config: &ApiConfig, backends: &Backends) -> Result<Self, ServeError> {
+        let plane = backends.membership.nodes.plane();
+        let subscribers = Arc::new(Subscribers::new(config, plane.clone()));
         let opened = Webhooks::open(config.webhooks.clone(), subscribers.clone()).await;
         let path = config.webhooks.journal.clone();
         let (webhooks, webhooks_owner) =
             opened.map_err(|source| ServeError::Journal { path, source })?;
         let (events, inputs) = EventQueue::new();
         let has_urls = subscribers.has_any(Format::LiveKit);
-        coordination
-            .plane()
-            .calls()
-            .observe(Box::new(events.clone()), has_urls);
+        plane.calls().observe(Box::new(events.clone()), has_urls);
         if has_urls {
-            rooms.observe(Arc::new(events.clone()));
+            backends.rooms.here().observe(Arc::new(events.clone()));
         }
-        report_new_destinations(config, coordination, events.clone());
+        report_new_destinations(config, &backends.usage, events.clone());
         let notifier = Notifier {
-            coordination: coordination.clone(),
+            plane: plane.clone(),
+            replication: Arc::clone(&backends.replication),
             events: events.clone(),
             subscribers,
             webhooks: webhooks.clone(),
@@ -101,7 +99,7 @@ impl Notifier {
     async fn run(self, mut inputs: mpsc::Receiver<Queued>, stopping: CancellationToken) {
         // Before all new events, because a new room may have the name of a lost one.
         if !self.webhooks.unfinished().is_empty() {
-            self.coordination.plane().recovered(RECOVERY_TIMEOUT).await;
+            self.plane.recovered(RECOVERY_TIMEOUT).await;
             self.find_continued_calls().await;
             self.send_final_events();
         }
@@ -208,9 +206,7 @@ impl Notifier {
         let converted = match format {
             _ if !self.subscribers.has_any(format) => None,
             Format::LiveKit => to_wire::call_event(event, call),
-            Format::VideoSdk => {
-                tandem_api_videosdk::call_event(event, call, self.coordination.plane())
-            }
+            Format::VideoSdk => tandem_api_videosdk::call_event(event, call, &self.plane),
         }?;
         if event == CallEvent::Ended {
             return Some(converted.with_id_of_end(&call.id, call.times.started));
@@ -223,7 +219,7 @@ impl Notifier {
         let subjects = self.webhooks.unfinished().into_iter();
         let calls =
             subjects.filter_map(|subject| CallId::try_new(subject.id.split_once('/')?.1).ok());
-        let replication = self.coordination.replication();
+        let replication = &self.replication;
         replication.find_continued(calls.collect()).await;
     }
 
@@ -243,7 +239,7 @@ impl Notifier {
             let call = subject.id.split_once('/').map(|(_format, call)| call);
             // A call that is left to another process keeps its final event, as after a crash.
             if let Some(Ok(id)) = call.map(CallId::try_new)
-                && self.coordination.copies().is_copied(&id)
+                && self.replication.copies().is_copied(&id)
             {
                 continue;
             }
@@ -256,7 +252,7 @@ impl Notifier {
             }
             // The process that continues a call reports its end.
             let is_continued =
-                call.is_some_and(|call| self.coordination.copies().is_continued(call));
+                call.is_some_and(|call| self.replication.copies().is_continued(call));
             self.send(event.ok().filter(|_| !is_continued), Some(subject), now);
         }
     }
@@ -281,13 +277,13 @@ fn report_dropped(dropped: u64) {
 }
 
 /// Sends the webhook `new_destination` from now on.
-fn report_new_destinations(config: &ApiConfig, coordination: &Coordination, events: EventQueue) {
+fn report_new_destinations(config: &ApiConfig, usage: &Usage, events: EventQueue) {
     // The counters start at 0, so that monitoring sees the first new destination as an increase.
     for key in config.limits_by_key().keys() {
         instruments::new_destination(key, 0);
     }
     instruments::new_destination(ACCOUNTS_TRUNK, 0);
-    coordination.usage().observe(move |new| {
+    usage.observe(move |new| {
         events.send(to_wire::new_destination(
             new.owner,
             new.destination,

@@ -6,11 +6,11 @@ use tandem_api_admin::call_to_wire;
 use tandem_api_base::events::event::{Event, Report};
 use tandem_api_base::messages::to_wire::{departed, participant, room, track};
 use tandem_call_log::{CallEvent, CallRecord, CallState, Direction, TransferStep};
-use tandem_coordination::usage::QuotaOwner;
 use tandem_model::CallId;
 use tandem_rooms::{
     Departure, EndReason, Lifecycle, LifecycleEvent, ParticipantInfo, RoomInfo, TrackInfo,
 };
+use tandem_usage::QuotaOwner;
 use tandem_wire::{canonical_json, livekit as wire};
 
 /// The fields of an event in a room. The values are messages in their canonical JSON form.

@@ -1,7 +1,7 @@
 //! Country routes, over both protocols.
 
 use serde_json::{Value, json};
-use tandem_coordination::nodes::NodeFacts;
+use tandem_membership::nodes::NodeFacts;
 use tandem_model::Region;
 use tandem_wire::admin as wire;
 use tandem_wire::admin::admin_client::AdminClient;
@@ -150,8 +150,8 @@ async fn explain_placement() {
         is_gateway: true,
         most_calls,
     };
-    servers.coordination.nodes().introduce(facts(10));
-    servers.coordination.nodes().set_ready();
+    servers.nodes.introduce(facts(10));
+    servers.nodes.set_ready();
     let explain = json!({"country": "de"});
     let answer = admin(&servers, "ExplainPlacement", &explain).await;
     assert_eq!(answer["node_id"], "1");
@@ -166,7 +166,7 @@ async fn explain_placement() {
 
     let set = json!({"country": "DE", "regions": ["eu", "us"], "policy": "never_leave"});
     admin(&servers, "SetCountryRoute", &set).await;
-    servers.coordination.nodes().introduce(facts(0));
+    servers.nodes.introduce(facts(0));
     let answer = admin(&servers, "ExplainPlacement", &explain).await;
     assert_eq!(answer.get("node_id"), None, "{answer}");
     assert_eq!(answer["reason"], "gateways-full");
@@ -255,13 +255,13 @@ async fn regions_outlast_a_replace_without_them() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn explanation_of_inbound_regions() {
     let servers = Servers::start().await;
-    servers.coordination.nodes().introduce(NodeFacts {
+    servers.nodes.introduce(NodeFacts {
         region: Region::try_new("eu").ok(),
         countries: Vec::new(),
         is_gateway: true,
         most_calls: 10,
     });
-    servers.coordination.nodes().set_ready();
+    servers.nodes.set_ready();
     let trunk = json!({"trunk": {"numbers": ["+4930111"], "regions": ["eu", "uk"]}});
     let trunk = sip(&servers, "CreateSIPInboundTrunk", &trunk).await;
     let call = json!({"trunk_id": trunk["sip_trunk_id"]});

@@ -12,15 +12,20 @@ use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::TokioExecutor;
 use jsonwebtoken::{EncodingKey, Header, encode};
 use serde_json::{Value, json};
+use tandem_api::Backends;
 use tandem_api::{
     ApiConfig, CallLayout, ForwardService, Keys, Options, RecordingsConfig, Running, VideoSdkKeys,
     serve_with,
 };
 use tandem_control_plane::{Config, ControlPlane, ControlPlaneOwner, Vault};
-use tandem_coordination::Coordination;
+use tandem_failover_io::Replication;
 use tandem_http_client::Networks;
+use tandem_membership::Membership;
+use tandem_membership::nodes::Nodes;
 use tandem_model::{IdSuffix, Residency, RoomName, SigningKeys};
+use tandem_outbound::{Outbound, Ringer};
 use tandem_recorder::{Format, PauseKeys, RecorderConfig, SampleRate};
+use tandem_registrar_io::phones::PhoneRegistry;
 use tandem_rooms::{
     Bridge, Cluster, Join, Joined, ParticipantKind, ParticipantSink, Replaces, RoomDefaults,
     RoomEvent, Rooms,
@@ -31,6 +36,7 @@ use tandem_streams::{StreamLimits, Streams};
 use tandem_tasks::TaskGroup;
 use tandem_telemetry::instruments::{self, MetricsPage};
 use tandem_test_kit::{TIMEOUT, until_async};
+use tandem_usage::Usage;
 use tandem_webhooks::WebhooksConfig;
 use tandem_wire::internal::forward_server::ForwardServer;
 use tempfile::TempDir;
@@ -49,7 +55,7 @@ pub(crate) struct Servers {
     tasks: TaskGroup,
     media_owner: MediaOwner,
     pub(crate) plane: ControlPlane,
-    pub(crate) coordination: Coordination,
+    pub(crate) nodes: Arc<Nodes>,
     pub(crate) rooms: Rooms,
     client: Client<HttpConnector, Full<Bytes>>,
     dir: TempDir,
@@ -187,23 +193,33 @@ impl Servers {
             region_url: None,
         };
         let metrics = METRICS.clone();
-        let coordination =
-            Coordination::start(plane.clone(), dir.path(), Arc::new(()), &tasks).await;
-        let running = serve_with(
-            config,
-            coordination.clone(),
-            Cluster::alone(rooms.clone()),
+        let membership = Membership::start(&plane, &tasks);
+        let nodes = || Arc::clone(&membership.nodes);
+        let usage = Usage::start(nodes(), dir.path(), &tasks).await;
+        let outbound = Outbound::start(nodes(), &usage, dir.path(), Arc::new(()), &tasks).await;
+        let phones = PhoneRegistry::start(nodes(), dir.path(), &tasks).await;
+        let backends = Backends {
+            membership: membership.clone(),
+            ringer: Arc::new(Ringer::new(
+                Arc::clone(&outbound),
+                Arc::clone(&phones),
+                &tasks,
+            )),
+            replication: Arc::new(Replication::new(nodes(), Arc::clone(outbound.gateway()))),
+            usage,
+            phones,
+            outbound,
+            rooms: Cluster::alone(rooms.clone()),
             metrics,
-            options,
-        )
-        .await;
+        };
+        let running = serve_with(config, backends, options).await;
         Self {
             running: running.expect("serves"),
             owner,
             tasks,
             media_owner,
             plane,
-            coordination,
+            nodes: nodes(),
             rooms,
             client: Client::builder(TokioExecutor::new()).build_http(),
             dir,
@@ -234,7 +250,7 @@ impl Servers {
 
     pub(crate) async fn stop(self) {
         self.running.shutdown(TIMEOUT).await;
-        drop((self.plane, self.coordination, self.client));
+        drop((self.plane, self.nodes, self.client));
         self.tasks.finish().await;
         self.owner.shutdown().await;
         self.media_owner.shutdown();

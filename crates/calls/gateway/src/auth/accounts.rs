@@ -94,7 +94,7 @@ impl Authenticator {
             &password,
             request.method().as_bytes(),
         );
-        let nodes = self.services.coordination.nodes();
+        let nodes = &self.services.nodes;
         (is_right && account.admits(source, nodes.here().region.as_ref()))
             .then(|| Arc::clone(account))
     }

@@ -1,7 +1,7 @@
 //! The credentials that the peers of a trunk must prove.
 
-use tandem_coordination::outbound::Dial;
 use tandem_model::{Auth, DigestOffer, InboundTrunk, TrunkId};
+use tandem_outbound::Dial;
 use tandem_sip_proto::digest::Algorithm;
 
 /// The password of a trunk, and the algorithms for it.

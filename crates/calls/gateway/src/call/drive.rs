@@ -4,8 +4,8 @@ use std::time::Instant;
 
 use tandem_call::{CallStatus, Input, Output};
 use tandem_call_log::{CallEvent, CallRecord, CallState};
-use tandem_coordination::phones::DialogState;
 use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, DtmfMethod, ReasonCode, StatusEvent};
+use tandem_registrar_io::phones::DialogState;
 use tandem_rtp_io::{LegReport, Media};
 use tandem_rtp_proto::sdp::AudioStream;
 use tandem_telemetry::instruments;
@@ -332,7 +332,7 @@ impl LiveCall {
     /// Records that the call was answered.
     pub(super) fn remember_answer(&mut self, now: Instant, services: &Services) {
         self.spans.answered();
-        services.coordination.usage().answer(&self.id);
+        services.usage.answer(&self.id);
         self.profile()
             .report_dialog(DialogState::Confirmed, services);
         instruments::call_answered(now.elapsed() + (now - self.began));
@@ -359,7 +359,7 @@ impl LiveCall {
         ringing::end(self, reason, cx);
         cx.calls.set_deadline(self.slot, &mut self.deadline, None);
         cx.calls.release(self.slot, &self.id);
-        cx.services.coordination.usage().end(&self.id);
+        cx.services.usage.end(&self.id);
         self.transfer.end(cx.services);
         let mut referrer = None;
         match &mut self.side {

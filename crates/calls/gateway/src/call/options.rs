@@ -1,13 +1,13 @@
 //! The settings that apply to a call. They come from its trunk and rule, or from the request that has placed it.
 
-use tandem_coordination::phones::{DialogRole, DialogState};
-use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::{Attempt, BuiltInRule, HiddenParty, PinInput};
 use tandem_model::{
     Attributes, CallId, DtmfMethod, HeaderRules, MediaConfig, Residency, RingPolicy, StreamSpec,
     TrunkOptions, VoicePolicy, WaitPolicy,
 };
+use tandem_registrar_io::phones::{DialogRole, DialogState};
 use tandem_sip_proto::Flow;
+use tandem_usage::CallOwner;
 use tracing::Span;
 
 use super::{Inbound, Side};
@@ -261,8 +261,7 @@ impl<'a> CallProfile<'a> {
                 Side::Outbound(_) => DialogRole::Recipient,
             };
             services
-                .coordination
-                .phones()
+                .phones
                 .set_dialog(&account.id, self.id, role, state);
         }
     }

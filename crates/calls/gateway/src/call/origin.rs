@@ -1,7 +1,7 @@
 //! The caller of a call that this gateway places for another call.
 
-use tandem_coordination::outbound::Dial;
 use tandem_model::{CallOrigin, Evidence, Forwarded, ForwardingReason, PhoneNumber};
+use tandem_outbound::Dial;
 
 use super::Side;
 use super::options::CallProfile;

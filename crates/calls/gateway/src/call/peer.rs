@@ -78,7 +78,7 @@ impl CallPeer {
             && let Some(dialog) = dialog
         {
             self.phone = Some(Box::new(PhoneRoute::new(
-                &services.coordination,
+                services,
                 account.clone(),
                 facts.residency.clone(),
                 dialog.flow(),
@@ -105,7 +105,7 @@ impl CallPeer {
     /// Lets a call that another process had use the peer's connection at a third node again. The peer has not noticed
     /// the failure, and so would not reconnect.
     pub(super) fn resume_relay(&self, dialog: Option<&mut Dialog>, node: u64, services: &Services) {
-        if services.coordination.phones().can_reach(node)
+        if services.phones.can_reach(node)
             && let Some(dialog) = dialog
         {
             dialog.set_flow(self.flow.through(node));

@@ -5,8 +5,8 @@ use std::net::{IpAddr, SocketAddr};
 
 use tandem_call::Input;
 use tandem_call_log::{CallEvent, MoveStep};
-use tandem_coordination::outbound::{MoveError, ScriptRefusal, ScriptRequest, TransferError};
 use tandem_model::{Attributes, CallId, DtmfMethod, ReasonCode};
+use tandem_outbound::{MoveError, ScriptRefusal, ScriptRequest, TransferError};
 use tandem_rtp_io::MediaEvent;
 use tandem_sip_io::LookupResult;
 use tandem_sip_proto::{DialogError, ServerTx};

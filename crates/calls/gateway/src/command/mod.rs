@@ -9,12 +9,10 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use http::Response;
-use tandem_coordination::failover::{Advice, LocalCall, OfferOutcome};
-use tandem_coordination::lines::LineDuty;
-use tandem_coordination::outbound::{
-    Branch, CallChange, PlaceError, PlacedCall, SaveOutcome, Settlement,
-};
+use tandem_failover_io::{Advice, LocalCall, OfferOutcome};
 use tandem_model::{Attributes, CallId, OutboundTrunk, ReasonCode, Residency};
+use tandem_outbound::lines::LineDuty;
+use tandem_outbound::{Branch, CallChange, PlaceError, PlacedCall, SaveOutcome, Settlement};
 use tandem_rooms::{RoomEvent, RpcRequest};
 use tandem_rtp_io::MediaEvent;
 use tandem_sip_io::{CommandSender, LookupResult, Resolver};
@@ -25,9 +23,9 @@ use tokio::sync::oneshot;
 
 use self::orders::{CallOrder, MoveOrder, Referred, RoomBridge, ScriptOrder, TransferOrder};
 use crate::callbacks::CallbackError;
+use crate::outbound::trunk_search::FoundTrunk;
 use crate::saved_call::{RingingCall, SavedCall};
 use crate::slot::Slot;
-use crate::trunk_search::FoundTrunk;
 
 /// A command or an event from another thread. A leading `u64` is the number of the call's slot.
 #[derive(Debug)]
@@ -198,7 +196,7 @@ pub(crate) enum Order {
     HandOver(HandOverOrder),
 }
 
-/// Why a call is rebuilt from its copy. The fields are those of [`Orphan`](tandem_coordination::failover::Orphan).
+/// Why a call is rebuilt from its copy. The fields are those of [`Orphan`](tandem_failover_io::Orphan).
 #[derive(Debug)]
 pub(crate) enum Restoration {
     /// Its process has failed.
@@ -214,7 +212,7 @@ pub(crate) enum Restoration {
     Reported,
 }
 
-/// A step in the hand-over of this gateway's calls, as in [`MovableCalls`](tandem_coordination::failover::MovableCalls).
+/// A step in the hand-over of this gateway's calls, as in [`MovableCalls`](tandem_failover_io::MovableCalls).
 #[derive(Debug)]
 pub(crate) enum HandOverOrder {
     List(oneshot::Sender<Vec<LocalCall>>),

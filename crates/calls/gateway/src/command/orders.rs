@@ -1,13 +1,13 @@
 //! Requests for calls, transfers and moves, with the way back to their requesters.
 
 use tandem_call_log::DialAttempt;
-use tandem_coordination::outbound::{
-    CallFailed, MoveError, MoveRequest, NotTaken, OutboundRequest, OwnAddresses, ScriptOutcome,
-    ScriptRequest, TransferError, TransferRequest, Transferred,
-};
 use tandem_model::{
     Attributes, BRIDGE_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, CallId, ParticipantSid, ReasonCode,
     RoomName,
+};
+use tandem_outbound::{
+    CallFailed, MoveError, MoveRequest, NotTaken, OutboundRequest, OwnAddresses, ScriptOutcome,
+    ScriptRequest, TransferError, TransferRequest, Transferred,
 };
 use tandem_rooms::{Cluster, NodeUnreachable};
 use tandem_sip_io::{LookupResult, Resolver};

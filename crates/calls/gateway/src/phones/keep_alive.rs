@@ -34,17 +34,12 @@ impl Phones {
         else {
             return;
         };
-        let is_unused = self
-            .services
-            .coordination
-            .phones()
-            .with_locations(|locations| {
-                for binding in locations.behind_nat(round.shard, tandem_telemetry::now()) {
-                    endpoint
-                        .request_once(&binding.keep_alive(rand::random()), binding.flow.to_flow());
-                }
-                locations.cursor().since == 0
-            });
+        let is_unused = self.services.phones.with_locations(|locations| {
+            for binding in locations.behind_nat(round.shard, tandem_telemetry::now()) {
+                endpoint.request_once(&binding.keep_alive(rand::random()), binding.flow.to_flow());
+            }
+            locations.cursor().since == 0
+        });
         let step = self.config.registrar.keep_alive / SHARDS as u32;
         round.shard = (round.shard + 1) % SHARDS;
         round.due_at = now + if is_unused { IDLE_PAUSE } else { step };

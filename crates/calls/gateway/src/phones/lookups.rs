@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use tandem_coordination::phones::{Lookup, PhoneRegistry};
 use tandem_model::{Account, AccountId};
+use tandem_registrar_io::phones::{Lookup, PhoneRegistry};
 use tandem_sip_proto::{Endpoint, Flow, Message, Reply, ServerTx};
 
 use crate::sip::request::IncomingRequest;

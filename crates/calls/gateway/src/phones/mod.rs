@@ -23,7 +23,7 @@ use crate::command::GatewayCommand;
 use crate::config::GatewayConfig;
 use crate::services::Services;
 
-/// The state that one SIP thread keeps for phones. Bindings are in `tandem-coordination`.
+/// The state that one SIP thread keeps for phones. Bindings are in `tandem-registrar-io`.
 pub(crate) struct Phones {
     config: Arc<GatewayConfig>,
     services: Services,
@@ -74,7 +74,7 @@ impl Phones {
         self.keep_alives_due(endpoint, now);
         self.subscriptions_due(endpoint, now);
         self.unstored
-            .handle_timeout(self.services.coordination.phones(), endpoint, now);
+            .handle_timeout(&self.services.phones, endpoint, now);
     }
 
     fn refuse_phone(&self, tx: ServerTx, refusal: Refusal, endpoint: &mut Endpoint, now: Instant) {

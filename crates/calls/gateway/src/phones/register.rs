@@ -110,7 +110,7 @@ impl Phones {
         let refused = endpoint.refused_networks();
         let revision = plane.catalog().revision();
         let now = tandem_telemetry::now();
-        let registry = self.services.coordination.phones();
+        let registry = &self.services.phones;
         let (bindings, change) = registry.with_locations(|locations| {
             let is_refresh = locations.is_refresh(&account.id, &request, now);
             let bindings = locations.register(account, revision, &request, &refused, now)?;
@@ -129,8 +129,7 @@ impl Phones {
     fn repeat_registration(&self, request: &Message, flow: Flow) -> Option<Headers> {
         let bindings = self
             .services
-            .coordination
-            .phones()
+            .phones
             .bindings(&self.account_in_to(request)?.id);
         let request = Register::parse(request, flow, &self.config.registrar.policy).ok()?;
         Some(request.response_headers(bindings, tandem_telemetry::now()))

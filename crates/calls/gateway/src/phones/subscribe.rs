@@ -122,8 +122,7 @@ impl Phones {
         if own.due_at.is_none() {
             own.cursor = self
                 .services
-                .coordination
-                .phones()
+                .phones
                 .with_locations(|locations| locations.cursor());
             own.due_at = Some(now + POLL_INTERVAL);
         }
@@ -136,14 +135,11 @@ impl Phones {
         if own.due_at.is_none_or(|at| at > now) {
             return;
         }
-        self.services
-            .coordination
-            .phones()
-            .with_locations(|locations| {
-                locations.read_changes(&mut own.cursor, |account, _| {
-                    own.notifier.handle_change(account)
-                });
+        self.services.phones.with_locations(|locations| {
+            locations.read_changes(&mut own.cursor, |account, _| {
+                own.notifier.handle_change(account)
             });
+        });
         // Makes every subscription due for the NOTIFY that sends its phone to another gateway.
         if self.is_draining {
             own.notifier.handle_change_of_all();
@@ -174,7 +170,7 @@ impl Phones {
             }
             let resource = catalog.accounts().by_id(subscription.resource.as_str());
             let resource = &resource.ok_or("noresource")?.id;
-            let registry = self.services.coordination.phones();
+            let registry = &self.services.phones;
             registry.keep_current(resource, RESOURCE_LEASE);
             Ok(registry.presence(resource))
         };

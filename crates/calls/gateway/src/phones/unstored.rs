@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-use tandem_coordination::phones::{PhoneRegistry, STORE_TIMEOUT};
+use tandem_registrar_io::phones::{PhoneRegistry, STORE_TIMEOUT};
 use tandem_sip_proto::{Endpoint, Reply, ServerTx};
 
 use crate::auth::accounts::respond_once;

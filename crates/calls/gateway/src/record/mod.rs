@@ -8,9 +8,9 @@ pub(crate) mod texts;
 use tandem_call_log::{
     CallDetails, CallRecord, CallState, Direction, MediaReport, Parties, Times, VerdictRecord,
 };
-use tandem_coordination::outbound::OutboundRequest;
 use tandem_dispatch::{Decision, PinInput, Verdict};
 use tandem_model::{CallId, DispatchRule, PhoneNumber, ReasonCode};
+use tandem_outbound::OutboundRequest;
 use tandem_rtp_io::LegReport;
 use tandem_sip_proto::{Flow, Message, NameAddr};
 

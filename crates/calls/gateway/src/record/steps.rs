@@ -3,8 +3,8 @@
 use std::time::Instant;
 
 use tandem_call_log::{CallRecord, DialAttempt, TransferRecord};
-use tandem_coordination::outbound::{TransferError, Transferred};
 use tandem_model::Timestamp;
+use tandem_outbound::{TransferError, Transferred};
 use tandem_sip_proto::{NameAddr, TriedTarget};
 
 use super::texts;

@@ -10,13 +10,12 @@ use prost::Message as _;
 use tandem_call_log::{
     CallDetails, CallRecord, CallState, Direction, Parties, Times, VerdictRecord,
 };
-use tandem_coordination::outbound::OutboundRequest;
-use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::{Entry, PinInput};
 use tandem_model::{
     AccountId, BRIDGE_ATTRIBUTE, CallId, DispatchRuleId, PhoneNumber, PinTag, ReasonCode,
     Residency, Revision, RoomName, Timestamp, TrunkId,
 };
+use tandem_outbound::OutboundRequest;
 use tandem_registrar::SavedPhone;
 use tandem_rooms::{SavedRoom, decode_restrictions, decode_room};
 use tandem_rtp_proto::sdp::{Encryption, Policy, SavedSession};
@@ -24,6 +23,7 @@ use tandem_rtp_proto::srtp::Seed;
 use tandem_rtp_proto::{Codec, Trust};
 use tandem_sip_io::Locals;
 use tandem_sip_proto::{PendingInvite, SavedDialog, Transport};
+use tandem_usage::CallOwner;
 use tandem_wire::internal as wire;
 
 use super::{RingingCall, SavedCall, SavedScript, details};

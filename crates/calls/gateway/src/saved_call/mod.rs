@@ -11,10 +11,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_call_log::CallRecord;
-use tandem_coordination::outbound::OutboundRequest;
-use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::Entry;
 use tandem_model::Timestamp;
+use tandem_outbound::OutboundRequest;
 use tandem_registrar::SavedPhone;
 use tandem_rooms::{Restrictions, SavedRoom};
 use tandem_rtp_proto::Trust;
@@ -22,6 +21,7 @@ use tandem_rtp_proto::sdp::SavedSession;
 use tandem_sip_io::Locals;
 use tandem_sip_proto::{Flow, PendingInvite, SavedDialog};
 use tandem_twiml::Verb;
+use tandem_usage::CallOwner;
 
 use crate::facts::Facts;
 

@@ -5,7 +5,7 @@ use std::net::Ipv4Addr;
 use bytes::Bytes;
 use prost::Message as _;
 use tandem_call_log::{CallRecord, Direction, Parties, Times};
-use tandem_coordination::failover::Saved;
+use tandem_failover_io::Saved;
 use tandem_model::{CallId, PhoneNumber, Residency, Timestamp};
 use tandem_wire::internal as wire;
 

@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use tandem_catalog::Catalog;
-use tandem_coordination::outbound::OutboundRequest;
 use tandem_dispatch::Entry;
 use tandem_dispatch::parties::{OutboundCall, Parties, with_plus_for_twilio};
 use tandem_model::{CallId, RECORDING_ATTRIBUTE, is_private_attribute};
+use tandem_outbound::OutboundRequest;
 use tandem_sip_proto::session_timer::{MIN_SE_S, Refresher, SessionExpires};
 use tandem_sip_proto::{HostName, Invitation};
 

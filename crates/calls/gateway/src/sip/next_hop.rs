@@ -1,7 +1,7 @@
 //! Selects the next hop of an INVITE (RFC 3261 §8.1.2).
 
-use tandem_coordination::outbound::OutboundRequest;
 use tandem_model::{OutboundTrunkSpec, SipTransport};
+use tandem_outbound::OutboundRequest;
 use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{NameAddr, Transport};
 

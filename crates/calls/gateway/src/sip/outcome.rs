@@ -1,7 +1,7 @@
 //! Reasons of failed outbound calls.
 
-use tandem_coordination::outbound::CallFailed;
 use tandem_model::ReasonCode;
+use tandem_outbound::CallFailed;
 use tandem_sip_proto::{Failure, HeaderName, Message, Refused, RefusedBy};
 
 /// Maximum length of the text that is taken from a refusal, in characters.

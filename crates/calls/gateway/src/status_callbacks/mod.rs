@@ -9,8 +9,8 @@ use std::time::Duration;
 use bytes::Bytes;
 use http::Request;
 use tandem_call_log::{CallRecord, Direction};
-use tandem_coordination::outbound::OutboundRequest;
 use tandem_model::{CallId, StatusEvent, VoicePolicy};
+use tandem_outbound::OutboundRequest;
 use tandem_tasks::lock;
 
 use crate::callbacks::Callbacks;

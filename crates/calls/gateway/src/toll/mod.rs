@@ -7,12 +7,12 @@ pub(crate) mod policy;
 
 use tandem_call_log::DialAttempt;
 use tandem_control_plane::ControlPlane;
-use tandem_coordination::outbound::{OutboundRequest, TransferRequest};
-use tandem_coordination::usage::{Budget, CallOwner, Denied, NewDestination, QuotaOwner, Usage};
 use tandem_dispatch::residency;
 use tandem_model::{ACCOUNTS_TRUNK, CallId, InboundTrunk, ReasonCode};
+use tandem_outbound::{OutboundRequest, TransferRequest};
 use tandem_sip_proto::locate::Destination;
 use tandem_telemetry::instruments;
+use tandem_usage::{Budget, CallOwner, Denied, NewDestination, QuotaOwner, Usage};
 
 use self::policy::{TollPolicy, check_trunk};
 use crate::figures::count_attempt;
@@ -57,7 +57,7 @@ pub(crate) fn check_attempt(
 pub(crate) fn admit_attempt(services: &Services, request: &OutboundRequest) -> Result<(), Denied> {
     let policy = TollPolicy::of_request(request, &services.plane.catalog());
     let destinations = check_request(&policy, request)?;
-    let usage = services.coordination.usage();
+    let usage = &services.usage;
     usage.reroute(&request.call, &policy.budgets())?;
     note_destinations(services, &request.owner, &request.call, &destinations);
     Ok(())
@@ -108,10 +108,7 @@ pub(crate) fn admit_outbound(
     let plane = &services.plane;
     let policy = TollPolicy::of_request(request, &plane.catalog());
     let admitted = check_request(&policy, request).and_then(|destinations| {
-        services
-            .coordination
-            .usage()
-            .admit(&request.call, &policy.budgets())?;
+        services.usage.admit(&request.call, &policy.budgets())?;
         note_destinations(services, &request.owner, &request.call, &destinations);
         Ok(())
     });
@@ -126,8 +123,7 @@ pub(crate) fn admit_inbound(
 ) -> Result<(), Refused> {
     let budget = trunk.and_then(|trunk| Budget::of_trunk(&trunk.id, trunk.spec.options.as_deref()));
     services
-        .coordination
-        .usage()
+        .usage
         .admit(call, budget.as_slice())
         .map_err(|denied| {
             instruments::call_limited(denied.reason.code());
@@ -156,7 +152,7 @@ pub(crate) fn admit_transfer(
             // The new call takes the place of the transferred one.
             budget.quota.concurrent_calls = 0;
         }
-        let usage = services.coordination.usage();
+        let usage = &services.usage;
         let id = CallId::from_random(rand::random());
         usage.admit(&id, &budgets)?;
         usage.end(&id);
@@ -194,14 +190,11 @@ fn note_destinations(
         None => QuotaOwner::Key(owner.key.clone()),
     };
     for destination in destinations {
-        services
-            .coordination
-            .usage()
-            .note_destination(NewDestination {
-                owner: &quota_owner,
-                destination,
-                call,
-            });
+        services.usage.note_destination(NewDestination {
+            owner: &quota_owner,
+            destination,
+            call,
+        });
     }
 }
 

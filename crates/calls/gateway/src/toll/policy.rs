@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use tandem_catalog::Catalog;
-use tandem_coordination::outbound::OutboundRequest;
-use tandem_coordination::usage::{Budget, CallOwner, Denied};
 use tandem_model::{
     Account, AllowedDestinations, CountryCode, DialledNumber, InboundTrunk, PhoneNumber,
     ReasonCode, TrunkId, TrunkOptions, international, international_prefix,
 };
+use tandem_outbound::OutboundRequest;
 use tandem_sip_proto::NameAddr;
+use tandem_usage::{Budget, CallOwner, Denied};
 
 /// The limits of a trunk and an owner together.
 pub(crate) struct TollPolicy<'a> {

@@ -13,9 +13,9 @@ use tandem_call_log::trunks::{
     TrunkStates,
 };
 use tandem_control_plane::Vault;
-use tandem_coordination::Coordination;
-use tandem_coordination::lines::{ClaimStage, LineDuty, LineTerm, Lines};
 use tandem_model::{Timestamp, TrunkId};
+use tandem_outbound::Outbound;
+use tandem_outbound::lines::{ClaimStage, LineDuty, LineTerm, Lines};
 use tandem_sip_proto::{
     ClientTx, Deadlines, Endpoint, Flow, Health, Message, Probe, Registrant, RegistrationState,
 };
@@ -86,15 +86,15 @@ impl Work {
 }
 
 impl TrunkMonitor {
-    pub(crate) fn new(coordination: &Coordination) -> Self {
+    pub(crate) fn new(outbound: &Outbound) -> Self {
         Self {
             trunks: BTreeMap::new(),
             tasks: HashMap::default(),
             deadlines: Deadlines::default(),
             last_owner: 0,
             pending: 0,
-            states: coordination.trunk_states().clone(),
-            lines: Arc::clone(coordination.lines()),
+            states: outbound.trunk_states().clone(),
+            lines: Arc::clone(outbound.lines()),
             is_draining: false,
         }
     }

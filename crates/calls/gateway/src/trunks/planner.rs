@@ -7,10 +7,11 @@ use std::time::{Duration, Instant};
 
 use futures::StreamExt as _;
 use tandem_catalog::Catalog;
-use tandem_coordination::Coordination;
-use tandem_coordination::lines::LineDuty;
 use tandem_dispatch::placement::{GatewayView, may_serve};
+use tandem_membership::nodes::Nodes;
 use tandem_model::{OutboundTrunk, Revision, TrunkId};
+use tandem_outbound::Outbound;
+use tandem_outbound::lines::LineDuty;
 use tandem_sip_io::{CommandSender, LookupError, LookupResult, Resolver};
 use tandem_sip_proto::Flow;
 use tandem_sip_proto::locate::Destination;
@@ -46,13 +47,15 @@ impl TrunkPlanner {
     /// Starts the task, which sends its plans to the gateway behind the mailbox.
     #[must_use]
     pub fn start(
-        coordination: Coordination,
+        nodes: Arc<Nodes>,
+        outbound: Arc<Outbound>,
         resolver: Resolver,
         command_sender: CommandSender<GatewayCommand>,
     ) -> Self {
         let (stop, mut stopped) = watch::channel(false);
         let planner = PlannerTask {
-            coordination,
+            nodes,
+            outbound,
             resolver,
             command_sender,
             revision: None,
@@ -80,7 +83,8 @@ impl TrunkPlanner {
 }
 
 struct PlannerTask {
-    coordination: Coordination,
+    nodes: Arc<Nodes>,
+    outbound: Arc<Outbound>,
     resolver: Resolver,
     command_sender: CommandSender<GatewayCommand>,
     /// The catalog revision of `trunks`.
@@ -120,14 +124,14 @@ impl PlannerTask {
         ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
             ticks.tick().await;
-            let catalog = self.coordination.plane().catalog();
+            let catalog = self.nodes.plane().catalog();
             self.update_trunks(&catalog);
             if self.trunks.is_empty() && self.sent.is_empty() {
                 continue;
             }
-            let gateways = self.coordination.nodes().gateways();
-            let own = self.coordination.plane().node_id();
-            let mut duties = self.coordination.lines().duties(&self.trunks);
+            let gateways = self.nodes.gateways();
+            let own = self.nodes.plane().node_id();
+            let mut duties = self.outbound.lines().duties(&self.trunks);
             let tasks = |trunk: Arc<OutboundTrunk>| TrunkTasks {
                 probes: probes(&catalog, &trunk, &gateways, own),
                 duty: duties.remove(&trunk.id).unwrap_or(LineDuty::None),
@@ -140,7 +144,7 @@ impl PlannerTask {
     }
 
     fn update_trunks(&mut self, catalog: &Catalog) {
-        let health = self.coordination.trunk_chooser().health();
+        let health = self.outbound.trunk_chooser().health();
         let silent = health.follow_probes(catalog);
         let is_known = self.revision.replace(catalog.revision()) == Some(catalog.revision());
         if is_known && silent == self.silent {

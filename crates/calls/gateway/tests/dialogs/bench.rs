@@ -9,17 +9,21 @@ use bytes::Bytes;
 use tandem_call_log::{CallFilter, CallRecord};
 use tandem_catalog::{Actor, Command, Envelope};
 use tandem_control_plane::{Config, ControlPlane, ControlPlaneOwner, Vault};
-use tandem_coordination::Coordination;
-use tandem_coordination::failover::MovableCalls as _;
+use tandem_failover_io::MovableCalls as _;
+use tandem_failover_io::Replication;
 use tandem_gateway::{
     AnswerPolicy, Callbacks, EdgeConfig, Gateway, GatewayCommand, GatewayConfig,
     MediaEventForwarder, Mover, Originator, Services,
 };
 use tandem_http_client::Networks;
+use tandem_membership::nodes::Nodes;
 use tandem_model::{
     AllowedAddress, Auth, CallId, DispatchRuleSpec, InboundTrunkSpec, MediaEncryption, Pin,
     RoomName, RoomOptions, RuleAttributes, RuleKind, RuleScope, SigningKeys,
 };
+use tandem_outbound::{Outbound, Ringer};
+use tandem_registrar_io::phones::PhoneRegistry;
+use tandem_registrar_io::sip_relay::SipRelay;
 use tandem_rooms::{Cluster, ParticipantInfo, RoomDefaults, Rooms};
 use tandem_rtp_io::{Media, MediaConfig, MediaOwner, PortRange, start as start_media};
 use tandem_sip_io::{
@@ -30,6 +34,7 @@ use tandem_sip_proto::{Endpoint, Event, HeaderName, Message, Method, RefusedNetw
 use tandem_streams::{StreamLimits, Streams};
 use tandem_tasks::TaskGroup;
 use tandem_test_kit::{SipSocket, media_ports, until};
+use tandem_usage::Usage;
 
 const HOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 const ANY: SocketAddr = SocketAddr::new(HOST, 0);
@@ -80,7 +85,7 @@ pub(crate) struct Bench {
     pub(crate) plane: ControlPlane,
     pub(crate) rooms: Rooms,
     pub(crate) media: Media,
-    pub(crate) coordination: Coordination,
+    pub(crate) nodes: Arc<Nodes>,
     pub(crate) originator: Originator,
     clock_offset: Arc<AtomicU64>,
     /// Dropped last, because the log waits until its handles are gone.
@@ -135,8 +140,17 @@ impl Bench {
         let opened = runtime.block_on(ControlPlane::open(config, Vault::from_key([7; 32])));
         let (plane, owner) = opened.expect("opens");
         let tasks = TaskGroup::on(runtime.handle().clone());
-        let started = Coordination::start(plane.clone(), dir.path(), Arc::new(()), &tasks);
-        let coordination = runtime.block_on(started);
+        let nodes = Nodes::start(plane.clone(), &tasks);
+        let usage = runtime.block_on(Usage::start(Arc::clone(&nodes), dir.path(), &tasks));
+        let phones = runtime.block_on(PhoneRegistry::start(Arc::clone(&nodes), dir.path(), &tasks));
+        let outbound = runtime.block_on(Outbound::start(
+            Arc::clone(&nodes),
+            &usage,
+            dir.path(),
+            Arc::new(()),
+            &tasks,
+        ));
+
         let pin = pin.map(|pin| plane.vault().seal_pin(&Pin::new(pin).expect("a PIN")));
         let rule = DispatchRuleSpec { pin, ..rule };
         let made = runtime.block_on(plane.execute(
@@ -168,7 +182,20 @@ impl Bench {
             callbacks,
             streams,
             plane: plane.clone(),
-            coordination: coordination.clone(),
+            sip_relay: Arc::new(SipRelay::new(Arc::clone(&nodes), &tasks)),
+            ringer: Arc::new(Ringer::new(
+                Arc::clone(&outbound),
+                Arc::clone(&phones),
+                &tasks,
+            )),
+            replication: Arc::new(Replication::new(
+                Arc::clone(&nodes),
+                Arc::clone(outbound.gateway()),
+            )),
+            nodes: Arc::clone(&nodes),
+            usage,
+            phones,
+            outbound,
             rooms: rooms.clone(),
             media: media.clone(),
             capture: tandem_sip_trace::Capture::new(tandem_sip_trace::Bounds::default()),
@@ -207,7 +234,7 @@ impl Bench {
             plane,
             rooms,
             media,
-            coordination,
+            nodes,
             originator,
             clock_offset,
             owners: Owners {

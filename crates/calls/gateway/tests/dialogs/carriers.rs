@@ -3,12 +3,12 @@
 use std::time::Duration;
 
 use tandem_catalog::Command;
-use tandem_coordination::outbound::{Originate as _, TransferError, TransferRequest, Transferred};
-use tandem_coordination::usage::CallOwner;
 use tandem_model::{
     AllowedAddress, CallId, CountryCode, DispatchRuleSpec, HeaderRules, InboundTrunkSpec,
     IncludeHeaders, PhoneNumber, RuleScope, TrunkOptions,
 };
+use tandem_outbound::{Originate as _, TransferError, TransferRequest, Transferred};
+use tandem_usage::CallOwner;
 
 use crate::bench::{Bench, SDP, ScriptedDialog, field, rule};
 

@@ -7,22 +7,22 @@ use std::time::{Duration, Instant};
 use tandem_audio::Signal;
 use tandem_call_log::{CallDetails, CallFilter, CallRecord, CallState};
 use tandem_catalog::Command;
-use tandem_coordination::nodes::NodeFacts;
-use tandem_coordination::outbound::{
-    Dial, Originate as _, OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses,
-    TransferRequest,
-};
-use tandem_coordination::usage::CallOwner;
+use tandem_membership::nodes::NodeFacts;
 use tandem_model::{
     AgentDispatch, Attributes, CallId, CallOrigin, CountryCode, DispatchRuleSpec,
     OutboundTrunkSpec, PhoneNumber, Pin, ReasonCode, Region, Residency, Revision, RoomConfig,
     RoomName, RuleOptions,
+};
+use tandem_outbound::{
+    Dial, Originate as _, OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses,
+    TransferRequest,
 };
 use tandem_rooms::{Join, ParticipantKind, ParticipantSink, Replaces, RoomEvent};
 use tandem_rtp_io::{LegConfig, LegId, Toward};
 use tandem_rtp_proto::sdp::AudioStream;
 use tandem_rtp_proto::{Codec, ReceptionReport, RtpPacket, Signalling, report};
 use tandem_test_kit::until;
+use tandem_usage::CallOwner;
 
 use crate::bench::{Bench, SDP, ScriptedDialog, rule};
 use crate::media::confirm;
@@ -47,7 +47,7 @@ fn meeting() -> RoomName {
 
 /// Puts the gateway into the region `eu`.
 fn in_eu(bench: Bench) -> Bench {
-    bench.coordination.nodes().introduce(NodeFacts {
+    bench.nodes.introduce(NodeFacts {
         region: Region::try_new("eu").ok(),
         is_gateway: true,
         ..NodeFacts::default()

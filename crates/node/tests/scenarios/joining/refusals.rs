@@ -1,7 +1,7 @@
 //! Tokens and servers that must not lead to a member.
 
 use serde_json::json;
-use tandem_enrolment::{Secret, Token};
+use tandem_membership::enrolment::{Secret, Token};
 use tandem_test_kit::wait_until;
 
 use super::hosts::Hosts;

@@ -22,7 +22,7 @@ use tandem_api_base::auth::Keys;
 use tandem_api_base::events::event::Report;
 use tandem_api_base::events::queue::EventQueue;
 use tandem_api_base::warnings::KnownWorkers;
-use tandem_coordination::Coordination;
+use tandem_membership::nodes::Nodes;
 use tandem_model::{AgentDispatch, JobId, Region, RoomName, WorkerId};
 use tandem_rooms::{JobsUpdate, Rooms};
 use tandem_tasks::CancellationToken;
@@ -46,7 +46,7 @@ const MAX_ERROR_LEN: usize = 1_024;
 /// The workers of all nodes, and the jobs of this node's rooms. A clone is another handle to them.
 #[derive(Clone)]
 pub struct Agents {
-    coordination: Coordination,
+    nodes: Arc<Nodes>,
     rooms: Rooms,
     keys: Keys,
     /// `None` without receivers of webhooks.
@@ -84,14 +84,14 @@ impl Agents {
     /// regions connect to `region_url`; without it, to the URL of their worker.
     #[must_use]
     pub fn new(
-        coordination: Coordination,
+        nodes: Arc<Nodes>,
         rooms: Rooms,
         keys: Keys,
         events: Option<EventQueue>,
         region_url: Option<&str>,
     ) -> Self {
         Self {
-            coordination,
+            nodes,
             rooms,
             keys,
             events,
@@ -117,7 +117,7 @@ impl Agents {
     }
 
     fn update_sites(&self) {
-        let sites = sites::survey(&self.coordination);
+        let sites = sites::survey(&self.nodes);
         self.change(|state, now| state.dispatcher.set_sites(sites, now));
     }
 

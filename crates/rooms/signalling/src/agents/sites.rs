@@ -4,16 +4,14 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use tandem_agents::{Site, Sites};
-use tandem_coordination::Coordination;
-use tandem_coordination::nodes::NodeState;
+use tandem_membership::nodes::{NodeState, Nodes};
 use tandem_model::Region;
 
 /// The sites of this node and of all members, as they are now.
-pub(super) fn survey(coordination: &Coordination) -> Sites {
-    let nodes = coordination.nodes();
+pub(super) fn survey(nodes: &Nodes) -> Sites {
     let liveness = nodes.watch_liveness().borrow().clone();
     let mut sites = BTreeMap::new();
-    for (node, status) in coordination.plane().status().members {
+    for (node, status) in nodes.plane().status().members {
         let link = nodes.links().to(node);
         let site = Site {
             region: Region::try_new(&status.member.region).ok(),

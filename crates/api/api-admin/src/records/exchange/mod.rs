@@ -7,10 +7,11 @@ mod sender;
 mod service;
 
 use std::io;
+use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_call_store::{CallStore, StoreConfig, StoreNode, StoreOwner};
-use tandem_coordination::Coordination;
+use tandem_membership::nodes::Nodes;
 use tandem_sip_trace::Capture;
 use tandem_wire::internal::records_server::RecordsServer;
 use tokio::task::JoinSet;
@@ -38,11 +39,11 @@ impl RecordsOwner {
     /// If a thread cannot be started.
     pub async fn start(
         config: StoreConfig,
-        coordination: &Coordination,
+        nodes: &Arc<Nodes>,
         capture: Capture,
     ) -> io::Result<Self> {
-        let plane = coordination.plane();
-        let here = coordination.nodes().here();
+        let plane = nodes.plane();
+        let here = nodes.here();
         let max_outage = config.max_outage;
         let node = StoreNode {
             id: here.node,
@@ -56,7 +57,7 @@ impl RecordsOwner {
         };
         let owner = StoreOwner::open(config, node).await?;
         let store = owner.store().clone();
-        let others = OtherNodes::new(coordination);
+        let others = OtherNodes::new(nodes);
         let mut tasks = JoinSet::new();
         if plane.cluster().is_some() {
             tasks.spawn(Sender::new(owner.copies(), others.clone()).run());

@@ -6,8 +6,7 @@ use std::time::Duration;
 use futures::future::join_all;
 use tandem_api_base::missing_nodes::MissingNodes;
 use tandem_control_plane::ControlPlane;
-use tandem_coordination::Coordination;
-use tandem_coordination::nodes::{NodeState, Nodes};
+use tandem_membership::nodes::{NodeState, Nodes};
 use tandem_model::Region;
 use tandem_peers::PeerChannel;
 use tandem_wire::internal as wire;
@@ -34,10 +33,10 @@ pub(crate) struct OtherNodes {
 }
 
 impl OtherNodes {
-    pub(crate) fn new(coordination: &Coordination) -> Self {
+    pub(crate) fn new(nodes: &Arc<Nodes>) -> Self {
         Self {
-            plane: coordination.plane().clone(),
-            nodes: Arc::clone(coordination.nodes()),
+            plane: nodes.plane().clone(),
+            nodes: Arc::clone(nodes),
         }
     }
 

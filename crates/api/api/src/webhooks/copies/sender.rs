@@ -1,8 +1,9 @@
 //! The task that keeps one holder's copies up to date.
 
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use tandem_coordination::Coordination;
+use tandem_membership::nodes::Nodes;
 use tandem_model::{Residency, Revision};
 use tandem_webhooks::{CopyBatch, Mirror, Webhooks};
 use tandem_wire::internal as wire;
@@ -20,7 +21,7 @@ const RENEWAL_INTERVAL: Duration = Duration::from_secs(1);
 
 pub(super) struct Sender {
     place: Place,
-    coordination: Coordination,
+    nodes: Arc<Nodes>,
     webhooks: Webhooks,
     /// Remembered, because it takes a pass over all trunks and rules.
     residency: Option<(Revision, Residency)>,
@@ -37,10 +38,10 @@ struct Series {
 }
 
 impl Sender {
-    pub(super) fn new(place: Place, coordination: Coordination, webhooks: Webhooks) -> Self {
+    pub(super) fn new(place: Place, nodes: Arc<Nodes>, webhooks: Webhooks) -> Self {
         Self {
             place,
-            coordination,
+            nodes,
             webhooks,
             residency: None,
             series: None,
@@ -83,15 +84,15 @@ impl Sender {
         }
         // Not earlier, so that the events always have a copy.
         if let Some(former) = former.filter(|former| former.mirror.has_copies()) {
-            let plane = self.coordination.plane();
+            let plane = self.nodes.plane();
             release(plane, former.holder, plane.node_id()).await;
         }
     }
 
     fn holder(&mut self, place: Place) -> Option<u64> {
-        let nodes = self.coordination.nodes();
+        let nodes = &self.nodes;
         let here = nodes.here();
-        let catalog = self.coordination.plane().catalog();
+        let catalog = self.nodes.plane().catalog();
         self.residency
             .take_if(|(revision, _)| *revision != catalog.revision());
         let (_, residency) = self.residency.get_or_insert_with(|| {
@@ -118,7 +119,7 @@ impl Sender {
                 Place::Far => None,
             };
             let is_full = batch.is_full();
-            let plane = self.coordination.plane();
+            let plane = self.nodes.plane();
             let request = wire::StoreWebhooksRequest {
                 series: series.id,
                 is_first: batch.is_first,

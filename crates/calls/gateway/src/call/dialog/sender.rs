@@ -54,7 +54,7 @@ impl<'a> Sender<'a> {
         cx: &mut CallContext<'_>,
     ) -> bool {
         let request = self.request;
-        let relay = cx.services.coordination.sip_relay();
+        let relay = &cx.services.sip_relay;
         if request
             .flow
             .relay()

@@ -6,7 +6,7 @@
 use std::time::{Duration, Instant};
 
 use tandem_call::Input;
-use tandem_coordination::failover::{CallCopies, OfferOutcome};
+use tandem_failover_io::{CallCopies, OfferOutcome};
 use tandem_model::{CallId, ReasonCode};
 use tandem_sip_proto::{DialogClient, Endpoint, Message};
 use tandem_telemetry::instruments;
@@ -130,7 +130,7 @@ impl Arrival {
         call: &CallId,
         services: &Services,
     ) -> Option<Box<TakeOver>> {
-        if services.coordination.replication().is_contested(call) {
+        if services.replication.is_contested(call) {
             return None;
         }
         let mut take_over = self.take_over.take()?;
@@ -189,7 +189,7 @@ pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
             resume::complete_take_over(call, cx);
         } else {
             // The 2xx has moved the dialog here, although its answer is of no use.
-            cx.services.coordination.copies().confirm(&call.id);
+            cx.services.replication.copies().confirm(&call.id);
             call.handle_input(Input::HangupRequested(ReasonCode::BadSdp), cx.now);
         }
     }

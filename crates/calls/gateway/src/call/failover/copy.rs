@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-use tandem_coordination::failover::{CallCopies, End, Saved};
+use tandem_failover_io::{CallCopies, End, Saved};
 use tandem_model::CallId;
 
 use crate::slot::Slot;

@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use tandem_call::Output;
-use tandem_coordination::failover::Standing;
+use tandem_failover_io::Standing;
 use tandem_model::{CallId, ReasonCode};
 use tandem_rooms::Checkpoint;
 use tandem_rtp_proto::sdp::Direction;
@@ -105,7 +105,7 @@ pub(super) fn handle_probe(call: &mut LiveCall, status: u16, cx: &mut CallContex
 
 fn standing(call: &LiveCall, cx: &CallContext<'_>) -> Standing {
     if call.failover.copy.exists() {
-        cx.services.coordination.copies().standing(&call.id)
+        cx.services.replication.copies().standing(&call.id)
     } else {
         Standing::Certain
     }
@@ -136,7 +136,7 @@ pub(crate) fn room_moved(
 pub(super) fn fence(superseded: &[CallId], lease: Instant, cx: &mut CallContext<'_>) {
     for id in superseded {
         // The call may have come back while this list was on its way.
-        if cx.services.coordination.copies().standing(id) != Standing::Moved {
+        if cx.services.replication.copies().standing(id) != Standing::Moved {
             continue;
         }
         cx.with_call_by_id(id, |call, cx| {
@@ -164,7 +164,7 @@ fn continue_suspended(call: &mut LiveCall, cx: &mut CallContext<'_>) {
         .filter(|_| standing == Standing::InDoubt);
     // The cluster continues the calls of a removed node or reports their ends, and never tells that node.
     if held_in_doubt > Some(REMOVED_NODE_TIMEOUT)
-        && cx.services.coordination.copies().is_node_removed()
+        && cx.services.replication.copies().is_node_removed()
     {
         tracing::debug!(call = %call.id, "a removed node leaves a call to its cluster");
         return drop_fenced(call, cx);
@@ -192,7 +192,7 @@ fn continue_suspended(call: &mut LiveCall, cx: &mut CallContext<'_>) {
 
 /// Leaves a call to its former owner, which may still carry it.
 pub(super) fn give_back(call: &mut LiveCall, cx: &mut CallContext<'_>) {
-    cx.services.coordination.copies().give_back(&call.id);
+    cx.services.replication.copies().give_back(&call.id);
     drop_call(call, ReasonCode::TakenOver, cx);
 }
 

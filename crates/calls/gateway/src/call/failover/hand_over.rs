@@ -4,7 +4,7 @@
 //! act in one dialog.
 
 use tandem_call::Output;
-use tandem_coordination::failover::{LocalCall, Mobility};
+use tandem_failover_io::{LocalCall, Mobility};
 use tandem_model::{CallId, ReasonCode};
 use tandem_rtp_proto::Trust;
 use tandem_telemetry::instruments;
@@ -124,13 +124,7 @@ pub(crate) fn leave_all(ending: &[CallId], cx: &mut CallContext<'_>) -> usize {
 /// Ends a call, unless it is still on its way here: another process carries that one, and a BYE would end it there.
 fn end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     let is_arriving = call.failover.arrival.is_some() || call.failover.is_resuming();
-    if is_arriving
-        && cx
-            .services
-            .coordination
-            .replication()
-            .is_contested(&call.id)
-    {
+    if is_arriving && cx.services.replication.is_contested(&call.id) {
         call.requests.withdraw_invite(cx.endpoint);
         call.failover.arrival = None;
         return fence::give_back(call, cx);
@@ -145,7 +139,7 @@ fn leave(call: &mut LiveCall, cx: &CallContext<'_>) -> bool {
     }
     // A call in the middle of a take-over cannot be saved, but still has the copy that it came with.
     save::save_now(call, cx);
-    if !cx.services.coordination.copies().is_copied(&call.id) || call.failover.is_saved_as_ringing()
+    if !cx.services.replication.copies().is_copied(&call.id) || call.failover.is_saved_as_ringing()
     {
         return false;
     }

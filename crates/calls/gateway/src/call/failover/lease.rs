@@ -2,7 +2,7 @@
 
 use std::time::Instant;
 
-use tandem_coordination::failover::{EndGuard, Standing};
+use tandem_failover_io::{EndGuard, Standing};
 use tandem_rooms::Checkpoint;
 
 use crate::slot::Slot;

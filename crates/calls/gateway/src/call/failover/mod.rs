@@ -1,6 +1,6 @@
 //! Calls that outlive their gateway.
 //!
-//! `save.rs` passes the facts of answered calls to `tandem-coordination`, which copies them and decides on take-overs.
+//! `save.rs` passes the facts of answered calls to `tandem-failover-io`, which copies them and decides on take-overs.
 //! `restore.rs` rebuilds a call from its facts, and `resume.rs` moves its peer here by re-INVITE. `fence.rs` drops the
 //! calls that another node has taken over, and holds back the ends of those that it may have.
 //!
@@ -27,8 +27,8 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use tandem_call::Input;
-use tandem_coordination::failover::{Advice, EndGuard};
 use tandem_dispatch::Entry;
+use tandem_failover_io::{Advice, EndGuard};
 use tandem_model::{CallId, ReasonCode};
 use tandem_rooms::{Restrictions, SavedRoom};
 use tandem_sip_proto::{Dialog, DialogClient, Endpoint, Message};
@@ -214,7 +214,7 @@ impl CallFailover {
         if self.copy.exists() && thread.lease.is_required() && !self.is_suspended() {
             tracing::debug!(%call, "a call waits for the next lease");
             self.suspension.begin(slot, &mut thread.lease);
-            services.coordination.copies().question(call);
+            services.replication.copies().question(call);
         }
     }
 
@@ -223,7 +223,7 @@ impl CallFailover {
         if !self.copy.exists() || self.copy.shows_ringing() {
             return None;
         }
-        services.coordination.copies().save_bye(call)
+        services.replication.copies().save_bye(call)
     }
 
     /// Notes a request of the peer in the dialog.
@@ -287,7 +287,7 @@ impl CallFailover {
         thread: &mut Failover,
         services: &Services,
     ) {
-        let copies = services.coordination.copies();
+        let copies = services.replication.copies();
         if let Some(arrival) = self.arrival.take() {
             arrival.end(call, copies);
         }
@@ -303,7 +303,7 @@ impl CallFailover {
 impl LiveCall {
     /// Notes that the call may have changed, so that its copy follows.
     pub(super) fn save_soon(&mut self, thread: &mut Failover, services: &Services, now: Instant) {
-        if save::may_have_news(self) && services.coordination.copies().is_enabled() {
+        if save::may_have_news(self) && services.replication.copies().is_enabled() {
             thread.unsaved.add(self.slot, &mut self.failover.copy, now);
         }
     }

@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use tandem_call::{Call, InboundCall, OutboundCall, Resumption};
 use tandem_call_log::CallRecord;
-use tandem_coordination::phones::DialogState;
 use tandem_dispatch::BuiltInRule;
 use tandem_model::{DispatchRule, DispatchRuleId, ReasonCode};
+use tandem_registrar_io::phones::DialogState;
 use tandem_rtp_io::Reservation;
 use tandem_rtp_proto::sdp;
 use tandem_sip_proto::Flow;
@@ -31,8 +31,8 @@ use crate::call::{CallContext, Inbound, NewCall, Side};
 use crate::command::Restoration;
 use crate::command::orders::RoomBridge;
 use crate::facts::Facts;
+use crate::failover::resumer::abandon;
 use crate::login::outbound_login;
-use crate::resumer::abandon;
 use crate::saved_call::{SavedCall, last_carried};
 
 /// Adds the call, and sends its re-INVITE, or the BYE of a lost one.
@@ -67,7 +67,7 @@ pub(super) fn restore(
             outage.unwrap_or_default(),
         );
     };
-    let is_contested = cx.services.coordination.replication().is_contested(&id);
+    let is_contested = cx.services.replication.is_contested(&id);
     // A process that still runs has the port, or is at another host that only shares this one's public address.
     let is_port_vacant = matches!(restoration, Restoration::TakeOver { .. }) && !is_contested;
     let (in_place, former_port) = (is_port_vacant && !cx.is_full())

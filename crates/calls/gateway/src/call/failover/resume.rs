@@ -89,7 +89,7 @@ impl TakeOver {
     ) {
         // With these three, a proxy says that it has not reached the peer.
         if !matches!(status, 408 | 480 | 504) {
-            services.coordination.copies().note_refusal(call);
+            services.replication.copies().note_refusal(call);
         }
         self.attempts
             .refused(status, glare_wait(is_caller, rand::random()), now);
@@ -107,7 +107,7 @@ impl TakeOver {
             // A proxy has not reached the peer.
             408 | 480 | 504 => {}
             481 => {
-                services.coordination.copies().note_refusal(call);
+                services.replication.copies().note_refusal(call);
                 self.attempts.refused(status, Duration::ZERO, now);
             }
             _ => self.attempts.probed(now),
@@ -215,12 +215,7 @@ pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
         bridge::leave_from_outside(bridge, cx);
     }
     // The former owner may still carry the call, and a BYE would end it there too. Or the peer gets another attempt.
-    if cx
-        .services
-        .coordination
-        .replication()
-        .must_give_back(&call.id)
-    {
+    if cx.services.replication.must_give_back(&call.id) {
         return fence::give_back(call, cx);
     }
     end_lost(call, has_dialog, last_carried, cx);
@@ -260,8 +255,8 @@ pub(super) fn complete_take_over(call: &mut LiveCall, cx: &mut CallContext<'_>) 
     let take_over = call.failover.take_over.take();
     let owner = call.profile().call_owner();
     let budgets = call.profile().toll_policy(&owner, cx.services).budgets();
-    cx.services.coordination.usage().resume(&call.id, &budgets);
-    cx.services.coordination.copies().confirm(&call.id);
+    cx.services.usage.resume(&call.id, &budgets);
+    cx.services.replication.copies().confirm(&call.id);
     if let Some(reason) = take_over
         .as_ref()
         .and_then(|take_over| take_over.deferred_end)

@@ -6,9 +6,9 @@ use std::time::Instant;
 use bytes::Bytes;
 use tandem_call::Call;
 use tandem_call_log::{CallRecord, CallState};
-use tandem_coordination::outbound::{CallChange, SaveOutcome};
 use tandem_dispatch::Entry;
 use tandem_model::CallId;
+use tandem_outbound::{CallChange, SaveOutcome};
 use tandem_rooms::{Restrictions, SavedParticipant, SavedRoom};
 use tandem_rtp_proto::Trust;
 use tandem_sip_proto::{Endpoint, Flow};
@@ -104,7 +104,7 @@ pub(in crate::call) fn save_now(call: &mut LiveCall, cx: &CallContext<'_>) -> bo
     };
 
     let saved = outline::around(facts, call.facts.residency.clone(), &call.id, cx.services);
-    let copies = cx.services.coordination.copies();
+    let copies = cx.services.replication.copies();
     call.failover.copy.save(&call.id, saved, is_ringing, copies);
     true
 }

@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
 use tandem_call_log::Direction;
-use tandem_coordination::failover::End;
+use tandem_failover_io::End;
 use tandem_model::ReasonCode;
 use tandem_sip_proto::{ClientTx, Endpoint, PendingInvite, Reply};
 use tandem_telemetry::instruments;
@@ -56,7 +56,7 @@ impl Unanswered {
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
-        let replication = services.coordination.replication();
+        let replication = &services.replication;
         if replication.is_contested(&call.record.id) {
             self.wait(call, now + SILENCE_DELAY, now);
         } else {
@@ -80,12 +80,11 @@ impl Unanswered {
     }
 
     fn check_waiting(&mut self, services: &Services, endpoint: &mut Endpoint, now: Instant) {
-        let coordination = &services.coordination;
         for (deadline, call) in std::mem::take(&mut self.waiting) {
             let id = &call.record.id;
-            if coordination.replication().is_rival_back(id) {
-                coordination.copies().give_back(id);
-            } else if now < deadline && coordination.replication().is_contested(id) {
+            if services.replication.is_rival_back(id) {
+                services.replication.copies().give_back(id);
+            } else if now < deadline && services.replication.is_contested(id) {
                 self.wait(call, deadline, now);
             } else {
                 self.end(call, services, endpoint, now);
@@ -113,7 +112,7 @@ impl Unanswered {
         };
         // A silent process may only be cut off from here, and may have been answered since. A 503 or a CANCEL then does no
         // harm, but a BYE or a record would. The end is reported when that process returns, or is given up.
-        let is_over = services.coordination.copies().end(&id) == End::Report;
+        let is_over = services.replication.copies().end(&id) == End::Report;
         let reason = headers::reason(status, ReasonCode::NodeLost);
         for invite in invites {
             let Some(request) = &request else {

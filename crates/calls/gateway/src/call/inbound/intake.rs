@@ -9,7 +9,6 @@ use std::time::{Duration, Instant};
 
 use tandem_call::{Call, CallConfig, InboundCall, Input};
 use tandem_call_log::CallRecord;
-use tandem_coordination::phones::DialogState;
 use tandem_dispatch::{
     Attempt, BuiltInRule, Decision, HiddenParty, PinInput, Verdict, asserted_attributes,
     header_rules,
@@ -17,6 +16,7 @@ use tandem_dispatch::{
 use tandem_model::{
     CallId, DispatchRule, InboundTrunk, ReasonCode, Residency, RoutingPolicy, TrunkId,
 };
+use tandem_registrar_io::phones::DialogState;
 use tandem_sip_proto::{Dialog, Flow, Message, Reliable, Reply, ServerTx, is_emergency_urn};
 use tandem_telemetry::{instruments, spans};
 use tracing::Span;
@@ -266,7 +266,7 @@ impl Intake<'_> {
             .reserve_for(bind, announced, stream.as_ref(), self.flow.peer.ip())
             .map_err(|_| {
                 // `admit_inbound` has already counted the call for the trunk's quota.
-                cx.services.coordination.usage().cancel(&self.id);
+                cx.services.usage.cancel(&self.id);
                 try_later(ReasonCode::NoPort, cx.config)
             })?;
         Ok(Prepared {

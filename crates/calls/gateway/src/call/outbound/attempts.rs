@@ -2,15 +2,15 @@
 
 use std::time::{Duration, Instant};
 
-use tandem_coordination::outbound::{CallFailed, OutboundRequest, TrunkFailure, TrunkRoute};
 use tandem_dispatch::AttemptOutcome;
 use tandem_dispatch::route_sets::DEFAULT_ATTEMPT_TIMEOUT;
 use tandem_model::{FailoverPolicy, ReasonCode};
+use tandem_outbound::{CallFailed, OutboundRequest, TrunkFailure, TrunkRoute};
 use tandem_sip_proto::{Refused, RefusedBy, Silence};
 use tokio::sync::oneshot;
 
+use crate::outbound::trunk_search::{TrunkSearch, failure_after};
 use crate::sip::outcome::has_cause_of_callee;
-use crate::trunk_search::{TrunkSearch, failure_after};
 
 /// How long a trunk that has sent 100 may take until the callee rings, unless `attempt_timeout` is longer. Mobile
 /// networks need several seconds to find a phone.

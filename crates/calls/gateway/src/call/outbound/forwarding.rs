@@ -1,9 +1,9 @@
-//! Reads the 3xx with which a phone forwards its call. The ring of `tandem-coordination` then calls the target.
+//! Reads the 3xx with which a phone forwards its call. The ring of `tandem-outbound` then calls the target.
 
 use std::time::Instant;
 
-use tandem_coordination::outbound::{CallFailed, forwarded};
 use tandem_model::ReasonCode;
+use tandem_outbound::{CallFailed, forwarded};
 use tandem_sip_proto::{ClientTx, Endpoint, Flow, HeaderName, Message, Method, NameAddr};
 
 use super::Outbound;
@@ -41,7 +41,7 @@ impl Outbound {
             return false;
         }
         let catalog = services.plane.catalog();
-        let router = services.coordination.outbound().router();
+        let router = services.outbound.router();
         let target = target_of(response)
             .filter(|target| forwarded(&self.request, target, &catalog, router).is_some());
         tracing::debug!(call = %self.request.call, is_followed = target.is_some(), "a phone forwards its call");

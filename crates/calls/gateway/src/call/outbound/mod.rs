@@ -13,9 +13,9 @@ pub(super) mod responses;
 use std::net::IpAddr;
 use std::time::Instant;
 
-use tandem_coordination::outbound::{CallFailed, OutboundRequest};
 use tandem_dispatch::Entry;
 use tandem_model::{BRIDGE_ATTRIBUTE, CallId, REFERRER_ATTRIBUTE, ReasonCode};
+use tandem_outbound::{CallFailed, OutboundRequest};
 use tandem_rooms::Join;
 use tandem_rtp_proto::sdp::Session as Description;
 use tandem_sip_io::Resolver;

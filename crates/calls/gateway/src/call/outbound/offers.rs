@@ -6,8 +6,8 @@
 use std::net::SocketAddr;
 
 use bytes::Bytes;
-use tandem_coordination::outbound::OutboundRequest;
 use tandem_model::{MediaConfig, MediaEncryption};
+use tandem_outbound::OutboundRequest;
 use tandem_rtp_proto::sdp::{NotAgreed, Session};
 use tandem_sip_proto::Transport;
 

@@ -4,19 +4,19 @@ use std::net::SocketAddr;
 use std::time::Instant;
 
 use tandem_call::{Call, Input, OutboundCall, OutboundConfig};
-use tandem_coordination::outbound::{Dial, OutboundLimits, OutboundParticipant, OutboundRequest};
-use tandem_coordination::phones::DialogState;
-use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::PseudonymKey;
 use tandem_model::{
     Attributes, BranchRole, CallId, Dialtone, DispatchRuleId, ParticipantSid, PhoneNumber,
     ReasonCode, Residency, Revision, RoomName, StatusEvent, TrunkId,
 };
+use tandem_outbound::{Dial, OutboundLimits, OutboundParticipant, OutboundRequest};
+use tandem_registrar_io::phones::DialogState;
 use tandem_rtp_io::Toward;
 use tandem_rtp_proto::sdp::Session;
 use tandem_rtp_proto::{DialString, Trust};
 use tandem_sip_proto::{Endpoint, Flow, ForkingUac, Uac, UacPolicy};
 use tandem_telemetry::instruments;
+use tandem_usage::CallOwner;
 use tracing::Span;
 
 use super::attempts::TrunkAttempt;
@@ -32,6 +32,7 @@ use crate::command::ReferOutcome;
 use crate::command::orders::{CallOrder, Placed, ReferTarget};
 use crate::facts::Facts;
 use crate::login::outbound_login;
+use crate::outbound::trunk_search::TrunkSearch;
 use crate::owner::Owner;
 use crate::record::{SentInvite, steps};
 use crate::services::Services;
@@ -39,7 +40,6 @@ use crate::sip::next_hop::is_at_trunk;
 use crate::sip::offer::reason_of;
 use crate::sip::{evidence, headers, invitation};
 use crate::slot::Slot;
-use crate::trunk_search::TrunkSearch;
 use crate::{record, toll};
 
 /// Begins a call, or reports to the requester why it cannot.
@@ -89,7 +89,7 @@ fn start(order: CallOrder, prepared: Prepared, cx: &mut CallContext<'_>) {
     steps::add_attempts(&mut entry, order.unresolved);
     cx.services.plane.calls().begin(entry);
     let attempt = order.request.dial.route.as_deref().map(|route| {
-        let search = TrunkSearch::new(&cx.services.coordination, order.resolver.clone());
+        let search = TrunkSearch::new(cx.services, order.resolver.clone());
         TrunkAttempt::new(search, route, cx.now)
     });
     let addresses = order

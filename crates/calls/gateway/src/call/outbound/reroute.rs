@@ -2,9 +2,9 @@
 //! ringback and the ringing timeout go on.
 
 use tandem_call::Input;
-use tandem_coordination::outbound::OutboundRequest;
 use tandem_dispatch::AttemptOutcome;
 use tandem_model::{Attributes, RECORDING_ATTRIBUTE, ReasonCode};
+use tandem_outbound::OutboundRequest;
 use tandem_sip_proto::{Flow, ForkingUac, Uac};
 use tandem_telemetry::instruments::{self, TrunkSeries};
 
@@ -14,12 +14,12 @@ use super::{Outbound, Stage, placing};
 use crate::call::node::LocalNode;
 use crate::call::{CallContext, LiveCall, Side};
 use crate::command::GatewayCommand;
+use crate::outbound::trunk_search::{FoundTrunk, has_untried};
 use crate::owner::Owner;
 use crate::record::{self, SentInvite};
 use crate::sip::headers;
 use crate::slot::Slot;
 use crate::toll;
-use crate::trunk_search::{FoundTrunk, has_untried};
 
 impl Outbound {
     /// Begins to seek the next trunk; [`handle_found`] follows. Returns `false` if the call has none left.
@@ -35,7 +35,7 @@ impl Outbound {
         };
         let (search, ended) = attempt.begin_search(outcome);
         let sender = node.command_sender.clone();
-        let ringer = node.services.coordination.ringer();
+        let ringer = &node.services.ringer;
         ringer.spawn_for_call(async move {
             let found = tokio::select! {
                 found = search.next(rest) => found,

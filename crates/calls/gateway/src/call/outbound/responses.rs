@@ -3,8 +3,8 @@
 use std::time::Instant;
 
 use tandem_call::Input;
-use tandem_coordination::outbound::CallFailed;
 use tandem_model::{Attributes, MediaEncryption, ReasonCode, StatusEvent};
+use tandem_outbound::CallFailed;
 use tandem_rtp_proto::sdp::NotAgreed;
 use tandem_sip_proto::{
     Answered, DialogClient, InviteForm, Message, Refused, TriedTarget, UacEvent,

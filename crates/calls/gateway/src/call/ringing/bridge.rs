@@ -27,7 +27,7 @@ pub(crate) fn leave_from_outside(bridge: RoomBridge, cx: &CallContext<'_>) {
             tokio::time::sleep(SEARCH_PAUSE).await;
         }
     };
-    cx.services.coordination.ringer().spawn_for_call(search);
+    cx.services.ringer.spawn_for_call(search);
 }
 
 /// The attributes of a callee in this bridge. It names its caller from the beginning, because that may be lost before the two meet.

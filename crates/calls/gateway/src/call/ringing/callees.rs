@@ -5,17 +5,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_catalog::Catalog;
-use tandem_coordination::outbound::{
-    Dial, NamedTrunk, OutboundRequest, OwnAddresses, RingStep, RingSteps,
-};
-use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::parties::escaped;
 use tandem_dispatch::{BuiltInRule, emergency};
 use tandem_model::{
     Account, CallOrigin, Fallback, ForwardingReason, OutboundTrunkSpec, PhoneNumber, RingPolicy,
     RingStrategy, RoomName, TrunkId, international, international_prefix,
 };
+use tandem_outbound::{Dial, NamedTrunk, OutboundRequest, OwnAddresses, RingStep, RingSteps};
 use tandem_twiml as twiml;
+use tandem_usage::CallOwner;
 
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
@@ -258,7 +256,7 @@ impl Callees<'_> {
         let number = PhoneNumber::new(emergency::number(&self.catalog, account, dialled)?);
         let home = emergency::homes(&self.catalog, account).first().copied();
         let trunk = account.spec.options().outbound_trunk.as_ref()?;
-        let router = self.node.services.coordination.outbound().router();
+        let router = self.node.services.outbound.router();
         let mut request =
             self.over(router.resolve_emergency(&self.catalog, trunk, &number, home)?)?;
         request.is_emergency = true;
@@ -280,7 +278,7 @@ impl Callees<'_> {
 
     /// The call to a number over a trunk. The peer's account pays for it, also if a rule has chosen the number.
     fn number(&self, number: &PhoneNumber, trunk: &TrunkId) -> Option<OutboundRequest> {
-        let router = self.node.services.coordination.outbound().router();
+        let router = self.node.services.outbound.router();
         self.over(router.resolve(&self.catalog, trunk, number)?)
     }
 

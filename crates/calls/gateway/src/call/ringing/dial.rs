@@ -1,8 +1,8 @@
 //! Calls the second party of a `<Dial>`. It rings like the callee of a rule, in a bridge that its caller outlasts.
 
 use tandem_call::Input;
-use tandem_coordination::outbound::{Branch, PlaceError, RingStep};
 use tandem_model::{Dialtone, OUTLASTS_BRIDGE_ATTRIBUTE, ReasonCode};
+use tandem_outbound::{Branch, PlaceError, RingStep};
 use tandem_rtp_io::Toward;
 use tandem_twiml::Dial;
 

@@ -1,7 +1,7 @@
 //! Calls to the phones of accounts.
 //!
 //! A call between two phones is two calls in one room. The caller's gateway lists the callees (`callees.rs`), and
-//! `tandem-coordination` rings them as *branches*, at the gateways that hold their flows. Both calls are in one *bridge*, so the
+//! `tandem-outbound` rings them as *branches*, at the gateways that hold their flows. Both calls are in one *bridge*, so the
 //! room ends the second when the first has ended (`bridge.rs`).
 
 pub(super) mod bridge;
@@ -14,12 +14,12 @@ pub(super) mod transfer;
 use slotmap::SparseSecondaryMap;
 use tandem_audio::Sound;
 use tandem_call::{Input, RingOutcome};
-use tandem_coordination::outbound::{
+use tandem_dispatch::BuiltInRule;
+use tandem_model::{Fallback, ParticipantSid, ReasonCode, RoomName};
+use tandem_outbound::{
     Branch, OutboundRequest, PlaceError, PlacedCall, RingHandle, RingStep, RingSteps, Settlement,
     TransferError, Transferred,
 };
-use tandem_dispatch::BuiltInRule;
-use tandem_model::{Fallback, ParticipantSid, ReasonCode, RoomName};
 use tandem_rtp_io::Music;
 use tokio::sync::oneshot;
 
@@ -116,18 +116,14 @@ impl Ringing {
         let slot = call.slot.number();
         let sender = node.command_sender.clone();
         let _span = call.span.enter();
-        let handle = node
-            .services
-            .coordination
-            .ringer()
-            .ring(steps, move |result| {
-                RingCommand::Outcome {
-                    slot,
-                    sequence,
-                    result,
-                }
-                .post(&sender);
-            });
+        let handle = node.services.ringer.ring(steps, move |result| {
+            RingCommand::Outcome {
+                slot,
+                sequence,
+                result,
+            }
+            .post(&sender);
+        });
         self.callers.insert(
             call.slot,
             PendingRing {
@@ -302,7 +298,7 @@ pub(crate) fn handle_command(command: RingCommand, cx: &mut CallContext<'_>) {
                 });
             } else if let Ok(branch) = result {
                 // A phone has answered, but its caller has hung up or begun another ring.
-                cx.services.coordination.ringer().dismiss(branch);
+                cx.services.ringer.dismiss(branch);
             }
         }
     }
@@ -396,7 +392,7 @@ pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<
     cx.ringing.connecting.remove(call.slot);
     cx.ringing.callers.remove(call.slot);
     if let Some(target) = cx.ringing.moving.remove(call.slot) {
-        cx.services.coordination.ringer().dismiss(target);
+        cx.services.ringer.dismiss(target);
     }
     let is_failed_target = (call.final_status != 200 || is_unusable_answer(reason))
         && matches!(&call.side, Side::Outbound(outbound) if outbound.is_referred());

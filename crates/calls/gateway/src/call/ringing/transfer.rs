@@ -5,13 +5,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_call_log::{CallRecord, Direction, TransferStep};
-use tandem_coordination::outbound::{
-    Branch, MoveError, OutboundRequest, PlaceError, RingStep, TransferError, TransferRequest,
-    Transferred,
-};
 use tandem_model::{
     ACCOUNTS_TRUNK, Account, BranchRole, CallId, Dialtone, IdSuffix, MediaConfig, ReasonCode,
     RoomName,
+};
+use tandem_outbound::{
+    Branch, MoveError, OutboundRequest, PlaceError, RingStep, TransferError, TransferRequest,
+    Transferred,
 };
 use tandem_rtp_io::Toward;
 use tandem_sip_proto::{NameAddr, ReferRequest, RefusedNetworks, Replaces, Uri, reason_phrase};
@@ -257,7 +257,7 @@ pub(super) fn finish(
             Ok(Transferred::Completed)
         }
         Ok(branch) => {
-            cx.services.coordination.ringer().dismiss(branch);
+            cx.services.ringer.dismiss(branch);
             Err(TransferError::CallGone)
         }
         Err(error) if error.reason() == ReasonCode::NoAnswer => Err(TransferError::TimedOut),

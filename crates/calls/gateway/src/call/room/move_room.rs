@@ -2,8 +2,8 @@
 
 use std::time::Instant;
 
-use tandem_coordination::outbound::{MoveError, MoveRequest};
 use tandem_model::{BRIDGED_CALL_ATTRIBUTE, RoomName};
+use tandem_outbound::{MoveError, MoveRequest};
 use tandem_rooms::{Entering, Join, JoinError, ParticipantKind, Replaces, RoomEvent};
 
 use super::announcement::Announcement;

@@ -9,12 +9,12 @@ mod webhook;
 
 use std::time::Instant;
 
-use tandem_coordination::usage::CallOwner;
 use tandem_model::{AllowedDestinations, CallId, ReasonCode, StreamSpec, VoicePolicy};
 use tandem_telemetry::instruments;
 use tandem_twiml::{
     Action, DialOutcome, Script, ScriptChange, ScriptError, StreamEnd, StreamId, Target, Verb,
 };
+use tandem_usage::CallOwner;
 
 use self::streams::CallStreams;
 use self::webhook::VoiceWebhook;

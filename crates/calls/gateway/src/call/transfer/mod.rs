@@ -9,7 +9,7 @@ pub(super) mod refer_out;
 pub(crate) mod replaces;
 mod sip_target;
 
-use tandem_coordination::outbound::{TransferError, TransferRequest};
+use tandem_outbound::{TransferError, TransferRequest};
 use tandem_sip_proto::{Dialog, Message, ReferProgress, Reply, Uri};
 
 use self::refer_in::ReferrerStep;

@@ -6,8 +6,8 @@
 use std::collections::HashMap;
 use std::time::Duration;
 
-use tandem_coordination::outbound::{OutboundRequest, RingStep};
 use tandem_model::{CallId, REFERRER_ATTRIBUTE, ReasonCode};
+use tandem_outbound::{OutboundRequest, RingStep};
 use tandem_sip_proto::ReferRequest;
 
 use crate::call::node::LocalNode;
@@ -98,7 +98,7 @@ pub(super) fn ring(referrer: Slot, id: &CallId, target: OutboundRequest, cx: &Ca
         return outcome.post(referrer, cx.command_sender);
     }
     let sender = cx.command_sender.clone();
-    let ringer = cx.services.coordination.ringer();
+    let ringer = &cx.services.ringer;
     let handle = ringer.ring(vec![RingStep::All(vec![target])], move |result| {
         let Err(error) = result else {
             return ReferOutcome::ANSWERED.post(referrer, &sender);
@@ -152,7 +152,7 @@ impl TransferredParty {
         };
         tracing::debug!(call = %request.call, "a phone is called back after its transfer has failed");
         let sender = cx.command_sender.clone();
-        let ringer = cx.services.coordination.ringer();
+        let ringer = &cx.services.ringer;
         let handle = ringer.ring(vec![RingStep::All(vec![request])], move |result| {
             if result.is_err() {
                 RingCommand::LeaveBridge(self.bridge).post(&sender);

@@ -6,9 +6,9 @@ use std::time::{Duration, Instant};
 use tandem_call::{Input, Referral, ReferralStep};
 use tandem_call_log::TransferStep;
 use tandem_catalog::Catalog;
-use tandem_coordination::outbound::{Dial, NamedTrunk, OutboundRequest, OwnAddresses};
 use tandem_dispatch::route_sets::first_trunk;
 use tandem_model::{BRIDGE_ATTRIBUTE, BranchRole, CallId, CallOrigin, PhoneNumber, ReasonCode};
+use tandem_outbound::{Dial, NamedTrunk, OutboundRequest, OwnAddresses};
 use tandem_sip_io::{LookupError, Resolver};
 use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{
@@ -376,7 +376,7 @@ pub(crate) fn begin_referred(referred: Referred, cx: &mut CallContext<'_>) {
     // The call could not begin, so it will not free its quota itself.
     if cx.calls.slot_of(id.as_str()).is_none() {
         // It has been counted since the REFER, so that a limit could refuse the REFER itself.
-        cx.services.coordination.usage().cancel(&id);
+        cx.services.usage.cancel(&id);
     }
 }
 

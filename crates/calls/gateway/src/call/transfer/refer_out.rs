@@ -4,8 +4,8 @@ use std::time::Instant;
 
 use tandem_call::{Input, Transfer, TransferInput, TransferOutcome, TransferStep};
 use tandem_call_log::TransferStep as Step;
-use tandem_coordination::outbound::{TransferError, TransferRequest, Transferred};
 use tandem_model::ReasonCode;
+use tandem_outbound::{TransferError, TransferRequest, Transferred};
 use tandem_rtp_io::Toward;
 use tandem_sip_proto::{DialogRequest, Endpoint, Message, Method, ReferProgress, Reply};
 use tokio::sync::oneshot;

@@ -1,8 +1,8 @@
 //! Calls the fallback number of a rule into the room of a waiting caller. The two calls end together.
 
 use slotmap::SparseSecondaryMap;
-use tandem_coordination::outbound::{Dial, OutboundRequest, OwnAddresses};
 use tandem_model::{ForwardingReason, PhoneNumber, ReasonCode, TrunkId};
+use tandem_outbound::{Dial, OutboundRequest, OwnAddresses};
 
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;

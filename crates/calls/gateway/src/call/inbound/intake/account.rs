@@ -1,7 +1,7 @@
 //! Admits the calls that the phones of accounts place.
 
-use tandem_coordination::phones::Binding;
 use tandem_dispatch::{Decision, Verdict, emergency};
+use tandem_registrar_io::phones::Binding;
 use tandem_sip_proto::{Uri, is_emergency_urn};
 
 use super::Intake;
@@ -49,11 +49,7 @@ impl Intake<'_> {
             .dialled(from_user)
             .is_some_and(|account| {
                 let is_carrier = is_listed || trunk_auth.is_some();
-                let origin = origin(
-                    self,
-                    &cx.services.coordination.phones().bindings(&account.id),
-                    is_carrier,
-                );
+                let origin = origin(self, &cx.services.phones.bindings(&account.id), is_carrier);
                 origin.claims(&account.spec, from_user)
             })
     }

@@ -1,0 +1,31 @@
+//! The parts of a node that the API serves.
+
+use std::sync::Arc;
+
+use tandem_failover_io::Replication;
+use tandem_membership::Membership;
+use tandem_outbound::{Outbound, Ringer};
+use tandem_registrar_io::phones::PhoneRegistry;
+use tandem_rooms::Cluster;
+use tandem_telemetry::instruments::MetricsPage;
+use tandem_usage::Usage;
+
+/// The running parts of a node. The API uses them, and neither starts nor stops them.
+pub struct Backends {
+    /// The members of the cluster.
+    pub membership: Membership,
+    /// The calls that count for quotas.
+    pub usage: Arc<Usage>,
+    /// The state of the accounts' phones.
+    pub phones: Arc<PhoneRegistry>,
+    /// Places outbound calls at any gateway, and reaches the calls of this one.
+    pub outbound: Arc<Outbound>,
+    /// Rings several callees for one answer.
+    pub ringer: Arc<Ringer>,
+    /// The copies of calls, for failover.
+    pub replication: Arc<Replication>,
+    /// The rooms of all nodes.
+    pub rooms: Cluster,
+    /// The page at `/metrics`.
+    pub metrics: MetricsPage,
+}

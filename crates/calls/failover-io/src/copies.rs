@@ -1,0 +1,215 @@
+//! The gateway's interface to failover: it saves and ends copies here, and background tasks carry them on.
+
+use std::collections::HashSet;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Mutex, MutexGuard, OnceLock};
+use std::thread::Thread;
+use std::time::Instant;
+
+use tandem_failover::{
+    Barrier, CallCopy, Config, End, NodeId, Orphan, Process, Protocol, Saved, Standing,
+};
+use tandem_model::CallId;
+use tandem_tasks::lock;
+use tokio::sync::Notify;
+
+/// The maximum size of a call's saved state (its facts), so that each batch fits into a gRPC message.
+const MAX_FACTS_OCTETS: usize = 1 << 20;
+
+/// The copies of this node's calls, and those that it holds for other nodes. No method waits for I/O.
+pub struct CallCopies {
+    protocol: Mutex<Protocol>,
+    /// Unset while failover is off. The node is then only a witness.
+    config: OnceLock<Config>,
+    /// Wakes the driver.
+    changed: Notify,
+    /// The writer of the journal.
+    writer: OnceLock<Thread>,
+    /// Calls of this node's last process whose ends this process or another node reports.
+    continued: Mutex<HashSet<CallId>>,
+    is_node_removed: AtomicBool,
+    /// The version of the protocol when the writer has begun its last write.
+    written_version: AtomicU64,
+    is_writing: AtomicBool,
+}
+
+impl CallCopies {
+    pub(crate) fn new(process: Process) -> Self {
+        Self {
+            protocol: Mutex::new(Protocol::new(process, Config::default())),
+            config: OnceLock::new(),
+            changed: Notify::new(),
+            writer: OnceLock::new(),
+            continued: Mutex::default(),
+            is_node_removed: AtomicBool::new(false),
+            written_version: AtomicU64::new(0),
+            is_writing: AtomicBool::new(false),
+        }
+    }
+
+    /// Whether [`Failover`](crate::Failover) runs. Takes no lock.
+    #[must_use]
+    pub fn is_enabled(&self) -> bool {
+        self.config.get().is_some()
+    }
+
+    /// Replaces the state of a call. It is encrypted before it leaves this process, and its facts go only to nodes
+    /// within its residency. A call with more than 1 MiB keeps its earlier state.
+    pub fn save(&self, id: &CallId, saved: Saved) {
+        if saved.facts.len() > MAX_FACTS_OCTETS {
+            tracing::warn!(call = %id, "a call is too large to be copied: shorten its attributes");
+        } else if self.protocol().save(id, saved) {
+            self.wake();
+        }
+    }
+
+    /// Removes the copies of a call, so that no process continues it. A contested orphan is given back instead.
+    pub fn end(&self, id: &CallId) -> End {
+        let end = self.protocol().end(id);
+        self.wake();
+        end
+    }
+
+    /// Copies the BYE that is about to be sent in a call. Returns the id for [`Self::end_bye`]; `None` if the call has no copy.
+    #[must_use]
+    pub fn save_bye(&self, call: &CallId) -> Option<CallId> {
+        let bye = CallId::from_random(rand::random());
+        let is_saved = self.protocol().save_bye(call, &bye);
+        self.wake();
+        is_saved.then_some(bye)
+    }
+
+    /// See [`Protocol::end_bye`].
+    pub fn end_bye(&self, bye: &CallId) {
+        self.protocol().end_bye(bye);
+        self.wake();
+    }
+
+    /// Notes that the peer of an orphan has accepted this process. The former owner is told to drop the call.
+    pub fn confirm(&self, id: &CallId) {
+        tracing::debug!(call = %id, "take-over confirmed by the peer");
+        self.protocol().confirm(id);
+        self.wake();
+    }
+
+    /// Notes that the peer of an orphan has refused a re-INVITE.
+    pub fn note_refusal(&self, id: &CallId) {
+        self.protocol().note_refusal(id);
+    }
+
+    /// Leaves an orphan to its former owner.
+    pub fn give_back(&self, id: &CallId) {
+        tracing::debug!(call = %id, "call left to its former owner");
+        self.protocol().give_back(id);
+        self.wake();
+    }
+
+    /// Asks the nodes that may have taken a call over. [`Resume::fence`](crate::Resume::fence) follows.
+    pub fn question(&self, id: &CallId) {
+        self.protocol().question(id, Instant::now());
+        self.wake();
+    }
+
+    /// Whether a call still belongs to this process.
+    #[must_use]
+    pub fn standing(&self, id: &CallId) -> Standing {
+        self.protocol().standing(id, Instant::now())
+    }
+
+    /// Notes whether the cluster has removed this node.
+    pub fn set_node_removed(&self, is_removed: bool) {
+        self.is_node_removed.store(is_removed, Ordering::Relaxed);
+    }
+
+    /// Whether the cluster has removed this node. No member answers it then, so no answer ends a [`Standing::InDoubt`].
+    #[must_use]
+    pub fn is_node_removed(&self) -> bool {
+        self.is_node_removed.load(Ordering::Relaxed)
+    }
+
+    /// Whether another process could continue a call of this one from its copies.
+    #[must_use]
+    pub fn is_copied(&self, id: &CallId) -> bool {
+        self.protocol().is_copied(id)
+    }
+
+    /// Whether failover reports the end of a call of this node's last process, here or at another node.
+    #[must_use]
+    pub fn is_continued(&self, id: &str) -> bool {
+        lock(&self.continued).contains(id)
+    }
+
+    /// See [`Protocol::barrier`].
+    pub(crate) fn barrier(&self, id: &CallId) -> Barrier {
+        self.protocol().barrier(id, Instant::now())
+    }
+
+    /// [`Protocol::has_passed`], and the same for the disk.
+    pub(crate) fn has_passed(&self, id: &CallId, barrier: Barrier, is_closed: bool) -> bool {
+        let protocol = self.protocol();
+        // Not every version has a change for the disk. And a busy gateway always has some that the disk lacks.
+        let is_idle = protocol.is_disk_up_to_date() && !self.is_writing.load(Ordering::Relaxed);
+        let is_written = is_idle || self.written_version.load(Ordering::Relaxed) >= barrier.version;
+        is_written && protocol.has_passed(id, barrier, is_closed, Instant::now())
+    }
+
+    /// Runs a write to the disk. The protocol counts a batch as written as soon as it has handed that out.
+    pub(crate) fn while_writing<T>(&self, write: impl FnOnce() -> T) -> T {
+        self.is_writing.store(true, Ordering::Relaxed);
+        let version = self.protocol().version();
+        let result = write();
+        // After a failure there is no journal, so it has nothing outdated either.
+        self.written_version.store(version, Ordering::Relaxed);
+        self.is_writing.store(false, Ordering::Relaxed);
+        result
+    }
+
+    /// See [`Protocol::offer`].
+    pub(crate) fn offer(&self, id: &CallId, target: NodeId) -> Option<CallCopy> {
+        let copy = self.protocol().offer(id, target);
+        self.wake();
+        copy
+    }
+
+    /// See [`Protocol::adopt`].
+    pub(crate) fn adopt(&self, id: &CallId, copy: CallCopy, owner: Process) -> Option<Orphan> {
+        let orphan = self.protocol().adopt(id, copy, owner);
+        self.wake();
+        orphan
+    }
+
+    pub(crate) fn enable(&self, protocol: Protocol, config: Config) {
+        *self.protocol() = protocol;
+        self.config.get_or_init(|| config);
+    }
+
+    pub(crate) fn add_continued(&self, calls: impl IntoIterator<Item = CallId>) {
+        lock(&self.continued).extend(calls);
+    }
+
+    /// Waits until the protocol has had an input.
+    pub(crate) async fn changed(&self) {
+        self.changed.notified().await;
+    }
+
+    /// Names the thread that each change unparks.
+    pub(crate) fn set_writer(&self, thread: Thread) {
+        self.writer.get_or_init(|| thread);
+    }
+
+    pub(crate) fn protocol(&self) -> MutexGuard<'_, Protocol> {
+        lock(&self.protocol)
+    }
+
+    pub(crate) fn wake(&self) {
+        // The changes of a single node concern only its disk.
+        if self.config.get().is_some_and(|config| config.is_clustered) {
+            self.changed.notify_one();
+        }
+        self.wake_writer();
+    }
+
+    pub(crate) fn wake_writer(&self) {
+        self.writer.get().into_iter().for_each(Thread::unpark);
+    }
+}

@@ -1,0 +1,132 @@
+//! Reads the messages of other nodes. An invalid id cannot be that of any call, so its entry is skipped.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use prost::Message as _;
+use tandem_consensus::NodeId;
+use tandem_control_plane::{Unopened, Vault};
+use tandem_failover::{
+    Asker, Batch, CallCopy, Notice, NoticeKind, Process, Report, Request, Saved, Survey,
+};
+use tandem_model::{CallId, Residency, Sealed};
+use tandem_wire::internal as wire;
+
+/// Decrypts and decodes a batch.
+pub(crate) fn batch(sealed: Bytes, vault: &Vault) -> Result<Batch, Unopened> {
+    // Decoded from a slice, so that the facts of one long call do not keep the whole batch in memory.
+    let octets = vault.open_calls(&Sealed(Vec::from(sealed).into()))?;
+    let message = wire::CopyBatch::decode(octets.as_slice()).map_err(|_| Unopened)?;
+    let copies = by_id(message.saved);
+    let saved = copies.map(|(id, copy)| Ok((id, call_copy(copy)?)));
+    let origin = message.origin.unwrap_or_default();
+    Ok(Batch {
+        owner: Process {
+            node: origin.node,
+            incarnation: origin.incarnation,
+        },
+        version: origin.version,
+        is_first: message.is_first,
+        is_complete: origin.is_complete,
+        line: origin.line,
+        saved: saved.collect::<Result<_, Unopened>>()?,
+        ended: ids(message.ended).collect(),
+        outcomes: outcomes(message.outcomes.unwrap_or_default()),
+    })
+}
+
+fn call_copy(copy: wire::CallCopy) -> Result<CallCopy, Unopened> {
+    Ok(CallCopy {
+        epoch: copy.epoch,
+        saved_epoch: copy.saved_epoch,
+        saved: Saved {
+            facts: copy.facts,
+            residency: Residency::from_names(&copy.residency).map_err(|_| Unopened)?,
+            outline: copy.outline,
+        },
+        parties: copy.parties,
+        is_bye: copy.is_bye,
+    })
+}
+
+pub(crate) fn store(
+    sender: NodeId,
+    request: wire::StoreCopiesRequest,
+    vault: &Vault,
+) -> Result<Request, Unopened> {
+    let (owner, term) = source(sender, request.source.unwrap_or_default());
+    let mut batch = batch(request.batch, vault)?;
+    batch.owner = owner;
+    Ok(Request::Store {
+        term,
+        refresh_interval: Duration::from_millis(request.refresh_ms.into()),
+        batch,
+    })
+}
+
+/// The owner and its term.
+pub(crate) fn source(sender: NodeId, source: wire::CopySource) -> (Process, u64) {
+    let owner = Process {
+        node: sender,
+        incarnation: source.incarnation,
+    };
+    (owner, source.term)
+}
+
+pub(crate) fn survey(sender: NodeId, request: wire::SurveyRequest) -> Survey {
+    let owner = Process {
+        node: request.owner,
+        incarnation: request.incarnation,
+    };
+    Survey {
+        owner,
+        epochs: by_id(request.epochs).collect(),
+        asker: request.asker.map(|asker| Asker {
+            node: sender,
+            rank: asker.rank,
+            term: asker.term,
+            version: asker.version,
+            unable: ids(asker.unable).collect(),
+        }),
+        probes: request.probes,
+    }
+}
+
+pub(crate) fn report(reply: wire::SurveyReply) -> Report {
+    Report {
+        is_alive: reply.is_alive,
+        heard: reply.heard,
+        term: reply.term,
+        superseded: ids(reply.superseded).collect(),
+        lost: ids(reply.lost).collect(),
+        claimed: ids(reply.claimed).collect(),
+    }
+}
+
+pub(crate) fn notices(sender: NodeId, message: wire::TakeOverNotices) -> Request {
+    Request::Tell {
+        from: sender,
+        notices: outcomes(message),
+    }
+}
+
+fn outcomes(message: wire::TakeOverNotices) -> Vec<Notice> {
+    let mut notices = Vec::new();
+    for (kind, epochs) in [
+        (NoticeKind::Moved, message.moved),
+        (NoticeKind::Lost, message.lost),
+        (NoticeKind::Tried, message.tried),
+    ] {
+        notices.extend(by_id(epochs).map(|(id, epoch)| Notice { id, epoch, kind }));
+    }
+    notices
+}
+
+fn by_id<T>(entries: impl IntoIterator<Item = (String, T)>) -> impl Iterator<Item = (CallId, T)> {
+    let entries = entries.into_iter();
+    entries.filter_map(|(id, value)| Some((CallId::try_new(id).ok()?, value)))
+}
+
+fn ids(ids: Vec<String>) -> impl Iterator<Item = CallId> {
+    ids.into_iter().filter_map(|id| CallId::try_new(id).ok())
+}

@@ -1,0 +1,112 @@
+//! The planned move of calls to other gateways, before a node stops or at an operator's request.
+//!
+//! ```text
+//! owner                          successor                      peer
+//!   │ ── Vacancy ──────────────────► │
+//!   │ freezes the call's signalling  │
+//!   │ ── Offer, with a fresh copy ─► │ ── re-INVITE ─────────────► │
+//!   │    still carries the audio     │ ◄─ 200 ──────────────────── │
+//!   │                                │ enters the room
+//!   │ ◄─ moved ───────────────────── │
+//!   │ drops the call, without BYE
+//! ```
+//!
+//! The successor treats the copy as an [`Orphan`] whose former owner still runs. So if the reply is lost, the owner learns
+//! of the move as it does after a pause. `plan.rs` decides which call is offered where, and `task.rs` carries that out.
+
+mod codec;
+mod plan;
+mod service;
+mod task;
+
+use std::sync::{Arc, OnceLock};
+
+use futures::future::BoxFuture;
+use tandem_model::{CallId, ReasonCode, Residency};
+use tokio::sync::oneshot;
+
+use super::{Orphan, Replication};
+
+pub use service::SuccessorService;
+pub use task::HandOverOwner;
+
+/// This node's part in hand-overs, as the owner of calls and as their successor.
+pub struct HandOver {
+    replication: Arc<Replication>,
+    /// Unset until the gateway runs, and for good if it takes no part in failover.
+    calls: OnceLock<Arc<dyn MovableCalls>>,
+}
+
+impl HandOver {
+    /// Takes no calls until [`HandOverOwner::start`].
+    #[must_use]
+    pub fn new(replication: Arc<Replication>) -> Self {
+        Self {
+            replication,
+            calls: OnceLock::new(),
+        }
+    }
+}
+
+/// The calls of this node's gateway. No method blocks for long.
+pub trait MovableCalls: Send + Sync {
+    /// All calls; `None` if a SIP thread does not respond.
+    fn list(&self) -> BoxFuture<'static, Option<Vec<LocalCall>>>;
+
+    /// Brings the copy of a call up to date, and stops its signalling. Returns `false` if the call cannot move now.
+    /// Otherwise [`Self::keep`] or [`Self::let_go`] must follow.
+    fn freeze(&self, call: &CallId) -> BoxFuture<'static, bool>;
+
+    /// Goes on with a frozen call.
+    fn keep(&self, call: &CallId);
+
+    /// Drops a frozen call that has moved. Returns the reason if the call has ended here while it was frozen.
+    fn let_go(&self, call: &CallId) -> BoxFuture<'static, Option<ReasonCode>>;
+
+    /// Tries to take a call of another gateway, and gives its copy back unless it moves. `None` if this gateway cannot
+    /// even address the peer; the copy is then still to be given back.
+    fn receive(&self, orphan: Orphan) -> Option<oneshot::Receiver<OfferOutcome>>;
+}
+
+/// A call of this node's gateway.
+#[derive(Clone, Debug)]
+pub struct LocalCall {
+    /// The call's id, which it keeps.
+    pub id: CallId,
+    /// The regions that the call may move to.
+    pub residency: Residency,
+    /// Whether the call can move now.
+    pub mobility: Mobility,
+    /// Whether the peer is at the other end of a connection, and so may open a new one when this node closes it.
+    pub may_reconnect: bool,
+}
+
+/// Whether a call can move to another gateway.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Mobility {
+    /// It can.
+    Movable,
+    /// It still rings, or waits for its ACK.
+    Unanswered,
+    /// It is in the middle of something that a copy does not have, such as a transfer.
+    Busy,
+    /// No other gateway can reach its peer, which has to connect by itself.
+    Bound,
+}
+
+/// What has become of a call that was offered to another gateway.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum OfferOutcome {
+    /// The peer has accepted the re-INVITE, and the other gateway has the call.
+    Moved,
+    /// The other gateway has sent no re-INVITE: it is full, drains, or lacks the call's transport.
+    Declined,
+    /// The peer wants the re-INVITE later.
+    Busy,
+    /// The peer has refused the re-INVITE.
+    Refused,
+    /// The peer has not responded to the other gateway.
+    Unreachable,
+    /// The other gateway has not replied, and may have the call.
+    Unknown,
+}

@@ -1,0 +1,67 @@
+//! Keeps the copies of calls on disk, so that a restarted node can continue them. Unrelated to the log's journal.
+
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+use tandem_control_plane::Vault;
+use tandem_disk::{Durability, Journal, OnDamage};
+use tandem_failover::{Batch, Recovered};
+
+use crate::{CallCopies, from_wire, to_wire};
+
+/// How much the file may grow beyond twice its last snapshot, in bytes.
+const COMPACTION_SLACK: usize = 4 << 20;
+
+/// The file with the copies of this node's calls, in encrypted batches. All methods block.
+pub(crate) struct CallFile {
+    journal: Journal,
+    vault: Vault,
+}
+
+impl CallFile {
+    pub(crate) fn new(path: PathBuf, vault: Vault) -> Self {
+        // A sync would delay the ends of calls, and callers do not wait for a machine to boot.
+        let journal = Journal::new(path, Durability::Unsynced);
+        Self { journal, vault }
+    }
+
+    /// Returns the calls in a file, and the time since its last write.
+    ///
+    /// # Errors
+    /// Also for a damaged batch, because it may contain the end of any call.
+    pub(crate) fn read(path: &Path, vault: &Vault) -> io::Result<Recovered> {
+        let mut recovered = Recovered::default();
+        recovered.age = fs::metadata(path)?
+            .modified()?
+            .elapsed()
+            .unwrap_or_default();
+        Journal::read(path, OnDamage::Fail, |frame| {
+            recovered.apply(from_wire::batch(frame.into(), vault).map_err(io::Error::other)?);
+            Ok(())
+        })?;
+        Ok(recovered)
+    }
+
+    /// Writes the next batch of changes. Without changes, an empty batch records that the calls still last.
+    ///
+    /// # Errors
+    /// The file is then removed, because it would bring back calls that end from now on.
+    pub(crate) fn write(&mut self, copies: &CallCopies) -> io::Result<()> {
+        let seal = |batch| to_wire::batch(batch, &self.vault).to_vec();
+        let written = if self.journal.needs_snapshot(COMPACTION_SLACK) {
+            self.journal.replace(snapshot(copies).into_iter().map(seal))
+        } else {
+            let batch = copies.protocol().next_disk_batch();
+            self.journal.append(&seal(batch))
+        };
+        written.inspect_err(|_| self.journal.discard())
+    }
+}
+
+/// Collected first, so that the lock is free during the I/O: the gateway takes it to save calls.
+fn snapshot(copies: &CallCopies) -> Vec<Batch> {
+    let mut protocol = copies.protocol();
+    protocol.restart_disk();
+    let next = || (!protocol.is_disk_up_to_date()).then(|| protocol.next_disk_batch());
+    std::iter::from_fn(next).collect()
+}

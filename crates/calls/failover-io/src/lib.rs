@@ -1,0 +1,67 @@
+//! Copies of live calls, from which another process continues them. `tandem-failover` decides; this crate does its I/O.
+//!
+//! ```text
+//! gateway ─► CallCopies ─► Protocol ─┬─► writer ─► journal on disk ─► the next process of this node
+//!    ▲                        ▲      └─► driver ─► requests to standbys and witnesses
+//!    │                        └── service ◄─ requests of other nodes
+//!    └── Resume ◄─ driver: calls to continue, to drop, and to report as lost
+//! ```
+//!
+//! Only the gateway reads the facts in a copy.
+
+mod client;
+mod copies;
+mod driver;
+mod flush;
+mod from_wire;
+mod hand_over;
+mod journal;
+mod members;
+mod replication;
+mod service;
+mod tasks;
+#[cfg(test)]
+mod tests;
+mod to_wire;
+mod writer;
+
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+
+use tandem_model::CallId;
+
+pub use copies::CallCopies;
+pub use flush::NotCopied;
+pub use hand_over::{
+    HandOver, HandOverOwner, LocalCall, Mobility, MovableCalls, OfferOutcome, SuccessorService,
+};
+pub use replication::Replication;
+pub use service::StandbyService;
+pub use tandem_failover::{Advice, End, EndGuard, LostCall, Orphan, Saved, Standing};
+pub use tasks::Failover;
+
+/// Settings of the copies and of take-overs.
+#[derive(Clone, Debug)]
+pub struct FailoverConfig {
+    /// The file with the copies of this node's calls.
+    pub journal: PathBuf,
+    /// How long a node may be silent before its standby sends re-INVITEs; at least 1 s, and the same on all nodes.
+    pub silence_timeout: Duration,
+    /// How long after a failure calls are still continued.
+    pub max_outage: Duration,
+}
+
+/// The gateway of this node. No method blocks for long.
+pub trait Resume: Send + Sync {
+    /// Continues a call. [`CallCopies::end`] must follow when the call ends, or cannot be continued.
+    fn resume(&self, orphan: Orphan);
+
+    /// Hangs up a call that no process continues, and records its end.
+    fn report_lost(&self, call: LostCall);
+
+    /// Passes advice to a call, unless it has ended.
+    fn advise(&self, id: CallId, advice: Advice);
+
+    /// Drops calls that another node has taken over. No other call can be taken over before `lease`.
+    fn fence(&self, superseded: &[CallId], lease: Instant);
+}

@@ -1,0 +1,176 @@
+//! This node's part in failover, and its answers to other nodes.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use futures::future::join_all;
+use tandem_consensus::NodeId;
+use tandem_control_plane::ControlPlane;
+use tandem_failover::{Health, Process, Report, Request, StaleTerm, Survey};
+use tandem_membership::nodes::{NodeState, Nodes};
+use tandem_model::CallId;
+use tandem_outbound::LocalGateway;
+
+use crate::members::members;
+use crate::{CallCopies, client};
+
+/// How long a restarted node waits for the other gateways. Enough for a new TLS connection to another continent.
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(2);
+/// The most nodes that one survey can have probed: more than an owner and its standbys.
+const MAX_PROBES: usize = 16;
+
+/// The copies of calls at this node, and the surveys by which nodes find out who has a call.
+pub struct Replication {
+    nodes: Arc<Nodes>,
+    gateway: Arc<LocalGateway>,
+    copies: CallCopies,
+}
+
+impl Replication {
+    /// Copies nothing until [`Failover::open`](crate::Failover::open).
+    #[must_use]
+    pub fn new(nodes: Arc<Nodes>, gateway: Arc<LocalGateway>) -> Self {
+        Self {
+            copies: CallCopies::new(process_of(&nodes)),
+            nodes,
+            gateway,
+        }
+    }
+
+    pub(crate) fn gateway(&self) -> &LocalGateway {
+        &self.gateway
+    }
+
+    /// The copies from which calls are continued after a failure.
+    #[must_use]
+    pub fn copies(&self) -> &CallCopies {
+        &self.copies
+    }
+
+    pub(crate) fn nodes(&self) -> &Nodes {
+        &self.nodes
+    }
+
+    pub(crate) fn plane(&self) -> &ControlPlane {
+        self.nodes.plane()
+    }
+
+    pub(crate) fn own_process(&self) -> Process {
+        process_of(&self.nodes)
+    }
+
+    /// Whether another process may still carry an orphan: its owner was only silent, and the peer has not accepted this
+    /// process.
+    #[must_use]
+    pub fn is_contested(&self, call: &CallId) -> bool {
+        self.copies.protocol().is_contested(call)
+    }
+
+    /// See [`tandem_failover::Protocol::must_give_back`].
+    #[must_use]
+    pub fn must_give_back(&self, call: &CallId) -> bool {
+        self.copies.protocol().must_give_back(call)
+    }
+
+    /// Whether the former owner of an orphan has been heard again, or another process has the call.
+    #[must_use]
+    pub fn is_rival_back(&self, call: &CallId) -> bool {
+        self.copies.protocol().is_withdrawn(call)
+    }
+
+    /// Asks all gateways once for calls of this node's last process that its journal lacks, and adds the claimed ones
+    /// to [`CallCopies::is_continued`]. Takes at most 2 s.
+    pub async fn find_continued(&self, calls: BTreeSet<CallId>) {
+        let unknown = calls.into_iter();
+        let unknown = unknown.filter(|id| !self.copies.is_continued(id.as_str()));
+        let survey = Survey {
+            owner: self.own_process(),
+            epochs: unknown.map(|id| (id, 0)).collect(),
+            ..Survey::default()
+        };
+        if survey.epochs.is_empty() {
+            return;
+        }
+        let others = members(&self.nodes).others.into_iter();
+        let gateways =
+            others.filter(|(_, member)| member.is_gateway && member.health != Health::Dead);
+        let asked = gateways.map(|(node, _)| self.ask(node, survey.clone(), RECOVERY_TIMEOUT));
+        for (_, report) in join_all(asked).await.into_iter().flatten() {
+            let continued = self.copies.protocol().continued_elsewhere(report);
+            self.copies.add_continued(continued);
+        }
+    }
+
+    /// Passes the request of another node to the protocol.
+    pub(crate) fn handle(&self, request: Request) -> Result<Report, StaleTerm> {
+        let reply = self
+            .copies
+            .protocol()
+            .handle_request(request, Instant::now());
+        self.copies.wake();
+        reply
+    }
+
+    /// Answers a survey, after this node has tried to reach the nodes that it names.
+    pub(crate) async fn testify(&self, survey: Survey) -> Result<Report, StaleTerm> {
+        let owner = survey.owner;
+        let replies = self.probe(&survey).await;
+        // A standby of an earlier release requests no probes, and relies on this node's failure detector.
+        let is_heard = survey.asker.is_none() && self.hears(owner);
+        let mut report = self.handle(Request::Survey(survey))?;
+        report.is_alive |= is_heard;
+        for (node, reply) in replies {
+            report.add_probe(owner, node, reply);
+        }
+        Ok(report)
+    }
+
+    /// The replies of the probed nodes that answer in time.
+    async fn probe(&self, survey: &Survey) -> Vec<(NodeId, Report)> {
+        if survey.probes.is_empty() {
+            return Vec::new();
+        }
+        let others = members(&self.nodes).others;
+        let probes = survey.probes.iter().take(MAX_PROBES).filter_map(|&node| {
+            let member = others.get(&node)?;
+            let time_limit =
+                self.copies
+                    .protocol()
+                    .probe_timeout(survey.owner, node, member, Instant::now());
+            Some(self.ask(node, survey.probe(node), time_limit))
+        });
+        join_all(probes).await.into_iter().flatten().collect()
+    }
+
+    /// `None` if the node does not answer, whatever the cause.
+    async fn ask(
+        &self,
+        node: NodeId,
+        survey: Survey,
+        time_limit: Duration,
+    ) -> Option<(NodeId, Report)> {
+        match client::send(self.plane(), node, Request::Survey(survey), time_limit).await {
+            Ok(report) => Some((node, report)),
+            Err(status) => {
+                tracing::debug!(node, code = ?status.code(), "a node has not answered a survey");
+                None
+            }
+        }
+    }
+
+    fn hears(&self, process: Process) -> bool {
+        let verdicts = self.nodes.watch_liveness();
+        let liveness = verdicts.borrow().get(&process.node).copied();
+        liveness.is_some_and(|liveness| {
+            liveness.state == NodeState::Alive && liveness.incarnation.0 == process.incarnation
+        })
+    }
+}
+
+fn process_of(nodes: &Nodes) -> Process {
+    Process {
+        node: nodes.plane().node_id(),
+        incarnation: nodes.incarnation().0,
+    }
+}

@@ -1,0 +1,106 @@
+use std::time::Duration;
+
+use bytes::Bytes;
+use prost::Message as _;
+use tandem_control_plane::Vault;
+use tandem_failover::{Batch, CallCopy, Notice, NoticeKind, Process, Report, Survey};
+use tandem_model::CallId;
+use tandem_wire::internal as wire;
+
+/// Encodes and encrypts a batch.
+pub(crate) fn batch(batch: Batch, vault: &Vault) -> Bytes {
+    let message = wire::CopyBatch {
+        is_first: batch.is_first,
+        ended: ids(&batch.ended),
+        outcomes: (!batch.outcomes.is_empty()).then(|| notices(batch.outcomes)),
+        origin: Some(wire::BatchOrigin {
+            node: batch.owner.node,
+            incarnation: batch.owner.incarnation,
+            version: batch.version,
+            is_complete: batch.is_complete,
+            line: batch.line,
+        }),
+        saved: batch
+            .saved
+            .into_iter()
+            .map(|(id, copy)| (id.to_string(), call_copy(copy)))
+            .collect(),
+    };
+    Bytes::from_owner(vault.seal_calls(&message.encode_to_vec()).0)
+}
+
+fn call_copy(copy: CallCopy) -> wire::CallCopy {
+    wire::CallCopy {
+        epoch: copy.epoch,
+        saved_epoch: copy.saved_epoch,
+        facts: copy.saved.facts,
+        residency: copy.saved.residency.names(),
+        outline: copy.saved.outline,
+        parties: copy.parties,
+        is_bye: copy.is_bye,
+    }
+}
+
+pub(crate) fn store(
+    term: u64,
+    refresh_interval: Duration,
+    changes: Batch,
+    vault: &Vault,
+) -> wire::StoreCopiesRequest {
+    wire::StoreCopiesRequest {
+        source: Some(source(changes.owner, term)),
+        batch: batch(changes, vault),
+        refresh_ms: u32::try_from(refresh_interval.as_millis()).unwrap_or(u32::MAX),
+    }
+}
+
+pub(crate) fn source(owner: Process, term: u64) -> wire::CopySource {
+    wire::CopySource {
+        incarnation: owner.incarnation,
+        term,
+    }
+}
+
+pub(crate) fn survey(survey: &Survey) -> wire::SurveyRequest {
+    let epochs = survey.epochs.iter();
+    wire::SurveyRequest {
+        owner: survey.owner.node,
+        incarnation: survey.owner.incarnation,
+        epochs: epochs.map(|(id, epoch)| (id.to_string(), *epoch)).collect(),
+        asker: survey.asker.as_ref().map(|asker| wire::SurveyAsker {
+            rank: asker.rank,
+            term: asker.term,
+            version: asker.version,
+            unable: ids(&asker.unable),
+        }),
+        probes: survey.probes.clone(),
+    }
+}
+
+pub(crate) fn report(report: &Report) -> wire::SurveyReply {
+    wire::SurveyReply {
+        is_alive: report.is_alive,
+        term: report.term,
+        superseded: ids(&report.superseded),
+        claimed: ids(&report.claimed),
+        heard: report.heard.clone(),
+        lost: ids(&report.lost),
+    }
+}
+
+pub(crate) fn notices(notices: Vec<Notice>) -> wire::TakeOverNotices {
+    let mut message = wire::TakeOverNotices::default();
+    for notice in notices {
+        let epochs = match notice.kind {
+            NoticeKind::Moved => &mut message.moved,
+            NoticeKind::Lost => &mut message.lost,
+            NoticeKind::Tried => &mut message.tried,
+        };
+        epochs.insert(notice.id.to_string(), notice.epoch);
+    }
+    message
+}
+
+fn ids<'a>(ids: impl IntoIterator<Item = &'a CallId>) -> Vec<String> {
+    ids.into_iter().map(ToString::to_string).collect()
+}

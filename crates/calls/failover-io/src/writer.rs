@@ -1,0 +1,68 @@
+//! The thread that keeps the journal up to date.
+
+use std::sync::Arc;
+use std::thread::{park, park_timeout, sleep};
+use std::time::{Duration, Instant};
+
+use tandem_tasks::CancellationToken;
+use tandem_telemetry::instruments;
+use tokio::task::spawn_blocking;
+
+use crate::journal::CallFile;
+use crate::{CallCopies, Replication};
+
+/// The least time between two batches for a place. Short, because a crash in this time loses the end of a call.
+pub(crate) const BATCH_PAUSE: Duration = Duration::from_millis(5);
+/// The most time between two writes while calls last, and the pause after a failure.
+const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
+
+/// Runs until `stopping` is cancelled, and then writes the last changes.
+/// The writer has a thread of its own, because a task would wake three threads for each batch.
+pub(crate) async fn run(
+    replication: Arc<Replication>,
+    journal: CallFile,
+    stopping: CancellationToken,
+) {
+    // The thread cannot be aborted, and the runtime would wait for it. So it is also woken if this task is dropped.
+    let waker = scopeguard::guard(Arc::clone(&replication), |replication| {
+        replication.copies().wake_writer()
+    });
+    let token = stopping.clone();
+    let thread = spawn_blocking(move || write_changes(replication.copies(), journal, &token));
+    stopping.cancelled().await;
+    drop(waker);
+    // A panic has been reported by the thread itself.
+    let _ = thread.await;
+}
+
+fn write_changes(copies: &CallCopies, mut journal: CallFile, stopping: &CancellationToken) {
+    copies.set_writer(std::thread::current());
+    let mut has_failed = false;
+    loop {
+        let is_stopping = stopping.is_cancelled();
+        let written_at = Instant::now();
+        let result = copies.while_writing(|| journal.write(copies));
+        // Reported once, because the write is tried again every second.
+        if let Err(error) = &result
+            && !has_failed
+        {
+            tracing::error!(%error, "calls cannot be stored, and would not survive a restart: check the disk of storage.dir");
+        }
+        has_failed = result.is_err();
+        let calls = copies.protocol().own_calls();
+        instruments::failover_copies("owner", calls);
+        instruments::failover_protected("disk", !has_failed);
+        if is_stopping && (has_failed || copies.protocol().is_disk_up_to_date()) {
+            return;
+        }
+        while !stopping.is_cancelled() && (has_failed || copies.protocol().is_disk_up_to_date()) {
+            match REFRESH_INTERVAL.checked_sub(written_at.elapsed()) {
+                // Without calls, the age of the file does not matter, and it needs no refresh.
+                _ if !has_failed && calls == 0 => park(),
+                Some(left) => park_timeout(left),
+                None => break,
+            }
+        }
+        sleep(BATCH_PAUSE.saturating_sub(written_at.elapsed()));
+    }
+}

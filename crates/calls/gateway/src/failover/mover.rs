@@ -1,0 +1,86 @@
+//! Lets `tandem-failover-io` hand the calls of this gateway to others, and pass theirs to this one.
+
+use futures::FutureExt as _;
+use futures::future::{BoxFuture, try_join_all};
+use tandem_failover_io::{LocalCall, MovableCalls, OfferOutcome, Orphan};
+use tandem_model::{CallId, ReasonCode};
+use tandem_sip_io::{CommandSender, Locals};
+use tokio::sync::oneshot;
+
+use crate::command::{FailoverOrder, GatewayCommand, HandOverOrder, Order, Restoration};
+use crate::saved_call::from_wire;
+
+/// Passes the steps of a hand-over to the SIP threads. It must not hold the `HandOver`, which holds it.
+pub struct Mover {
+    command_sender: CommandSender<GatewayCommand>,
+    locals: Locals,
+}
+
+impl Mover {
+    /// The gateway must have received [`GatewayCommand::Resolver`].
+    #[must_use]
+    pub fn new(command_sender: CommandSender<GatewayCommand>, locals: Locals) -> Self {
+        Self {
+            command_sender,
+            locals,
+        }
+    }
+
+    fn post_for(&self, call: &CallId, order: HandOverOrder) {
+        post(&self.command_sender.to_owner_of(call.as_str()), order);
+    }
+}
+
+/// An order that finds no call, or no room in the queue, is dropped with its sender.
+impl MovableCalls for Mover {
+    fn list(&self) -> BoxFuture<'static, Option<Vec<LocalCall>>> {
+        let parts = self.command_sender.to_each().map(|thread| {
+            let (requester, part) = oneshot::channel();
+            post(&thread, HandOverOrder::List(requester));
+            part
+        });
+        let parts = try_join_all(parts);
+        async move { parts.await.ok().map(|parts| parts.concat()) }.boxed()
+    }
+
+    fn freeze(&self, call: &CallId) -> BoxFuture<'static, bool> {
+        let (requester, is_frozen) = oneshot::channel();
+        self.post_for(call, HandOverOrder::Freeze(call.clone(), requester));
+        is_frozen.map(Result::unwrap_or_default).boxed()
+    }
+
+    fn keep(&self, call: &CallId) {
+        self.post_for(call, HandOverOrder::Keep(call.clone()));
+    }
+
+    fn let_go(&self, call: &CallId) -> BoxFuture<'static, Option<ReasonCode>> {
+        let (requester, end) = oneshot::channel();
+        self.post_for(call, HandOverOrder::LetGo(call.clone(), requester));
+        end.map(Result::unwrap_or_default).boxed()
+    }
+
+    fn receive(&self, orphan: Orphan) -> Option<oneshot::Receiver<OfferOutcome>> {
+        let mut saved = from_wire::call(&orphan.id, orphan.facts)?;
+        saved.skip_take_overs(orphan.take_overs);
+        let flow = saved.flow_to_peer(&self.locals)?;
+        let (requester, outcome) = oneshot::channel();
+        let order = FailoverOrder(Order::Restore(
+            Box::new(saved),
+            flow,
+            Restoration::HandOver(requester),
+        ));
+        let thread = self.command_sender.to_owner_of(orphan.id.as_str());
+        let posted = thread.post(GatewayCommand::Failover(Box::new(order)));
+        posted.is_ok().then_some(outcome)
+    }
+}
+
+fn post(thread: &CommandSender<GatewayCommand>, order: HandOverOrder) {
+    let order = FailoverOrder(Order::HandOver(order));
+    if thread
+        .post(GatewayCommand::Failover(Box::new(order)))
+        .is_err()
+    {
+        tracing::error!("the gateway is too busy for a step of a hand-over");
+    }
+}

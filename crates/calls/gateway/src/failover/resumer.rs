@@ -1,0 +1,203 @@
+//! Receives the calls of failed processes from `tandem-failover-io`.
+
+use std::time::{Duration, Instant};
+
+use bytes::Bytes;
+use tandem_call_log::CallRecord;
+use tandem_failover_io::{Advice, End, LostCall, Orphan, Resume};
+use tandem_model::{CallId, ReasonCode};
+use tandem_outbound::OutboundRequest;
+use tandem_sip_io::{CommandSender, Locals};
+use tandem_telemetry::instruments;
+
+use crate::command::{FailoverOrder, GatewayCommand, Order, Restoration};
+use crate::figures::count_attempt;
+use crate::saved_call::{
+    RingingCall, SKIPPED_REQUESTS, SavedCall, from_wire, last_carried, outline,
+};
+use crate::services::Services;
+use crate::status_callbacks::report_loss;
+
+/// Passes the calls of failed processes to this node's gateway.
+pub struct Resumer {
+    services: Services,
+    command_sender: CommandSender<GatewayCommand>,
+    locals: Locals,
+}
+
+impl Resumer {
+    /// The gateway must have received [`GatewayCommand::Resolver`].
+    #[must_use]
+    pub fn new(
+        services: Services,
+        command_sender: CommandSender<GatewayCommand>,
+        locals: Locals,
+    ) -> Self {
+        Self {
+            services,
+            command_sender,
+            locals,
+        }
+    }
+
+    /// `None` unless the facts are those of a ringing call.
+    fn read_ringing(&self, id: &CallId, facts: Bytes) -> Option<RingingCall> {
+        from_wire::ringing(id, facts, &self.locals)
+    }
+
+    fn end_ringing(&self, mut call: RingingCall, take_overs: u32) {
+        for dialog in call.invites.iter_mut().flat_map(|invite| &mut invite.early) {
+            dialog.skip(SKIPPED_REQUESTS.saturating_mul(take_overs));
+        }
+        let record = call.record.clone();
+        let request = call.request.clone();
+        // The caller's ACK goes to the thread of our tag. Responses with the branch of another process go to the first.
+        let thread = match call.request {
+            None => Some(self.command_sender.to_owner_of(record.id.as_str())),
+            Some(_) => self.command_sender.to_each().next(),
+        };
+        if !thread.is_some_and(|thread| post(&thread, Order::EndRinging(Box::new(call)))) {
+            let id = record.id.clone();
+            abandon(
+                &self.services,
+                &id,
+                Some(record),
+                request.as_ref(),
+                Duration::ZERO,
+            );
+        }
+    }
+
+    /// Hangs up a call whose end another process has reported. A call that was still ringing has no dialog, and is left alone.
+    fn send_bye(&self, id: &CallId, facts: Bytes, take_overs: u32) {
+        let saved = from_wire::call(id, facts);
+        if !saved.is_some_and(|saved| self.restore(saved, take_overs, Restoration::Reported)) {
+            tracing::debug!(call = %id, "the BYE of another process cannot be sent from here");
+        }
+    }
+
+    /// Returns `false` if this node has no listener for the call's peer, or is too busy.
+    fn restore(&self, mut saved: SavedCall, take_overs: u32, restoration: Restoration) -> bool {
+        saved.skip_take_overs(take_overs);
+        let thread = self.command_sender.to_owner_of(saved.record.id.as_str());
+        saved
+            .flow_to_peer(&self.locals)
+            .is_some_and(|flow| post(&thread, Order::Restore(Box::new(saved), flow, restoration)))
+    }
+}
+
+impl Resume for Resumer {
+    fn resume(&self, orphan: Orphan) {
+        let Orphan {
+            id,
+            facts,
+            take_overs,
+            outage,
+            may_be_partition,
+        } = orphan;
+        if let Some(call) = self.read_ringing(&id, facts.clone()) {
+            return self.end_ringing(call, take_overs);
+        }
+        let Some(saved) = from_wire::call(&id, facts) else {
+            tracing::error!(call = %id, "the copy of a call cannot be read: upgrade this node");
+            return abandon(&self.services, &id, None, None, outage);
+        };
+        let record = saved.record.clone();
+        let request = saved.request.clone();
+        let restoration = Restoration::TakeOver {
+            outage,
+            may_be_partition,
+        };
+        if !self.restore(saved, take_overs, restoration) {
+            abandon(&self.services, &id, Some(record), request.as_ref(), outage);
+        }
+    }
+
+    fn report_lost(&self, call: LostCall) {
+        let LostCall {
+            id,
+            saved,
+            take_overs,
+            outage,
+            is_reported,
+        } = call;
+        if is_reported {
+            return self.send_bye(&id, saved.facts, take_overs);
+        }
+        instruments::failover_call("lost");
+        let lost = if saved.facts.is_empty() {
+            outline::record(&id, saved.outline).map(|record| (record, None))
+        } else if let Some(ringing) = self.read_ringing(&id, saved.facts.clone()) {
+            Some((ringing.record, ringing.request))
+        } else if let Some(saved) = from_wire::call(&id, saved.facts) {
+            let lost = (saved.record.clone(), saved.request.clone());
+            if self.restore(saved, take_overs, Restoration::Lost { outage }) {
+                return;
+            }
+            Some(lost)
+        } else {
+            None
+        };
+        match lost {
+            Some((record, request)) => {
+                record_loss(&self.services, record, request.as_ref(), outage)
+            }
+            None => {
+                tracing::error!(call = %id, "the copy of a lost call cannot be read: upgrade this node")
+            }
+        }
+    }
+
+    fn advise(&self, id: CallId, advice: Advice) {
+        let sender = self.command_sender.to_owner_of(id.as_str());
+        // If the queue is full, the attempt ends by its own timeout.
+        post(&sender, Order::Advise(id, advice));
+    }
+
+    fn fence(&self, superseded: &[CallId], lease: Instant) {
+        for sender in self.command_sender.to_each() {
+            // If the queue is full, the next lease names the same calls.
+            post(&sender, Order::Fence(superseded.to_vec(), lease));
+        }
+    }
+}
+
+fn post(sender: &CommandSender<GatewayCommand>, order: Order) -> bool {
+    sender
+        .post(GatewayCommand::Failover(Box::new(FailoverOrder(order))))
+        .is_ok()
+}
+
+/// Gives up a call whose peer this node cannot even address.
+pub(crate) fn abandon(
+    services: &Services,
+    id: &CallId,
+    record: Option<CallRecord>,
+    request: Option<&OutboundRequest>,
+    outage: Duration,
+) {
+    instruments::failover_call("failed");
+    // The former owner of a contested call may still carry it, so that call is given back and not recorded as lost.
+    if services.replication.copies().end(id) == End::Report
+        && let Some(record) = record
+    {
+        record_loss(services, record, request, outage);
+    }
+}
+
+fn record_loss(
+    services: &Services,
+    record: CallRecord,
+    request: Option<&OutboundRequest>,
+    outage: Duration,
+) {
+    let id = record.id.clone();
+    let ended = last_carried(&record, outage);
+    let calls = services.plane.calls();
+    calls.resume(record);
+    calls.end(&id, ended, |record| {
+        record.reason = Some(ReasonCode::NodeLost);
+        count_attempt(record);
+        report_loss(record, request, services);
+    });
+}

@@ -1,0 +1,403 @@
+//! Requests for outbound calls. The requester waits in its own task, the call runs on the SIP thread.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::FutureExt as _;
+use futures::future::BoxFuture;
+use tandem_call_log::{CallRecord, DialAttempt};
+use tandem_control_plane::ControlPlane;
+use tandem_model::{BranchRole, CallId, ParticipantSid, ReasonCode, RoomName};
+use tandem_outbound::{
+    Begun, CallChange, CallFailed, Dial, GatewayBusy, MoveError, MoveRequest, NotTaken, Originate,
+    OutboundRequest, PlacedCall, SaveOutcome, ScriptOutcome, ScriptRefusal, ScriptRequest,
+    Settlement, TransferError, TransferRequest, Transferred,
+};
+use tandem_registrar_io::phones::{Binding, PhoneRegistry};
+use tandem_rooms::Cluster;
+use tandem_sip_io::{CommandSender, Resolver};
+use tandem_sip_proto::locate::Destination;
+use tandem_sip_proto::{Flow, ForkTarget};
+use tandem_sip_trace::Capture;
+use tandem_usage::{Denied, Usage};
+use tokio::sync::oneshot;
+use tokio::time::timeout;
+use tracing::Span;
+
+use crate::command::orders::{CallOrder, MoveOrder, Requester, ScriptOrder, TransferOrder};
+use crate::command::{FailoverOrder, GatewayCommand, Order, RingCommand};
+use crate::outbound::trunk_search::{FoundTrunk, TrunkSearch, look_up_targets, refused};
+use crate::services::Services;
+use crate::toll;
+
+/// How long a call waits for the node of its room to name the conversation. Without an answer it only lacks its link in Homer.
+const CORRELATION_TIMEOUT: Duration = Duration::from_millis(300);
+
+/// Places calls through this node's gateway.
+#[derive(Clone)]
+pub struct Originator {
+    // Not the whole `Services`: that holds this originator, and the cycle would keep the log open.
+    plane: ControlPlane,
+    usage: Arc<Usage>,
+    phones: Arc<PhoneRegistry>,
+    command_sender: CommandSender<GatewayCommand>,
+    rooms: Cluster,
+    resolver: Resolver,
+    search: TrunkSearch,
+    capture: Capture,
+}
+
+impl Originate for Originator {
+    fn transfer(
+        &self,
+        request: TransferRequest,
+    ) -> BoxFuture<'static, Result<Transferred, TransferError>> {
+        let (requester, outcome) = oneshot::channel();
+        // The id of a call determines its SIP thread, so no table is needed to find the call.
+        let sender = self.command_sender.to_owner_of(request.call.as_str());
+        let order = Box::new(TransferOrder { request, requester });
+        let posted = sender.post(GatewayCommand::Transfer(order));
+        async move {
+            posted.map_err(|_| TransferError::CallGone)?;
+            outcome.await.unwrap_or(Err(TransferError::CallGone))
+        }
+        .boxed()
+    }
+
+    fn relocate(&self, request: MoveRequest) -> BoxFuture<'static, Result<(), MoveError>> {
+        let (requester, outcome) = oneshot::channel();
+        let sender = self.command_sender.to_owner_of(request.call.as_str());
+        let posted = sender.post(GatewayCommand::Move(Box::new(MoveOrder {
+            request,
+            requester,
+        })));
+        async move {
+            posted.map_err(|_| MoveError::CallGone)?;
+            outcome.await.unwrap_or(Err(MoveError::CallGone))
+        }
+        .boxed()
+    }
+
+    fn change_script(&self, request: ScriptRequest) -> BoxFuture<'static, ScriptOutcome> {
+        let (requester, outcome) = oneshot::channel();
+        let sender = self.command_sender.to_owner_of(request.call.as_str());
+        let order = Box::new(ScriptOrder { request, requester });
+        let posted = sender.post(GatewayCommand::ChangeScript(order));
+        async move {
+            posted.map_err(|_| ScriptRefusal::GatewayBusy)?;
+            outcome.await.unwrap_or(Err(ScriptRefusal::GatewayBusy))
+        }
+        .boxed()
+    }
+
+    fn settle(
+        &self,
+        call: &CallId,
+        settlement: Settlement,
+    ) -> BoxFuture<'static, Option<PlacedCall>> {
+        let (requester, connected) = oneshot::channel();
+        let sender = self.command_sender.to_owner_of(call.as_str());
+        RingCommand::Settle(call.clone(), settlement, requester).post(&sender);
+        connected.map(Result::ok).boxed()
+    }
+
+    fn hang_up(&self, call: &CallId) -> Result<(), GatewayBusy> {
+        let posted = self
+            .command_sender
+            .to_owner_of(call.as_str())
+            .post(GatewayCommand::HangUp(call.clone()));
+        posted.map_err(|_| GatewayBusy)
+    }
+
+    fn save(&self, call: &CallId, change: CallChange) -> BoxFuture<'static, SaveOutcome> {
+        let (requester, outcome) = oneshot::channel();
+        let order = FailoverOrder(Order::Save(call.clone(), change, requester));
+        let sender = self.command_sender.to_owner_of(call.as_str());
+        // If the queue is full, the order is dropped with its requester, and is given again.
+        let _ = sender.post(GatewayCommand::Failover(Box::new(order)));
+        outcome
+            .map(|outcome| outcome.unwrap_or(SaveOutcome::Pending))
+            .boxed()
+    }
+
+    fn cut_off(&self, call: &CallId, reason: ReasonCode) -> Result<(), GatewayBusy> {
+        let sender = self.command_sender.to_owner_of(call.as_str());
+        sender
+            .post(GatewayCommand::CutOff(call.clone(), reason))
+            .map_err(|_| GatewayBusy)
+    }
+
+    fn check(&self, request: &OutboundRequest) -> Result<(), Denied> {
+        toll::check_destination(&self.plane, request)
+    }
+
+    fn check_attempt(&self, request: &OutboundRequest) -> Result<(), Denied> {
+        toll::check_attempt(&self.plane, &self.usage, request)
+    }
+
+    fn record_refusal(&self, request: &OutboundRequest, denied: &Denied) {
+        toll::record_refusal(&self.plane, request, denied);
+    }
+
+    fn abandon(&self, call: &CallId) {
+        let sender = self.command_sender.to_owner_of(call.as_str());
+        sender.reply(GatewayCommand::Abandoned(call.clone()));
+    }
+
+    fn originate(&self, request: OutboundRequest) -> BoxFuture<'static, Result<Begun, NotTaken>> {
+        let originator = self.clone();
+        let span = Span::current();
+        async move {
+            let call = request.call.clone();
+            tracing::debug!(%call, "an outbound call is requested");
+            originator
+                .begin_within_limits(request, span)
+                .await
+                .inspect_err(|refusal| {
+                    tracing::debug!(%call, reason = %refusal.reason, "a requested call is refused");
+                })
+        }
+        .boxed()
+    }
+}
+
+impl Originator {
+    /// Places calls through the gateway behind this mailbox.
+    #[must_use]
+    pub fn new(
+        services: &Services,
+        command_sender: CommandSender<GatewayCommand>,
+        rooms: Cluster,
+        resolver: Resolver,
+    ) -> Self {
+        Self {
+            plane: services.plane.clone(),
+            usage: Arc::clone(&services.usage),
+            phones: Arc::clone(&services.phones),
+            search: TrunkSearch::new(services, resolver.clone()),
+            command_sender,
+            rooms,
+            resolver,
+            capture: services.capture.clone(),
+        }
+    }
+
+    /// Checks the limits before any look-up. A call that then cannot begin does not count.
+    async fn begin_within_limits(
+        self,
+        mut request: OutboundRequest,
+        span: Span,
+    ) -> Result<Begun, NotTaken> {
+        let call = request.call.clone();
+        if self.plane.calls().has_live(&call)
+            && let Some(record) = self.plane.calls().get(&call)
+        {
+            return self.join_live(record).await;
+        }
+        if self.capture.has_homer() && request.correlation_id.is_none() {
+            request.correlation_id = self.first_call_in(&request.participant.room).await;
+        }
+        let begun = if request.dial.route.is_some() {
+            let mut unresolved = Vec::new();
+            // The turn ends when the INVITE has left.
+            let FoundTrunk {
+                request,
+                targets,
+                turn: _turn,
+            } = self.search.first(request, &mut unresolved).await?;
+            self.order(request, targets, Vec::new(), unresolved, span)
+                .await
+        } else {
+            toll::reserve(&self.plane, &self.usage, &request).await?;
+            self.begin(request, span).await
+        };
+        begun.inspect_err(|_| self.usage.cancel(&call))
+    }
+
+    /// The `Call-ID` of the oldest call in a room.
+    async fn first_call_in(&self, room: &RoomName) -> Option<Box<str>> {
+        let participants = timeout(CORRELATION_TIMEOUT, self.rooms.list_participants(room));
+        let mut participants = participants.await.ok()?.ok()?;
+        participants.sort_by_key(|one| one.joined_at);
+        let mut attributes = participants.into_iter().map(|one| one.attributes);
+        attributes.find_map(|mut one| one.remove("sip.callIDFull"))
+    }
+
+    /// Answers a repeated request whose call has outlived the memory of its idempotency key. A second call with the same
+    /// id would pass every quota.
+    async fn join_live(&self, record: CallRecord) -> Result<Begun, NotTaken> {
+        let (Some(_), Some(room), Some(identity)) =
+            (record.times.answered, record.room, record.identity)
+        else {
+            return Err(refused(
+                ReasonCode::RequestPending,
+                "the call with this idempotency key still rings",
+            ));
+        };
+        let participant = self.look_up_participant(&room, &identity).await;
+        Ok(Begun {
+            call: PlacedCall {
+                participant,
+                sip_call_id: record.sip_call_id,
+            },
+            answer: std::future::ready(Ok(())).boxed(),
+        })
+    }
+
+    /// Asks the room's node for the participant id of a callee. After a quick refusal the callee has already left the
+    /// room. The INVITE was sent nevertheless, so the call counts as placed, and gets a random id that no participant
+    /// has.
+    async fn look_up_participant(&self, room: &RoomName, identity: &str) -> ParticipantSid {
+        let found = self.rooms.participant(room, identity).await;
+        let found = found.ok().and_then(Result::ok).map(|found| found.sid);
+        found.unwrap_or_else(|| ParticipantSid::from_random(rand::random()))
+    }
+
+    async fn begin(&self, mut request: OutboundRequest, span: Span) -> Result<Begun, NotTaken> {
+        let contacts = fork_targets(
+            &mut request.dial,
+            &self.phones,
+            self.plane.node_id(),
+            &self.resolver,
+        )
+        .await;
+        let targets = match request.dial.phones {
+            None => look_up_targets(&request, &self.resolver).await?,
+            Some(_) if contacts.is_empty() => {
+                return Err(refused(
+                    ReasonCode::NotRegistered,
+                    ReasonCode::NotRegistered.cause(),
+                ));
+            }
+            Some(_) => contacts.iter().map(|contact| contact.flow).collect(),
+        };
+        self.order(request, targets, contacts, Vec::new(), span)
+            .await
+    }
+
+    /// Has the SIP thread begin the call, and waits for its INVITE.
+    async fn order(
+        &self,
+        request: OutboundRequest,
+        targets: Vec<Flow>,
+        contacts: Vec<ForkTarget>,
+        unresolved: Vec<DialAttempt>,
+        span: Span,
+    ) -> Result<Begun, NotTaken> {
+        let is_standby = request.role == Some(BranchRole::Standby);
+        let (begun, has_begun) = oneshot::channel();
+        let (answer, answered) = oneshot::channel();
+        let room = request.participant.room.clone();
+        let identity = request.participant.identity.clone();
+        let sender = self.command_sender.to_owner_of(request.call.as_str());
+        let order = CallOrder {
+            request,
+            targets,
+            contacts,
+            unresolved,
+            resolver: self.resolver.clone(),
+            requester: Requester::new(begun, answer, span),
+            referral: None,
+        };
+        if sender
+            .post(GatewayCommand::Originate(Box::new(order)))
+            .is_err()
+        {
+            return Err(refused(ReasonCode::GatewaysFull, "the gateway is too busy"));
+        }
+        let stopped = |_| refused(ReasonCode::GatewaysDraining, "the gateway is shutting down");
+        // The first error is that of a gateway that has dropped the order, and the second is its refusal.
+        let placed = has_begun.await.map_err(stopped)??;
+        let participant = match placed.participant {
+            Some(participant) => participant,
+            // The real id follows when the branch is connected.
+            None if is_standby => ParticipantSid::from_random(rand::random()),
+            None => self.look_up_participant(&room, &identity).await,
+        };
+        Ok(Begun {
+            call: PlacedCall {
+                participant,
+                sip_call_id: placed.sip_call_id,
+            },
+            answer: answered
+                .map(|result| result.unwrap_or_else(|_| Err(stopping())))
+                .boxed(),
+        })
+    }
+}
+
+fn stopping() -> CallFailed {
+    CallFailed {
+        forward_to: None,
+        sip_status: None,
+        sip_phrase: "".into(),
+        reason: ReasonCode::Draining,
+    }
+}
+
+/// The contacts of a call that this gateway can reach; none for a call over a trunk. Sets the host in From and To to
+/// this gateway, so that phones can call back.
+pub(crate) async fn fork_targets(
+    dial: &mut Dial,
+    registry: &PhoneRegistry,
+    own_node: u64,
+    resolver: &Resolver,
+) -> Vec<ForkTarget> {
+    let mut targets = Vec::new();
+    let Some(phones) = &dial.phones else {
+        return targets;
+    };
+    let mut bindings = registry.bindings(&phones.account);
+    // A gateway has its own bindings without asking, but it may stand in for one that has failed.
+    if !phones
+        .bindings
+        .iter()
+        .all(|key| bindings.iter().any(|binding| binding.key() == *key))
+    {
+        registry
+            .look_up(std::slice::from_ref(&phones.account))
+            .await;
+        bindings = registry.bindings(&phones.account);
+    }
+    bindings.retain(|binding| phones.bindings.contains(&binding.key()));
+    for binding in bindings {
+        // The flow of a registration passes the phone's NAT, but only the node that holds it can use it.
+        // After a restart, that node may have another address.
+        let registered = binding.flow.to_flow();
+        let is_held = binding.node == own_node
+            && (registered.connection != 0 || resolver.locals().listens_at(&registered));
+        let flow = if is_held {
+            Some(Flow {
+                peer: binding.target(),
+                ..registered
+            })
+        } else {
+            direct_flow(&binding, resolver).await
+        };
+        targets.extend(flow.map(|flow| ForkTarget {
+            uri: binding.uri().into(),
+            path: binding.path().into(),
+            flow,
+        }));
+    }
+    if let Some(first) = targets.first() {
+        dial.trunk.address = first.flow.advertised.to_string().into();
+        dial.trunk.from_host = dial.trunk.address.clone();
+    }
+    targets
+}
+
+/// A new flow to a phone whose own gateway cannot call it. Browsers accept no connections.
+async fn direct_flow(binding: &Binding, resolver: &Resolver) -> Option<Flow> {
+    let transport = Some(binding.flow.transport).filter(|one| !one.is_websocket())?;
+    let destination = Destination {
+        host: binding.target().ip().to_string(),
+        port: Some(binding.target().port()),
+        transport: Some(transport),
+        is_secure: transport.is_secure(),
+    };
+    let (reply, found) = oneshot::channel();
+    // The requester may have disconnected.
+    resolver.look_up(destination, |flows| drop(reply.send(flows)));
+    found.await.ok()?.ok()?.first().copied()
+}

@@ -1,0 +1,388 @@
+//! The gateway's side of outbound calls: repeated requests for one call place it only once.
+
+use std::collections::{HashMap, VecDeque};
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
+use std::time::{Duration, Instant};
+
+use futures::FutureExt as _;
+use futures::future::{BoxFuture, Shared};
+use tandem_dispatch::placement::GatewayState;
+use tandem_membership::nodes::Nodes;
+use tandem_model::{CallId, ReasonCode};
+use tandem_tasks::lock;
+use tandem_usage::Denied;
+
+use crate::{
+    CallChange, CallFailed, MoveError, MoveRequest, NotTaken, OutboundRequest, PlacedCall,
+    SaveOutcome, ScriptOutcome, ScriptRefusal, ScriptRequest, TransferError, TransferRequest,
+    Transferred,
+};
+
+/// The time for which a placed call is remembered by its id.
+const KNOWN_FOR: Duration = Duration::from_secs(600);
+/// The maximum number of remembered calls; the oldest are dropped first.
+const MAX_KNOWN: usize = 65_536;
+
+/// The gateway of this node, which places calls.
+pub trait Originate: Send + Sync + 'static {
+    /// Begins a call. The future resolves once the participant is in the room and the INVITE is handed to the SIP
+    /// stack. An error means that no INVITE was sent or will be sent. Called once for each call; the call must continue
+    /// if the future is dropped.
+    fn originate(&self, request: OutboundRequest) -> BoxFuture<'static, Result<Begun, NotTaken>>;
+
+    /// Checks the trunk and the destination of a call that is about to wait for its turn. By default all pass.
+    ///
+    /// # Errors
+    /// [`Denied`]; the refusal is recorded.
+    fn check(&self, _request: &OutboundRequest) -> Result<(), Denied> {
+        Ok(())
+    }
+
+    /// Checks a call over one trunk of its route set against all lists and quotas. By default all pass.
+    ///
+    /// # Errors
+    /// [`Denied`]; nothing is recorded, because another trunk may take the call.
+    fn check_attempt(&self, _request: &OutboundRequest) -> Result<(), Denied> {
+        Ok(())
+    }
+
+    /// Records a call that the queue of its trunk has refused. By default nothing is recorded.
+    fn record_refusal(&self, _request: &OutboundRequest, _denied: &Denied) {}
+
+    /// Ends an unanswered call because its requester is gone. Ignored for answered calls.
+    fn abandon(&self, call: &CallId);
+
+    /// Ends a call of either direction, in any state. Ignored for unknown calls.
+    ///
+    /// # Errors
+    /// [`GatewayBusy`]; the call then continues.
+    fn hang_up(&self, call: &CallId) -> Result<(), GatewayBusy>;
+
+    /// Saves a call at once if it has a change, after all earlier orders. By default, calls have no copies.
+    fn save(&self, _call: &CallId, _change: CallChange) -> BoxFuture<'static, SaveOutcome> {
+        std::future::ready(SaveOutcome::Needless).boxed()
+    }
+
+    /// Connects or ends a call that has a role. Resolves with a connected call once it is in its room. By default, no
+    /// call is connected.
+    fn settle(
+        &self,
+        _call: &CallId,
+        _settlement: Settlement,
+    ) -> BoxFuture<'static, Option<PlacedCall>> {
+        std::future::ready(None).boxed()
+    }
+
+    /// Ends a call that has reached a limit. By default like [`Self::hang_up`], which records another reason.
+    ///
+    /// # Errors
+    /// [`GatewayBusy`]; the call then continues.
+    fn cut_off(&self, call: &CallId, _reason: ReasonCode) -> Result<(), GatewayBusy> {
+        self.hang_up(call)
+    }
+
+    /// Transfers the peer of a call, and resolves with the outcome.
+    fn transfer(
+        &self,
+        request: TransferRequest,
+    ) -> BoxFuture<'static, Result<Transferred, TransferError>>;
+
+    /// Moves the participant of a call to another room.
+    fn relocate(&self, request: MoveRequest) -> BoxFuture<'static, Result<(), MoveError>>;
+
+    /// Changes the verbs or streams of a call.
+    fn change_script(&self, request: ScriptRequest) -> BoxFuture<'static, ScriptOutcome>;
+}
+
+/// The gateway's queue of commands is full, or the gateway has stopped.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("the gateway is too busy to end the call")]
+pub struct GatewayBusy;
+
+/// The decision on one of several calls that ring for one answer.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Settlement {
+    /// The call was answered first, and enters the room.
+    Connect,
+    /// The call ends, whether it is answered or not.
+    End(ReasonCode),
+}
+
+/// A call that has begun.
+pub struct Begun {
+    /// The reply to the requester.
+    pub call: PlacedCall,
+    /// Resolves when the call is answered, or with the reason why it ended before.
+    pub answer: BoxFuture<'static, Result<(), CallFailed>>,
+}
+
+/// [`Begun`], shared by all requesters of the call.
+#[derive(Clone)]
+pub(crate) struct SharedCall {
+    pub(crate) call: PlacedCall,
+    answer: Shared<BoxFuture<'static, Result<(), CallFailed>>>,
+    /// Set if the call must end when its last requester is gone: its id, and the gateway that ends it.
+    ends: Option<(CallId, Arc<dyn Originate>)>,
+    /// The number of requesters that wait for the answer.
+    waiting: Arc<AtomicUsize>,
+}
+
+impl SharedCall {
+    /// Waits for the answer. If the last waiting future is dropped before the answer, a call with `ends_with_asker` is
+    /// abandoned.
+    pub(crate) async fn wait(self) -> Result<(), CallFailed> {
+        self.waiting.fetch_add(1, Ordering::Relaxed);
+        // A guard, because a requester that disconnects drops this future in the middle of the wait.
+        let waiter = Waiter { shared: &self };
+        waiter.shared.answer.clone().await
+    }
+}
+
+/// Counts one requester that waits for the answer.
+struct Waiter<'a> {
+    shared: &'a SharedCall,
+}
+
+impl Drop for Waiter<'_> {
+    fn drop(&mut self) {
+        let is_last = self.shared.waiting.fetch_sub(1, Ordering::Relaxed) == 1;
+        if let Some((call, originate)) = self.shared.ends.as_ref().filter(|_| is_last)
+            && self.shared.answer.peek().is_none()
+        {
+            tracing::debug!(%call, "last requester left before the answer");
+            originate.abandon(call);
+        }
+    }
+}
+
+type Beginning = Shared<BoxFuture<'static, Result<SharedCall, NotTaken>>>;
+
+/// This node's gateway, and the outbound calls that were requested from it.
+pub struct LocalGateway {
+    nodes: Arc<Nodes>,
+    /// Unset on nodes without the role, and until the SIP threads run.
+    originate: OnceLock<Arc<dyn Originate>>,
+    recent: Mutex<RecentCalls>,
+}
+
+#[derive(Default)]
+struct RecentCalls {
+    calls: HashMap<CallId, Beginning>,
+    /// The calls in the order of their requests.
+    order: VecDeque<(Instant, CallId)>,
+}
+
+impl LocalGateway {
+    pub(crate) fn new(nodes: Arc<Nodes>) -> Self {
+        Self {
+            nodes,
+            originate: OnceLock::new(),
+            recent: Mutex::default(),
+        }
+    }
+
+    /// Sets the gateway that places outbound calls from this node. Can be set only once.
+    pub fn register(&self, originate: Arc<dyn Originate>) {
+        if self.originate.set(originate).is_err() {
+            tracing::error!("a second gateway was registered and is ignored");
+        }
+    }
+
+    /// See [`Originate::save`].
+    pub async fn save(&self, call: &CallId, change: CallChange) -> SaveOutcome {
+        match self.originate.get() {
+            Some(gateway) => gateway.save(call, change).await,
+            None => SaveOutcome::Needless,
+        }
+    }
+
+    /// Asks this node's gateway to end a call in any state. Ignored if the call is not live here.
+    ///
+    /// # Errors
+    /// [`GatewayBusy`]; the call then continues.
+    pub fn hang_up(&self, call: &CallId) -> Result<(), GatewayBusy> {
+        self.originate
+            .get()
+            .map_or(Ok(()), |gateway| gateway.hang_up(call))
+    }
+
+    /// Moves the participant of a call on this node to another room.
+    ///
+    /// # Errors
+    /// [`MoveError`]; the participant then stays in the old room.
+    pub async fn move_call(&self, request: MoveRequest) -> Result<(), MoveError> {
+        match self.originate.get() {
+            Some(originate) => originate.relocate(request).await,
+            None => Err(MoveError::UnknownCall),
+        }
+    }
+
+    /// Transfers the peer of a call on this node, and resolves with the outcome.
+    ///
+    /// # Errors
+    /// [`TransferError`].
+    pub async fn transfer_call(
+        &self,
+        request: TransferRequest,
+    ) -> Result<Transferred, TransferError> {
+        match self.originate.get() {
+            Some(originate) => originate.transfer(request).await,
+            None => Err(TransferError::UnknownCall),
+        }
+    }
+
+    /// Changes the verbs or streams of a call on this node. Resolves when they are set, and does not wait for them to run.
+    ///
+    /// # Errors
+    /// [`ScriptRefusal`].
+    pub async fn change_script(&self, request: ScriptRequest) -> ScriptOutcome {
+        match self.originate.get() {
+            Some(originate) => originate.change_script(request).await,
+            None => Err(ScriptRefusal::UnknownCall),
+        }
+    }
+
+    /// On a node without a gateway all calls pass, and are checked by the gateway that places them.
+    pub(crate) fn check(&self, request: &OutboundRequest) -> Result<(), Denied> {
+        let originate = self.originate.get();
+        originate.map_or(Ok(()), |gateway| gateway.check(request))
+    }
+
+    pub(crate) fn check_attempt(&self, request: &OutboundRequest) -> Result<(), Denied> {
+        let originate = self.originate.get();
+        originate.map_or(Ok(()), |gateway| gateway.check_attempt(request))
+    }
+
+    pub(crate) fn record_refusal(&self, request: &OutboundRequest, denied: &Denied) {
+        if let Some(gateway) = self.originate.get() {
+            gateway.record_refusal(request, denied);
+        }
+    }
+
+    /// Ends a call that has reached a limit.
+    ///
+    /// # Errors
+    /// [`GatewayBusy`].
+    pub fn cut_off(&self, call: &CallId, reason: ReasonCode) -> Result<(), GatewayBusy> {
+        self.originate
+            .get()
+            .map_or(Ok(()), |gateway| gateway.cut_off(call, reason))
+    }
+
+    /// Connects or ends a branch. Returns the call if it is now answered and in its room.
+    pub(crate) async fn settle(&self, call: &CallId, settlement: Settlement) -> Option<PlacedCall> {
+        self.originate.get()?.settle(call, settlement).await
+    }
+
+    /// Whether this node's gateway accepts a call now. Repeated requests for a placed call are always accepted.
+    pub(crate) fn accepts_call(&self, call: &CallId) -> Result<(), NotTaken> {
+        if self.has_placed(call) {
+            return Ok(());
+        }
+        let no = |reason, text: &str| {
+            Err(NotTaken {
+                reason,
+                text: text.into(),
+            })
+        };
+        match self.nodes.pulse().state(Duration::ZERO) {
+            GatewayState::Draining => {
+                no(ReasonCode::GatewaysDraining, "the gateway is shutting down")
+            }
+            GatewayState::Ready(load) if load.is_full() => no(
+                ReasonCode::GatewaysFull,
+                "the gateway has reached its limit of calls or of load",
+            ),
+            GatewayState::Ready(_) if self.originate.get().is_some() => Ok(()),
+            GatewayState::Ready(_) | GatewayState::Starting | GatewayState::Away => {
+                no(ReasonCode::GatewaysAway, "the gateway is still starting")
+            }
+        }
+    }
+
+    /// A live call counts even if its request is forgotten, as after a take-over.
+    pub(crate) fn has_placed(&self, call: &CallId) -> bool {
+        self.remembers(call) || self.nodes.plane().calls().has_live(call)
+    }
+
+    fn remembers(&self, call: &CallId) -> bool {
+        let recent = self.recent();
+        let beginning = recent.calls.get(call);
+        // A call that was not taken may go to another gateway.
+        beginning.is_some_and(|begun| !matches!(begun.peek(), Some(Err(_))))
+    }
+
+    /// Begins a call, or joins an earlier request for it. Calls with `ends_with_asker` cannot be requested again, so
+    /// they are not remembered.
+    pub(crate) async fn begin(&self, request: OutboundRequest) -> Result<SharedCall, NotTaken> {
+        let Some(originate) = self.originate.get() else {
+            return Err(NotTaken {
+                reason: ReasonCode::GatewaysAway,
+                text: "this node has no gateway".into(),
+            });
+        };
+        if request.ends_with_asker {
+            return begin(request, originate).await;
+        }
+        let beginning = self.recent().join(request, originate, Instant::now());
+        beginning.await
+    }
+
+    fn recent(&self) -> MutexGuard<'_, RecentCalls> {
+        lock(&self.recent)
+    }
+}
+
+impl RecentCalls {
+    fn join(
+        &mut self,
+        request: OutboundRequest,
+        originate: &Arc<dyn Originate>,
+        now: Instant,
+    ) -> Beginning {
+        self.forget(now);
+        let call = request.call.clone();
+        let before = self.calls.get(&call);
+        // A request that was not taken has sent no INVITE, so its repeat may begin the call.
+        if let Some(before) = before.filter(|begun| !matches!(begun.peek(), Some(Err(_)))) {
+            return before.clone();
+        }
+        let begun = begin(request, originate).boxed().shared();
+        if self.calls.insert(call.clone(), begun.clone()).is_none() {
+            self.order.push_back((now, call));
+        }
+        begun
+    }
+
+    fn forget(&mut self, now: Instant) {
+        let is_old = |since: Instant| now.saturating_duration_since(since) >= KNOWN_FOR;
+        while let Some((since, _)) = self.order.front()
+            && (is_old(*since) || self.order.len() >= MAX_KNOWN)
+        {
+            if let Some((_, call)) = self.order.pop_front() {
+                self.calls.remove(&call);
+            }
+        }
+    }
+}
+
+/// Begins a call at the gateway.
+fn begin(
+    request: OutboundRequest,
+    originate: &Arc<dyn Originate>,
+) -> impl Future<Output = Result<SharedCall, NotTaken>> + Send + use<> {
+    tracing::debug!(call = %request.call, "call passed to the local gateway");
+    let ends = request
+        .ends_with_asker
+        .then(|| (request.call.clone(), Arc::clone(originate)));
+    let begun = originate.originate(request);
+    begun.map(|outcome| {
+        outcome.map(|begun| SharedCall {
+            call: begun.call,
+            answer: begun.answer.shared(),
+            ends,
+            waiting: Arc::default(),
+        })
+    })
+}

@@ -1,0 +1,62 @@
+//! Outbound calls: any node takes the request, and placement chooses the gateway that sends the INVITE.
+//!
+//! ```text
+//! request ─► Outbound: placement decides ────┬─► this node ─► LocalGateway ─► Originate (the gateway)
+//!               ▲                            └─► another node: request ─► ready ─► go ─► placed ─► answered
+//!               └── gateway gone before "go": try the next one, by policy
+//! ```
+//!
+//! A gateway sends no INVITE before it receives `go`, which is sent only once. So if a gateway is gone before that,
+//! another one can take the call without calling the callee twice. If a gateway is lost after `go`, the call is not
+//! retried.
+//!
+//! Read [`Outbound`] first. [`lines`] knows the gateway that has registered each trunk, and [`pacing`] holds calls back to
+//! the rate of their trunk.
+
+mod branches;
+mod codec;
+mod departure;
+mod forwarding;
+mod from_wire;
+mod gateway;
+mod hand_over;
+pub mod lines;
+mod metrics;
+mod outcome;
+pub mod pacing;
+mod place;
+mod relocate;
+mod request;
+mod ring;
+mod ring_step;
+mod ringer;
+mod save;
+mod script;
+mod service;
+mod to_wire;
+mod transfer;
+mod trunk_choice;
+mod trunk_health;
+mod trunk_route;
+
+use departure::Departures;
+pub use forwarding::forwarded;
+pub use gateway::{Begun, GatewayBusy, LocalGateway, Originate, Settlement};
+pub use metrics::{CallPlaced, PlacementMetrics};
+pub use outcome::PlaceError;
+pub use place::{MAX_TRIES, Outbound};
+pub use relocate::{MoveError, MoveRequest};
+pub use request::{
+    CallFailed, Dial, NotTaken, OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses,
+    Phones, PlacedCall,
+};
+pub use ring::Branch;
+pub use ring_step::{RingStep, RingSteps};
+pub use ringer::{RingHandle, Ringer};
+pub use save::{CallChange, SaveOutcome};
+pub use script::{ScriptOutcome, ScriptRefusal, ScriptRequest};
+pub use service::CallsService;
+pub use transfer::{TransferError, TransferRequest, Transferred};
+pub use trunk_choice::{ChoiceStage, ChosenTrunk, LimitCheck, TrunkChooser};
+pub use trunk_health::{TrunkFailure, TrunkHealth};
+pub use trunk_route::{NamedTrunk, TrunkRoute, TrunkRouter};

@@ -1,0 +1,46 @@
+use futures::future::BoxFuture;
+use tandem_consensus::NodeId;
+use tandem_dispatch::placement::Unplaced;
+use tandem_model::ReasonCode;
+
+use crate::{CallFailed, PlacedCall};
+
+/// Why a call was not placed or not answered.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum PlaceError {
+    /// No gateway took the call, and no INVITE was sent.
+    #[error(transparent)]
+    Unplaced(#[from] Unplaced),
+    /// The call was placed, and ended before the answer.
+    #[error(transparent)]
+    Failed(#[from] CallFailed),
+    /// The connection to the gateway was lost after `go`. The callee's phone may ring, so no other gateway is tried.
+    #[error(
+        "the connection to node {node} was lost while it placed the call, and the callee's phone may ring: check before \
+         trying again, or try again with the same idempotency key"
+    )]
+    Unknown {
+        /// The gateway.
+        node: NodeId,
+    },
+}
+
+impl PlaceError {
+    /// The reason code.
+    #[must_use]
+    pub fn reason(&self) -> ReasonCode {
+        match self {
+            Self::Unplaced(unplaced) => unplaced.reason,
+            Self::Failed(failed) => failed.reason,
+            Self::Unknown { .. } => ReasonCode::GatewaysAway,
+        }
+    }
+}
+
+/// A call whose INVITE was sent.
+pub(crate) struct RingingCall {
+    pub(crate) node: NodeId,
+    pub(crate) call: PlacedCall,
+    /// Must only be awaited if the request waits for the answer.
+    pub(crate) answer: BoxFuture<'static, Result<(), PlaceError>>,
+}

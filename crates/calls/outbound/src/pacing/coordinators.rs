@@ -1,0 +1,65 @@
+//! Chooses the node that has the queue of a trunk.
+
+use std::time::{Duration, Instant};
+
+use tandem_catalog::Catalog;
+use tandem_consensus::NodeId;
+use tandem_dispatch::placement::{GatewayState, GatewayView, Load, registrar_of};
+use tandem_membership::nodes::Nodes;
+use tandem_model::TrunkId;
+
+/// A node that gets a queue grants no turn for this time. The calls of its predecessor count for a second, and the
+/// predecessor may notice the change one heartbeat later.
+const TAKE_OVER_PAUSE: Duration = Duration::from_millis(1_300);
+
+/// The gateways that may have queues, now and before the recent changes.
+#[derive(Default)]
+pub(super) struct Coordinators {
+    ready: Vec<GatewayView>,
+    /// Each with the time of its end, latest last.
+    earlier: Vec<(Vec<GatewayView>, Instant)>,
+}
+
+impl Coordinators {
+    /// The gateways that are ready, without their load, which must not count as a change.
+    pub(super) fn candidates(nodes: &Nodes) -> Vec<GatewayView> {
+        let mut gateways = nodes.running_gateways();
+        gateways.retain(|one| matches!(one.state, GatewayState::Ready(_)));
+        for gateway in &mut gateways {
+            gateway.state = GatewayState::Ready(Load::default());
+        }
+        gateways
+    }
+
+    /// Returns whether the candidates have changed.
+    pub(super) fn update(&mut self, ready: Vec<GatewayView>, now: Instant) -> bool {
+        if ready == self.ready {
+            return false;
+        }
+        self.earlier.retain(|(_, end)| *end + TAKE_OVER_PAUSE > now);
+        let before = std::mem::replace(&mut self.ready, ready);
+        self.earlier.push((before, now));
+        true
+    }
+
+    /// `None` without a cluster, and if no gateway is ready. Each node then has its own queue.
+    pub(super) fn of(&self, catalog: &Catalog, trunk: &TrunkId) -> Option<NodeId> {
+        choose(catalog, trunk, &self.ready)
+    }
+
+    /// The end of the pause after the last change of a trunk's coordinator.
+    pub(super) fn pause_of(&self, catalog: &Catalog, trunk: &TrunkId) -> Option<Instant> {
+        let current = self.of(catalog, trunk);
+        let mut earlier = self.earlier.iter();
+        let (_, end) = earlier.rfind(|(ready, _)| choose(catalog, trunk, ready) != current)?;
+        Some(*end + TAKE_OVER_PAUSE)
+    }
+}
+
+/// The gateway that would register the trunk, which is in the region of its calls.
+fn choose(catalog: &Catalog, trunk: &TrunkId, ready: &[GatewayView]) -> Option<NodeId> {
+    let stored = catalog.outbound_trunk(trunk);
+    let country = stored.and_then(|stored| stored.spec.destination_country);
+    let anywhere = || ready.iter().map(|gateway| gateway.node).min();
+    registrar_of(catalog, country, trunk.as_str(), ready).or_else(anywhere)
+}

@@ -1,0 +1,412 @@
+//! Chooses a gateway for an outbound call, and tries the next one if that gateway is unreachable, full or draining.
+//!
+//! A remote gateway sends its INVITE only after this node confirms with the message `go`; see `hand_over.rs`.
+
+use std::collections::BTreeMap;
+use std::future::pending;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use futures::FutureExt as _;
+use futures::future::join_all;
+use tandem_call_log::trunks::TrunkStates;
+use tandem_consensus::NodeId;
+use tandem_dispatch::placement::{
+    GatewayState, GatewayView, Load, Placed, PlacementRequest, Unplaced, place,
+};
+use tandem_membership::nodes::Nodes;
+use tandem_model::{CallId, ReasonCode, TrunkId};
+use tandem_tasks::Spawner;
+use tandem_telemetry::spans;
+use tandem_usage::Usage;
+use tandem_wire::internal as wire;
+use tandem_wire::internal::calls_client::CallsClient;
+use tracing::Instrument as _;
+
+use crate::hand_over::hand_over;
+use crate::lines::Lines;
+use crate::outcome::RingingCall;
+use crate::pacing::Pacer;
+use crate::{
+    CallFailed, CallPlaced, ChosenTrunk, Departures, LocalGateway, NotTaken, OutboundRequest,
+    PlaceError, PlacedCall, PlacementMetrics, Settlement, TrunkRouter, from_wire,
+};
+use crate::{TrunkChooser, TrunkHealth};
+
+/// The number of gateways that a call is offered to, one after the other, unless they refuse within ten seconds.
+pub const MAX_TRIES: usize = 4;
+/// For this time further gateways are tried, each once. The failure detector may need most of it to find that a whole
+/// region is gone, whose gateways must not use up the tries.
+const MIN_OFFER_TIME: Duration = Duration::from_secs(10);
+/// The timeout for asking another node whether it has placed a call, beside the time to connect. It outlasts a lost SYN,
+/// because a missing answer may make two calls of one.
+const REPEAT_TIMEOUT: Duration = Duration::from_millis(1_500);
+/// The timeout for another node's reply. A call that is connected enters its room in this time.
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Places outbound calls from any gateway of the cluster.
+pub struct Outbound {
+    nodes: Arc<Nodes>,
+    gateway: Arc<LocalGateway>,
+    departures: Departures,
+    trunk_states: TrunkStates,
+    metrics: Arc<dyn PlacementMetrics>,
+    router: TrunkRouter,
+}
+
+impl Outbound {
+    /// Reads the saved registrations of trunks from `dir`, which must exist, and starts the tasks. One of them ends the calls
+    /// whose minutes in `usage` are used up.
+    pub async fn start(
+        nodes: Arc<Nodes>,
+        usage: &Arc<Usage>,
+        dir: &Path,
+        metrics: Arc<dyn PlacementMetrics>,
+        tasks: &Spawner,
+    ) -> Arc<Self> {
+        let gateway = Arc::new(LocalGateway::new(Arc::clone(&nodes)));
+        let cut_off = {
+            let gateway = Arc::clone(&gateway);
+            move |call: &_, reason| {
+                // A busy gateway is asked again at the next tick.
+                let _ = gateway.cut_off(call, reason);
+            }
+        };
+        usage.enforce_minutes(cut_off, tasks);
+        let lines = Lines::start(Arc::clone(&nodes), dir.join("lines"), tasks).await;
+        let pacer = Pacer::start(Arc::clone(&nodes), tasks);
+        let trunk_states = TrunkStates::default();
+        let chooser = Arc::new(TrunkChooser {
+            nodes: Arc::clone(&nodes),
+            lines: Arc::clone(&lines),
+            pacer: Arc::clone(&pacer),
+            health: TrunkHealth::new(trunk_states.clone()),
+        });
+        Arc::new(Self {
+            nodes,
+            gateway,
+            departures: Departures {
+                lines,
+                pacer,
+                chooser,
+            },
+            trunk_states,
+            metrics,
+            router: TrunkRouter::default(),
+        })
+    }
+
+    /// The calls of this node's gateway.
+    #[must_use]
+    pub fn gateway(&self) -> &Arc<LocalGateway> {
+        &self.gateway
+    }
+
+    /// The gateway that has registered each trunk.
+    #[must_use]
+    pub fn lines(&self) -> &Arc<Lines> {
+        &self.departures.lines
+    }
+
+    /// Lets calls wait for the rate of their trunk.
+    #[must_use]
+    pub fn pacer(&self) -> &Arc<Pacer> {
+        &self.departures.pacer
+    }
+
+    /// Chooses among the trunks of a route set.
+    #[must_use]
+    pub fn trunk_chooser(&self) -> &Arc<TrunkChooser> {
+        &self.departures.chooser
+    }
+
+    /// The state of the outbound trunks that this node monitors.
+    #[must_use]
+    pub fn trunk_states(&self) -> &TrunkStates {
+        &self.trunk_states
+    }
+
+    /// Resolves the trunks and route sets that calls name.
+    #[must_use]
+    pub fn router(&self) -> &TrunkRouter {
+        &self.router
+    }
+
+    pub(crate) fn nodes(&self) -> &Nodes {
+        &self.nodes
+    }
+
+    /// Decides the placement of a call without placing it.
+    #[must_use]
+    pub fn explain_placement(
+        &self,
+        wanted: &PlacementRequest<'_>,
+        trunk: Option<&TrunkId>,
+    ) -> Placed {
+        let line = trunk.and_then(|trunk| self.departures.lines.gateway_of(trunk).holder());
+        self.decide_placement(wanted, &BTreeMap::new(), line)
+    }
+
+    fn decide_placement(
+        &self,
+        wanted: &PlacementRequest<'_>,
+        tried: &BTreeMap<NodeId, GatewayState>,
+        only: Option<NodeId>,
+    ) -> Placed {
+        let mut gateways = self.nodes.gateways();
+        gateways.retain(|one| only.is_none_or(|only| one.node == only));
+        // A refusal is newer than the last heartbeat of that gateway.
+        for GatewayView { node, state, .. } in &mut gateways {
+            if let Some(found) = tried.get(node) {
+                *state = *found;
+            }
+        }
+        place(
+            &self.nodes.plane().catalog(),
+            wanted,
+            &gateways,
+            &self.nodes.here(),
+        )
+    }
+
+    /// Places a call from a gateway that the country routes allow. Resolves when the call is placed; when it is
+    /// answered, if the request waits for the answer.
+    ///
+    /// # Errors
+    /// [`PlaceError`], which says whether an INVITE may have been sent.
+    pub async fn place_call(&self, request: OutboundRequest) -> Result<PlacedCall, PlaceError> {
+        let ringing = self.begin_call(&request, None, pending()).await?;
+        if request.wait_until_answered {
+            ringing.answer.await?;
+        }
+        Ok(ringing.call)
+    }
+
+    /// Places a call when its turn has come, unless `cancelled` resolves before that.
+    pub(crate) async fn begin_call(
+        &self,
+        request: &OutboundRequest,
+        preferred: Option<NodeId>,
+        cancelled: impl Future<Output = ()>,
+    ) -> Result<RingingCall, PlaceError> {
+        // A repeated request whose call is placed needs no turn.
+        if (request.rate().is_none() && request.dial.route.is_none())
+            || (request.may_be_repeat && self.find_placed(&request.call).await.is_some())
+        {
+            return self.begin_now(request, preferred).await;
+        }
+        let ChosenTrunk { request, turn } = tokio::select! {
+            chosen = self.departures.trunk(request, &self.gateway) => chosen?,
+            () = cancelled => return Err(CallFailed::unavailable(ReasonCode::Cancelled).into()),
+        };
+        let begun = self.begin_now(&request, preferred).await;
+        if let (Some(turn), Err(PlaceError::Unplaced(_))) = (turn, &begun) {
+            turn.give_back();
+        }
+        begun
+    }
+
+    /// Places a call from the `preferred` gateway if that takes it, else from one that placement chooses.
+    async fn begin_now(
+        &self,
+        request: &OutboundRequest,
+        preferred: Option<NodeId>,
+    ) -> Result<RingingCall, PlaceError> {
+        if request.may_be_repeat
+            && let Some(node) = self.find_placed(&request.call).await
+        {
+            tracing::debug!(call = %request.call, node, "repeated request joins its call");
+            // A repeat is not counted in the metrics, because its first request was.
+            return match self.offer(node, request).await? {
+                Ok(call) => Ok(call),
+                // That gateway has placed the call before, so no other one may be tried.
+                Err(_) => Err(PlaceError::Unknown { node }),
+            };
+        }
+        let mut metric = CallPlaced::Nowhere;
+        let placed = self
+            .offer_to_gateways(request, preferred, &mut metric)
+            .await;
+        self.metrics.placed(metric);
+        placed
+    }
+
+    /// Offers a call to one gateway after the other. `metric` is set to the metric for this request, which does not
+    /// depend on the outcome of the call.
+    async fn offer_to_gateways(
+        &self,
+        request: &OutboundRequest,
+        mut preferred: Option<NodeId>,
+        metric: &mut CallPlaced,
+    ) -> Result<RingingCall, PlaceError> {
+        let mut tried = BTreeMap::new();
+        let wanted = PlacementRequest {
+            country: request.country(),
+            region: request.region.as_ref(),
+            residency: &request.residency,
+            call: request.call.as_str(),
+        };
+        let began = Instant::now();
+        loop {
+            let refusal = |node| tried.get(&node).copied();
+            let line = self.departures.gateway(request, refusal, began).await;
+            // All attempts leave from one gateway, so that of a later line is preferred.
+            let reserve = self.departures.gateway_of_reserve(request);
+            let mut placed = self.decide_placement(&wanted, &tried, line.or(reserve));
+            if line.is_none() && reserve.is_some() && placed.outcome.is_err() {
+                placed = self.decide_placement(&wanted, &tried, None);
+            }
+            let outcome = placed.outcome.as_ref();
+            if preferred.is_none() && outcome.is_err_and(|why| may_try_another_gateway(why.reason))
+            {
+                // A gateway may have become free since its last heartbeat.
+                self.nodes.refresh_heartbeats().await;
+                placed = self.decide_placement(&wanted, &tried, line);
+            }
+            if request.is_emergency && line.is_some() && placed.outcome.is_err() {
+                // The provider may admit the call from another address, which is better than no attempt.
+                placed = self.decide_placement(&wanted, &tried, None);
+            }
+            *metric = CallPlaced::of(&placed);
+            // An emergency call exceeds the limits of its phone's gateway if no other one takes it.
+            let own_node = self.nodes.plane().node_id();
+            if request.is_emergency
+                && placed
+                    .outcome
+                    .as_ref()
+                    .is_err_and(|why| may_try_another_gateway(why.reason))
+                && !tried.contains_key(&own_node)
+            {
+                preferred = Some(own_node);
+            }
+            // The preferred gateway holds the flow of a phone, and is tried once, before the choice of placement.
+            let node = match preferred.take() {
+                Some(node) => node,
+                None => placed.outcome.inspect_err(|unplaced| {
+                    tracing::debug!(call = %request.call, reason = %unplaced.reason, "no gateway for call");
+                })?.node,
+            };
+            tracing::debug!(call = %request.call, node, attempt = tried.len() + 1, "gateway chosen");
+            let not_taken = match self.offer(node, request).await? {
+                Ok(call) => return Ok(call),
+                Err(not_taken) => not_taken,
+            };
+            *metric = CallPlaced::Nowhere;
+            tracing::warn!(node, call = %request.call, why = %not_taken, "a gateway did not accept a call");
+            if !may_try_another_gateway(not_taken.reason) {
+                return Err(PlaceError::Unplaced(Unplaced {
+                    reason: not_taken.reason,
+                    text: not_taken.text.into(),
+                }));
+            }
+            tried.insert(node, state_of(&not_taken));
+            if not_taken.reason == ReasonCode::GatewaysAway {
+                self.nodes.doubt(node);
+            }
+            if tried.len() >= MAX_TRIES && began.elapsed() >= MIN_OFFER_TIME {
+                return Err(PlaceError::Unplaced(Unplaced {
+                    reason: not_taken.reason,
+                    text: format!(
+                        "{} gateways did not accept the call; the last error is: {not_taken}",
+                        tried.len()
+                    ),
+                }));
+            }
+        }
+    }
+
+    /// Offers a call to one gateway. The inner error is that of a gateway that did not take it.
+    async fn offer(
+        &self,
+        node: NodeId,
+        request: &OutboundRequest,
+    ) -> Result<Result<RingingCall, NotTaken>, PlaceError> {
+        if node != self.nodes.plane().node_id() {
+            let handed_over = hand_over(&self.nodes, node, request);
+            return handed_over.instrument(spans::call_offer(node)).await;
+        }
+        if let Err(why) = self.gateway.accepts_call(&request.call)
+            && !(request.is_emergency && why.reason == ReasonCode::GatewaysFull)
+        {
+            return Ok(Err(why));
+        }
+        let shared = match self.gateway.begin(request.clone()).await {
+            Ok(shared) => shared,
+            Err(why) => return Ok(Err(why)),
+        };
+        let call = shared.call.clone();
+        let answer = async { Ok(shared.wait().await?) }.boxed();
+        Ok(Ok(RingingCall { node, call, answer }))
+    }
+
+    /// Settles a call at its gateway. Returns the call if it is now answered and in its room.
+    pub(crate) async fn settle(
+        &self,
+        node: NodeId,
+        call: &CallId,
+        settlement: Settlement,
+    ) -> Option<PlacedCall> {
+        tracing::debug!(%call, node, ?settlement, "settling branch");
+        if node == self.nodes.plane().node_id() {
+            return self.gateway.settle(call, settlement).await;
+        }
+        let request = wire::SettleRequest {
+            call_id: call.to_string(),
+            end_reason: match settlement {
+                Settlement::Connect => String::new(),
+                Settlement::End(reason) => reason.code().to_owned(),
+            },
+        };
+        let settle = |channel| async { CallsClient::new(channel).settle(request).await };
+        let Ok(reply) = self.nodes.peers().call(node, SETTLE_TIMEOUT, settle).await else {
+            tracing::debug!(%call, node, "gateway did not confirm settlement");
+            return None;
+        };
+        from_wire::placed(reply.placed?)
+    }
+
+    /// Finds the gateway that has already placed a call.
+    async fn find_placed(&self, call: &CallId) -> Option<NodeId> {
+        if self.gateway.has_placed(call) {
+            return Some(self.nodes.plane().node_id());
+        }
+        // A gateway that is away is not asked, because each request would wait for its timeout.
+        let others = self
+            .nodes
+            .gateways()
+            .into_iter()
+            .filter(|one| one.node != self.nodes.plane().node_id())
+            .filter(|one| one.state != GatewayState::Away);
+        let asked = others.map(|one| async move {
+            let request = wire::HasPlacedRequest { call_id: call.to_string() };
+            let ask = |channel| async { CallsClient::new(channel).has_placed(request).await };
+            let Ok(reply) = self.nodes.peers().call(one.node, REPEAT_TIMEOUT, ask).await else {
+                tracing::debug!(%call, node = one.node, "gateway did not say whether it has the call");
+                return None;
+            };
+            reply.has_placed.then_some(one.node)
+        });
+        join_all(asked).await.into_iter().flatten().next()
+    }
+}
+
+/// Whether another gateway might take a call that was refused for this reason.
+fn may_try_another_gateway(reason: ReasonCode) -> bool {
+    matches!(
+        reason,
+        ReasonCode::GatewaysAway | ReasonCode::GatewaysDraining | ReasonCode::GatewaysFull
+    )
+}
+
+/// The state to assume for a gateway that did not take a call, while another one is chosen.
+fn state_of(not_taken: &NotTaken) -> GatewayState {
+    if not_taken.reason == ReasonCode::GatewaysDraining {
+        GatewayState::Draining
+    } else if not_taken.reason == ReasonCode::GatewaysFull {
+        // A limit of zero calls counts as full.
+        GatewayState::Ready(Load::default())
+    } else {
+        GatewayState::Away
+    }
+}

@@ -1,0 +1,315 @@
+//! The request for an outbound call and its results, as they pass between the API and a gateway.
+
+use std::time::Duration;
+
+use tandem_catalog::Catalog;
+use tandem_dispatch::account_attributes;
+use tandem_model::{
+    Account, AccountId, Attributes, BranchRole, CallId, CallOrigin, CountryCode, Dialtone,
+    DispatchRuleId, MediaConfig, OutboundTrunk, OutboundTrunkSpec, ParticipantSid, PhoneNumber,
+    ReasonCode, Region, Residency, Revision, RoomName, TrunkId,
+};
+use tandem_usage::{CallOwner, Denied};
+
+use crate::{NamedTrunk, TrunkRoute};
+
+/// A request for an outbound call. It is complete, so that any gateway can place the call without look-ups.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct OutboundRequest {
+    /// The call's id, which is also the idempotency key: two requests with one id place one call. The id of a
+    /// repeatable request must be derived from the request.
+    pub call: CallId,
+    /// The routing rule of the call, for its record.
+    pub rule: Option<DispatchRuleId>,
+    /// The callee's address and the caller's identity.
+    pub dial: Dial,
+    /// The callee's participant in the room.
+    pub participant: OutboundParticipant,
+    /// The preferred region of the gateway. Only the node that chooses the gateway reads it.
+    pub region: Option<Region>,
+    /// The regions that the call never leaves: those of its country's route, and of the call that it continues.
+    pub residency: Residency,
+    /// Timeouts for ringing and for the whole call.
+    pub limits: OutboundLimits,
+    /// The requester's limits, which apply in addition to the trunk's.
+    pub owner: CallOwner,
+    /// Whether the requester waits for the answer.
+    pub wait_until_answered: bool,
+    /// Whether the call ends if its requester disconnects before the answer. False for a request with an idempotency
+    /// key, which may come again.
+    pub ends_with_asker: bool,
+    /// Whether this node or another one may have received the request before. The other nodes are then asked first.
+    pub may_be_repeat: bool,
+    /// The catalog revision that the request was made from.
+    pub revision: Revision,
+    /// Set if the call is one of several that ring for one answer.
+    pub role: Option<BranchRole>,
+    /// A phone has dialled an emergency number, so no list, quota or rate applies. No API client can set it.
+    pub is_emergency: bool,
+    /// The caller is a phone that rings, and can hear the early media of a callee behind a trunk.
+    pub passes_early_media: bool,
+    /// The `Call-ID` of the first call of the conversation, by which Homer links its calls.
+    pub correlation_id: Option<Box<str>>,
+}
+
+/// The callee's address, and the caller's identity that the callee sees.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Dial {
+    /// The id of a stored trunk; `None` if the request brought its own trunk.
+    pub trunk_id: Option<TrunkId>,
+    /// The trunk, with the request's own settings merged in. The password is sealed.
+    pub trunk: OutboundTrunkSpec,
+    /// The other trunks of the call, if it has named a route set.
+    pub route: Option<Box<TrunkRoute>>,
+    /// The user part of the Request-URI.
+    pub number: PhoneNumber,
+    /// Addresses from the request that replace the generated ones.
+    pub own: OwnAddresses,
+    /// The user part of From.
+    pub from_number: PhoneNumber,
+    /// The display name in From. `None` leaves the choice to the gateway; an empty text shows no name.
+    pub display_name: Option<Box<str>>,
+    /// Whether the number is withheld, and the call that this one passes on.
+    pub origin: CallOrigin,
+    /// DTMF digits to send after the answer; `w` waits half a second.
+    pub dtmf: Box<str>,
+    /// Registered phones that are called in place of the trunk's address.
+    pub phones: Option<Phones>,
+}
+
+impl Dial {
+    /// Sends the call over a trunk, with one of its numbers. `None` if there is no number to show.
+    #[must_use]
+    pub fn use_trunk(&mut self, named: NamedTrunk) -> Option<()> {
+        self.from_number = named.from_number?;
+        self.number = named.number;
+        self.trunk_id = Some(named.trunk.id.clone());
+        self.trunk = named.trunk.spec.clone();
+        self.route = named.route;
+        Some(())
+    }
+
+    /// Sets a header field of the INVITE, over whichever trunk of a route set it is sent.
+    pub fn set_header(&mut self, name: &str, value: &str) {
+        let overrides = self.route.as_mut().map(|route| &mut route.overrides);
+        for spec in overrides.into_iter().chain([&mut self.trunk]) {
+            let fields = &mut spec.headers.literal;
+            fields.retain(|own, _| !own.eq_ignore_ascii_case(name));
+            fields.insert(name.into(), value.into());
+        }
+    }
+}
+
+/// Registered phones of one account.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Phones {
+    /// Their account.
+    pub account: AccountId,
+    /// The keys of their bindings. Empty for all of them.
+    pub bindings: Vec<u64>,
+}
+
+/// Addresses of an INVITE from the request, in place of those generated from numbers and trunk. They are already valid
+/// for the header and are written unchanged.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct OwnAddresses {
+    /// The Request-URI, which is also the INVITE's destination unless there is a Route.
+    pub request_uri: Option<Box<str>>,
+    /// The To header, without tag.
+    pub to: Option<Box<str>>,
+    /// The user part of To, if only that is given.
+    pub to_user: Option<Box<str>>,
+    /// The From header, without tag.
+    pub from: Option<Box<str>>,
+}
+
+/// The callee's participant in the room.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct OutboundParticipant {
+    /// The room, which is created if it does not exist.
+    pub room: RoomName,
+    /// The participant's identity.
+    pub identity: Box<str>,
+    /// The participant's name.
+    pub name: Box<str>,
+    /// The participant's metadata, for applications.
+    pub metadata: Box<str>,
+    /// Attributes in addition to those of every call.
+    pub attributes: Attributes,
+    /// Keeps the number out of attributes and names.
+    pub hide_phone_number: bool,
+    /// The ringback tone that the room hears until the answer.
+    pub dialtone: Option<Dialtone>,
+    /// Requests noise suppression.
+    pub krisp_enabled: bool,
+    /// The `rtpmap` name of the codec of the caller that waits for this callee. It is offered first, so that the audio of
+    /// both needs no transcoding.
+    pub caller_codec: Option<Box<str>>,
+    /// Whether a participant that has the identity is removed. Otherwise the call fails.
+    pub may_replace: bool,
+}
+
+/// Limits of a call; `None` stands for the gateway's default.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub struct OutboundLimits {
+    /// The time from the INVITE to the answer.
+    pub ringing_timeout: Option<Duration>,
+    /// The time from the answer to the end.
+    pub max_call_duration: Option<Duration>,
+    /// Max-Forwards of the INVITE. A call that continues another one has a hop less, so that a loop ends (RFC 7332 §3).
+    pub max_forwards: Option<u8>,
+    /// The transfers that have led to this call.
+    pub transfers: u8,
+}
+
+/// A placed call.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct PlacedCall {
+    /// The participant in the room.
+    pub participant: ParticipantSid,
+    /// The `Call-ID` header of the INVITE.
+    pub sip_call_id: Box<str>,
+}
+
+/// A call that ended before the answer.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("the call failed: {reason}{}", status_text(*.sip_status, .sip_phrase))]
+pub struct CallFailed {
+    /// The final status of the INVITE; `None` if there was none.
+    pub sip_status: Option<u16>,
+    /// The reason phrase of that status.
+    pub sip_phrase: Box<str>,
+    /// The reason code.
+    pub reason: ReasonCode,
+    /// The user or number to which a phone has forwarded the call with a 3xx.
+    pub forward_to: Option<Box<str>>,
+}
+
+/// The error of a gateway that does not take a call. No INVITE was sent or will be sent, so another gateway may be
+/// tried.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("{text}")]
+pub struct NotTaken {
+    /// The reason code.
+    pub reason: ReasonCode,
+    /// The reason as text.
+    pub text: Box<str>,
+}
+
+impl Dial {
+    /// Shows the number of the account to a callee behind the trunk, unless it is an extension, which means nothing there.
+    pub fn show_number_of(&mut self, account: &Account) {
+        let is_public =
+            |own: &&PhoneNumber| own.as_str().starts_with('+') || self.trunk.numbers.contains(own);
+        if let Some(own) = account.spec.number.as_ref().filter(is_public) {
+            self.from_number = own.clone();
+            // The number now belongs to the account, and stays when the call changes its trunk.
+            if let Some(route) = &mut self.route {
+                route.trunk_number = None;
+            }
+        }
+    }
+}
+
+impl CallFailed {
+    /// The failure of a call that reached no phone, as a proxy would report it (RFC 3261 §16.5).
+    #[must_use]
+    pub fn unavailable(reason: ReasonCode) -> Self {
+        Self {
+            sip_status: Some(480),
+            sip_phrase: "Temporarily Unavailable".into(),
+            reason,
+            forward_to: None,
+        }
+    }
+}
+
+impl OutboundRequest {
+    /// Sends the call to the phones of an account. The account fills in the settings that the request leaves open.
+    #[must_use]
+    pub fn to_account(mut self, account: &Account, has_own_identity: bool) -> Self {
+        let spec = &account.spec;
+        let options = account.spec.options();
+        let dial = &mut self.dial;
+        dial.number = PhoneNumber::new(spec.caller_id());
+        dial.own.to_user = Some(spec.user.as_str().into());
+        dial.phones = Some(Phones {
+            account: account.id.clone(),
+            bindings: Vec::new(),
+        });
+        let media: MediaConfig = options.media.as_deref().cloned().unwrap_or_default();
+        dial.trunk.media = Some(media.overlaid(dial.trunk.media.take().unwrap_or_default()));
+        let participant = &mut self.participant;
+        // The account's identity, name and attributes could reveal the callee.
+        if participant.hide_phone_number {
+            return self;
+        }
+        if !has_own_identity {
+            participant.identity = match &*options.identity {
+                "" => format!("sip_{}", spec.caller_id()).into(),
+                identity => identity.into(),
+            };
+        }
+        for (field, value) in [
+            (&mut participant.name, &spec.name),
+            (&mut participant.metadata, &options.metadata),
+        ] {
+            if field.is_empty() {
+                field.clone_from(value);
+            }
+        }
+        // The request's attributes are added last, so that they override the account's.
+        let own = std::mem::replace(&mut participant.attributes, account_attributes(account));
+        participant.attributes.extend(own);
+        self
+    }
+
+    /// Whether the callee is in the room while it rings, so that a calling phone hears its early media.
+    #[must_use]
+    pub fn rings_in_room(&self) -> bool {
+        self.passes_early_media && self.dial.phones.is_none()
+    }
+
+    /// The same call over a trunk of its route set.
+    pub(crate) fn over_trunk(&self, trunk: &OutboundTrunk) -> Self {
+        let mut request = self.clone();
+        let dial = &mut request.dial;
+        // The copy of the current trunk stays, because it shows that the call has had its turn.
+        if let Some(route) = &mut dial.route
+            && dial.trunk_id.as_ref() != Some(&trunk.id)
+        {
+            dial.trunk_id = Some(trunk.id.clone());
+            dial.trunk = route.spec_of(trunk);
+            dial.from_number = route.number_at(trunk, &dial.from_number, self.is_emergency);
+        }
+        request
+    }
+
+    /// The country of the trunk's national numbers. The request cannot change that of a stored trunk.
+    #[must_use]
+    pub fn home_country(&self, catalog: &Catalog) -> Option<CountryCode> {
+        let id = self.dial.trunk_id.as_ref();
+        let stored = id.and_then(|id| catalog.outbound_trunk(id));
+        let trunk = stored.map_or(&self.dial.trunk, |stored| &stored.spec);
+        trunk.home_country()
+    }
+
+    /// The destination country, if the request or the trunk names it.
+    #[must_use]
+    pub fn country(&self) -> Option<CountryCode> {
+        self.dial.trunk.destination_country
+    }
+}
+
+fn status_text(status: Option<u16>, phrase: &str) -> String {
+    status.map_or_else(String::new, |status| format!(" ({status} {phrase})"))
+}
+
+impl From<Denied> for NotTaken {
+    fn from(Denied { reason, text }: Denied) -> Self {
+        Self {
+            reason,
+            text: text.into(),
+        }
+    }
+}

@@ -1,0 +1,138 @@
+//! Runs each ring of `ring.rs` as a task, so that SIP threads and API requests can start and stop it.
+
+use std::sync::Arc;
+
+use futures::FutureExt as _;
+use futures::future::BoxFuture;
+use tandem_model::{BranchRole, ReasonCode};
+use tandem_registrar_io::phones::PhoneRegistry;
+use tandem_tasks::Spawner;
+use tokio::sync::oneshot;
+use tracing::Instrument as _;
+
+use crate::ring::Ring;
+use crate::{
+    Branch, CallFailed, Outbound, OutboundRequest, PlaceError, RingStep, RingSteps, Settlement,
+};
+
+/// Rings several callees for one answer.
+pub struct Ringer {
+    outbound: Arc<Outbound>,
+    phones: Arc<PhoneRegistry>,
+    /// A task for each caller whose callees ring. Each has a call at some gateway, so the limits on calls bound them.
+    tasks: Spawner,
+}
+
+/// Stops the ringing when it is dropped.
+#[must_use]
+pub struct RingHandle(Option<oneshot::Sender<()>>);
+
+impl RingHandle {
+    /// The future resolves with `reason` when the handle is dropped.
+    fn new(reason: ReasonCode) -> (Self, BoxFuture<'static, ReasonCode>) {
+        let (sender, detached) = oneshot::channel();
+        let stop = async move {
+            match detached.await {
+                // The handle was detached, so nothing can stop the ringing through it any more.
+                Ok(()) => std::future::pending().await,
+                Err(_) => reason,
+            }
+        };
+        (Self(Some(sender)), stop.boxed())
+    }
+
+    /// Lets the callees ring on without their requester.
+    pub fn detach(self) {
+        // The ringing may be over.
+        let _ = self.0.map(|sender| sender.send(()));
+    }
+
+    /// Stops the ringing. A branch that is being connected still wins.
+    pub fn stop(&mut self) {
+        self.0 = None;
+    }
+}
+
+impl Ringer {
+    /// The shutdown of `tasks` aborts all ringing.
+    #[must_use]
+    pub fn new(outbound: Arc<Outbound>, phones: Arc<PhoneRegistry>, tasks: &Spawner) -> Self {
+        Self {
+            outbound,
+            phones,
+            tasks: tasks.clone(),
+        }
+    }
+
+    /// Rings callees, from any thread. `report` receives the branch that was answered first, once it is in its room.
+    pub fn ring(
+        &self,
+        steps: RingSteps,
+        report: impl FnOnce(Result<Branch, PlaceError>) + Send + 'static,
+    ) -> RingHandle {
+        let (handle, stop) = RingHandle::new(ReasonCode::Cancelled);
+        self.spawn_ring(steps, stop, None, report);
+        handle
+    }
+
+    /// Hangs up a connected branch whose caller is gone.
+    pub fn dismiss(&self, branch: Branch) {
+        let outbound = Arc::clone(&self.outbound);
+        let end = Settlement::End(ReasonCode::OtherPartyHangup);
+        self.spawn_for_call(async move {
+            outbound.settle(branch.node, &branch.id, end).await;
+        });
+    }
+
+    /// Runs a short task for a call, from any thread: one that cleans up after a ring, or seeks the next trunk. Shutdown
+    /// aborts it.
+    pub fn spawn_for_call(&self, task: impl Future<Output = ()> + Send + 'static) {
+        self.tasks.spawn("ringing", task.in_current_span());
+    }
+
+    /// Places a call to the phones of an account. Resolves when they ring; with the answer, if the request waits for it.
+    ///
+    /// # Errors
+    /// [`PlaceError`]; status 480 if no phone is registered.
+    pub async fn call_phones(&self, mut request: OutboundRequest) -> Result<Branch, PlaceError> {
+        let (handle, stop) = RingHandle::new(ReasonCode::AskerGone);
+        let (lead_sender, lead) = oneshot::channel();
+        let (outcome_sender, outcome) = oneshot::channel();
+        let lead_sender = (!request.wait_until_answered).then_some(lead_sender);
+        if !(request.wait_until_answered && request.ends_with_asker) {
+            handle.detach();
+        }
+        request.role = Some(BranchRole::Lead);
+        // The requester may have disconnected.
+        let report = |result| drop(outcome_sender.send(result));
+        self.spawn_ring(
+            vec![RingStep::All(vec![request])],
+            stop,
+            lead_sender,
+            report,
+        );
+        // The sender is dropped if the requester waits for the answer, or if no lead was placed.
+        match lead.await {
+            Ok(lead) => Ok(lead),
+            Err(_) => outcome
+                .await
+                .map_err(|_| CallFailed::unavailable(ReasonCode::Draining))?,
+        }
+    }
+
+    fn spawn_ring(
+        &self,
+        steps: RingSteps,
+        stop: BoxFuture<'static, ReasonCode>,
+        lead: Option<oneshot::Sender<Branch>>,
+        report: impl FnOnce(Result<Branch, PlaceError>) + Send + 'static,
+    ) {
+        let outbound = Arc::clone(&self.outbound);
+        let phones = Arc::clone(&self.phones);
+        self.spawn_for_call(async move {
+            Ring::new(&outbound, &phones, stop, lead)
+                .run(steps, report)
+                .await;
+        });
+    }
+}

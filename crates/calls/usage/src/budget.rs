@@ -1,0 +1,106 @@
+//! The owners of quotas, and the quotas that a call counts for.
+
+use std::fmt;
+
+use tandem_model::{
+    Account, AccountId, AllowedDestinations, Quota, ReasonCode, TrunkId, TrunkOptions, UsageLimits,
+};
+
+/// The API key or account that a call is placed for. The default adds no limit to those of the trunk.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct CallOwner {
+    /// The API key; empty for a call that no client of the API requested.
+    pub key: Box<str>,
+    /// The account whose phone has dialled. Its limits are read from the catalog.
+    pub account: Option<AccountId>,
+    /// The limits of the key.
+    pub limits: UsageLimits,
+    /// The destinations of the token or account. They never allow more than trunk and key do.
+    pub narrowed: AllowedDestinations,
+    /// The narrowed destinations of the call that the account's phone has forwarded. They apply too.
+    pub inherited: AllowedDestinations,
+    /// The ids of the trunks that key and token may use; empty for all, and for trunks inside the request.
+    pub trunks: Vec<String>,
+}
+
+/// A trunk, API key or account whose calls are counted.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub enum QuotaOwner {
+    /// An inbound or outbound trunk.
+    Trunk(TrunkId),
+    /// An API key, by its name.
+    Key(Box<str>),
+    /// An account, for its calls to outside numbers.
+    Account(AccountId),
+}
+
+impl QuotaOwner {
+    /// The name under which its known destinations are stored. That of a key has no prefix.
+    pub(crate) fn stored_name(&self) -> String {
+        match self {
+            Self::Trunk(id) => format!("trunk:{id}"),
+            Self::Key(key) => key.to_string(),
+            Self::Account(id) => format!("account:{id}"),
+        }
+    }
+}
+
+impl fmt::Display for QuotaOwner {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Trunk(id) => write!(formatter, "trunk {id}"),
+            Self::Key(key) => write!(formatter, "API key {key:?}"),
+            Self::Account(id) => write!(formatter, "account {id}"),
+        }
+    }
+}
+
+/// A quota that a call counts for.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Budget {
+    /// The owner of the quota.
+    pub owner: QuotaOwner,
+    /// The limits at the time of the call.
+    pub quota: Quota,
+}
+
+impl Budget {
+    /// `None` if the trunk has no quota.
+    #[must_use]
+    pub fn of_trunk(id: &TrunkId, options: Option<&TrunkOptions>) -> Option<Self> {
+        let quota = options?.limits.quota;
+        (!quota.is_unlimited()).then(|| Self {
+            owner: QuotaOwner::Trunk(id.clone()),
+            quota,
+        })
+    }
+
+    /// Every account has a quota.
+    #[must_use]
+    pub fn of_account(account: &Account) -> Self {
+        Self {
+            owner: QuotaOwner::Account(account.id.clone()),
+            quota: account.spec.options().effective_quota(),
+        }
+    }
+
+    /// `None` if the key has no quota.
+    #[must_use]
+    pub fn of_key(owner: &CallOwner) -> Option<Self> {
+        let quota = owner.limits.quota;
+        (!quota.is_unlimited()).then(|| Self {
+            owner: QuotaOwner::Key(owner.key.clone()),
+            quota,
+        })
+    }
+}
+
+/// A limit forbids a call.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("{text}")]
+pub struct Denied {
+    /// The kind of limit.
+    pub reason: ReasonCode,
+    /// Names the limit and its owner. Has no phone number, so it may be logged.
+    pub text: String,
+}

@@ -1,0 +1,118 @@
+//! The counters of one quota owner at one node, and their sum over all nodes.
+
+use tandem_model::ReasonCode;
+
+use crate::{Budget, Denied};
+
+pub(crate) const DAY_MS: u64 = 86_400_000;
+const MINUTE_MS: u64 = 60_000;
+/// The last second slides in steps of this length. A fixed second would allow twice the rate around its end.
+const STEP_MS: u64 = 100;
+const STEPS: usize = 10;
+
+/// The calls of one owner at one node.
+#[derive(Clone, Copy, Default, Debug)]
+pub(crate) struct Count {
+    /// Grows with every change, also over a restart.
+    pub(crate) version: u64,
+    /// The time of the last change or report, by this node's clock.
+    pub(crate) updated_at: u64,
+    /// Days since 1970.
+    pub(crate) day: u64,
+    pub(crate) calls: u32,
+    pub(crate) talk_ms: u64,
+    pub(crate) live: u32,
+    /// The calls that began in each step up to `updated_at`, latest first.
+    pub(crate) recent: [u32; STEPS],
+}
+
+impl Count {
+    /// The count at a later time. A clock that is set back does not begin the day again.
+    pub(crate) fn at(mut self, now: u64) -> Self {
+        // A count more than a day ahead comes from a wrong clock, and would otherwise last until that day.
+        if self.day < now / DAY_MS || self.day > now / DAY_MS + 1 {
+            self.day = now / DAY_MS;
+            self.calls = 0;
+            self.talk_ms = 0;
+        }
+        let steps = steps_between(self.updated_at, now);
+        self.recent.rotate_right(steps);
+        self.recent[..steps].fill(0);
+        self.updated_at = now;
+        self
+    }
+
+    /// Takes back a call that began at this time.
+    pub(crate) fn remove_call(&mut self, began_at: u64) {
+        // A call of yesterday is not among the calls of today.
+        if began_at / DAY_MS == self.day {
+            self.calls = self.calls.saturating_sub(1);
+        }
+        if let Some(calls) = self
+            .recent
+            .get_mut(steps_between(began_at, self.updated_at))
+        {
+            *calls = calls.saturating_sub(1);
+        }
+    }
+}
+
+fn steps_between(one: u64, other: u64) -> usize {
+    let steps = (one / STEP_MS).abs_diff(other / STEP_MS);
+    usize::try_from(steps).map_or(STEPS, |steps| steps.min(STEPS))
+}
+
+/// The calls of one owner at all nodes.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub struct Totals {
+    /// Calls that began since 00:00 UTC.
+    pub calls: u64,
+    /// Milliseconds of answered calls since 00:00 UTC.
+    pub talk_ms: u64,
+    /// Calls that ring or talk.
+    pub live: u64,
+    pub(crate) last_second: u64,
+}
+
+impl Totals {
+    /// Checks that the budget covers these totals and `more` new calls.
+    pub(crate) fn check(self, Budget { owner, quota }: &Budget, more: u64) -> Result<(), Denied> {
+        let limits = [
+            (
+                ReasonCode::CallsPerDay,
+                quota.calls_per_day,
+                self.calls + more,
+            ),
+            (
+                ReasonCode::MinutesPerDay,
+                quota.minutes_per_day,
+                // A call needs at least the rest of one minute.
+                self.minutes() + 1,
+            ),
+            (
+                ReasonCode::CallsAtOnce,
+                quota.concurrent_calls,
+                self.live + more,
+            ),
+            (
+                ReasonCode::CallsPerSecond,
+                quota.calls_per_second,
+                self.last_second + more,
+            ),
+        ];
+        for (reason, limit, needed) in limits {
+            // A limit of 0 means unlimited.
+            if limit > 0 && needed > u64::from(limit) {
+                let field = reason.code().replace('-', "_");
+                let text = format!("{owner} has reached its limit {field} = {limit}");
+                return Err(Denied { reason, text });
+            }
+        }
+        Ok(())
+    }
+
+    /// Whole minutes of answered calls.
+    pub(crate) fn minutes(self) -> u64 {
+        self.talk_ms / MINUTE_MS
+    }
+}

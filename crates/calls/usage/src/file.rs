@@ -1,0 +1,110 @@
+//! Keeps counts and known destinations over a restart.
+
+use std::io::{self, ErrorKind};
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+use prost::Message as _;
+use tandem_membership::nodes::Nodes;
+use tandem_tasks::CancellationToken;
+use tandem_wire::internal::UsageReport;
+use tokio::sync::{Notify, watch};
+use tokio::task::spawn_blocking;
+use tokio::time::{sleep, timeout};
+
+use crate::ledger::Ledger;
+use crate::{Usage, from_wire, now_ms, to_wire};
+
+/// The longest time until a change is written.
+const SAVE_INTERVAL: Duration = Duration::from_millis(500);
+/// How long a call waits for its count to be written. A disk that hangs must not stop calls.
+const SAVE_TIMEOUT: Duration = Duration::from_millis(250);
+
+pub(crate) struct UsageFile {
+    path: PathBuf,
+    hurried: Notify,
+    /// The ledger's number of changes at the last attempt to write it.
+    attempted: watch::Sender<u64>,
+}
+
+impl UsageFile {
+    /// Has the file written without waiting for the interval.
+    pub(crate) fn hurry(&self) {
+        self.hurried.notify_one();
+    }
+}
+
+impl Usage {
+    /// Reads the file, if it exists. A damaged one is reported and replaced, because it must not keep the node down.
+    pub(crate) async fn open(nodes: Arc<Nodes>, path: PathBuf) -> Self {
+        let node = nodes.plane().node_id();
+        let octets = tokio::fs::read(&path).await;
+        let saved =
+            octets.and_then(|octets| UsageReport::decode(&*octets).map_err(io::Error::other));
+        if let Err(error) = &saved
+            && error.kind() != ErrorKind::NotFound
+        {
+            tracing::error!(%error, "the saved usage cannot be read: today's calls are counted from 0");
+        }
+        Self {
+            nodes,
+            ledger: Ledger::restored(node, from_wire::report(saved.unwrap_or_default()), now_ms())
+                .into(),
+            has_calls: false.into(),
+            changed: Notify::new(),
+            file: UsageFile {
+                path,
+                hurried: Notify::new(),
+                attempted: watch::Sender::new(0),
+            },
+            observer: std::sync::OnceLock::new(),
+        }
+    }
+
+    /// Waits until the changes so far are written, at most for [`SAVE_TIMEOUT`].
+    pub(crate) async fn saved(&self) {
+        let changes = self.ledger().changes();
+        let mut attempted = self.file.attempted.subscribe();
+        self.file.hurry();
+        let _ = timeout(SAVE_TIMEOUT, attempted.wait_for(|at| *at >= changes)).await;
+    }
+
+    /// Writes changes until `stopping` is cancelled, and once more then.
+    pub(crate) async fn keep_saved(self: Arc<Self>, stopping: CancellationToken) {
+        let mut saved = 0;
+        let mut has_failed = false;
+        let mut is_last = false;
+        while !is_last {
+            tokio::select! {
+                () = sleep(SAVE_INTERVAL) => {}
+                () = self.file.hurried.notified() => {}
+                () = stopping.cancelled() => is_last = true,
+            }
+            let changes = self.ledger().changes();
+            if changes == saved {
+                continue;
+            }
+            let path = self.file.path.clone();
+            let report = self.ledger().full_report();
+            let written = spawn_blocking(move || {
+                tandem_disk::replace(&path, &to_wire::report(report).encode_to_vec())
+            })
+            .await;
+            match written.unwrap_or_else(|error| Err(error.into())) {
+                Ok(()) => {
+                    saved = changes;
+                    has_failed = false;
+                }
+                // Reported once, because the write is tried again twice a second.
+                Err(_) if has_failed => {}
+                Err(error) => {
+                    tracing::error!(%error, "the usage cannot be saved: a restart would forget recent calls");
+                    has_failed = true;
+                }
+            }
+            // Also after a failure, so that calls do not wait for a disk that is broken.
+            self.file.attempted.send_replace(changes);
+        }
+    }
+}

@@ -1,0 +1,34 @@
+use tandem_model::{AccountId, TrunkId};
+use tandem_wire::internal::{self as wire, usage_count};
+
+use crate::QuotaOwner;
+use crate::count::Count;
+use crate::ledger::Report;
+
+/// Skips kinds of owners that only a later release knows.
+pub(crate) fn report(report: wire::UsageReport) -> Report {
+    let counts = report.counts.into_iter().filter_map(|sent| {
+        let owner = match sent.payer? {
+            usage_count::Payer::TrunkId(id) => QuotaOwner::Trunk(TrunkId::try_new(id).ok()?),
+            usage_count::Payer::Key(key) => QuotaOwner::Key(key.into()),
+            usage_count::Payer::AccountId(id) => QuotaOwner::Account(AccountId::try_new(id).ok()?),
+        };
+        let count = Count {
+            version: sent.version,
+            updated_at: 0,
+            day: sent.day,
+            calls: sent.calls,
+            talk_ms: sent.talk_ms,
+            live: sent.live,
+            recent: sent.recent.try_into().unwrap_or_default(),
+        };
+        Some((owner, sent.node, count))
+    });
+    let destinations = report.destinations.into_iter();
+    Report {
+        counts: counts.collect(),
+        destinations: destinations
+            .map(|known| (known.key, known.destination))
+            .collect(),
+    }
+}

@@ -1,0 +1,359 @@
+//! The bookkeeping of quotas. Each node changes only its own counts, and keeps the newest version of the others'.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+
+use tandem_consensus::NodeId;
+use tandem_model::CallId;
+
+use crate::count::{Count, DAY_MS};
+use crate::{Budget, Denied, QuotaOwner, Totals};
+
+/// The live calls of a node that is silent for this long no longer count. Nodes report them every second.
+pub(crate) const LIVE_EXPIRY_MS: u64 = 3_500;
+/// An admitted call must have its record after this time. Its requester may have disconnected before.
+pub(crate) const BEGIN_TIMEOUT_MS: u64 = 5_000;
+/// The most talk time that is added to a call in one step, so that a jump of the clock does not use up a quota.
+const MAX_STEP_MS: u64 = 60_000;
+
+/// Counts and known destinations, for another node or for the file.
+#[derive(Default, Debug)]
+pub(crate) struct Report {
+    pub(crate) counts: Vec<(QuotaOwner, NodeId, Count)>,
+    /// Pairs of an owner's stored name and a destination.
+    pub(crate) destinations: Vec<(String, String)>,
+}
+
+impl Report {
+    fn into_non_empty(self) -> Option<Self> {
+        (!self.counts.is_empty() || !self.destinations.is_empty()).then_some(self)
+    }
+}
+
+/// The counts of all nodes, without I/O and clock. The numbers of trunks, keys, accounts and countries bound its size.
+#[derive(Default)]
+pub(crate) struct Ledger {
+    node: NodeId,
+    counts: HashMap<QuotaOwner, BTreeMap<NodeId, Count>>,
+    calls: HashMap<CallId, CountedCall>,
+    destinations: BTreeMap<String, BTreeSet<String>>,
+    unsent: HashSet<QuotaOwner>,
+    has_unsent_destinations: bool,
+    changes: u64,
+}
+
+struct CountedCall {
+    budgets: Vec<Budget>,
+    began_at: u64,
+    /// The end of the talk time that is counted so far; `None` before the answer.
+    counted_until: Option<u64>,
+}
+
+impl Ledger {
+    /// Continues with the counts of an earlier process, whose calls are over.
+    pub(crate) fn restored(node: NodeId, mut saved: Report, now: u64) -> Self {
+        let mut ledger = Self {
+            node,
+            ..Self::default()
+        };
+        for (_, _, count) in &mut saved.counts {
+            count.live = 0;
+            count.recent.fill(0);
+        }
+        ledger.merge(saved, now);
+        for owner in ledger.own_owners() {
+            // The other nodes may have a version that was not saved any more.
+            ledger.change(&owner, now, |_| {});
+        }
+        ledger
+    }
+
+    pub(crate) fn admit(
+        &mut self,
+        call: &CallId,
+        budgets: &[Budget],
+        now: u64,
+    ) -> Result<(), Denied> {
+        if self.calls.contains_key(call) {
+            return Ok(());
+        }
+        self.check(budgets, 1, now)?;
+        self.add_call(call, budgets, 1, now);
+        Ok(())
+    }
+
+    pub(crate) fn reroute(
+        &mut self,
+        call: &CallId,
+        budgets: &[Budget],
+        now: u64,
+    ) -> Result<(), Denied> {
+        let added = self.uncounted(call, budgets);
+        self.check(&added, 1, now)?;
+        let former = self.calls.remove(call).map(|former| former.budgets);
+        for left in former.unwrap_or_default() {
+            if budgets.iter().all(|budget| budget.owner != left.owner) {
+                self.change(&left.owner, now, |count| {
+                    count.live = count.live.saturating_sub(1);
+                });
+            }
+        }
+        self.add_call(call, &added, 1, now);
+        if let Some(counted) = self.calls.get_mut(call) {
+            counted.budgets = budgets.to_vec();
+        }
+        Ok(())
+    }
+
+    /// The budgets for which a call is not counted.
+    pub(crate) fn uncounted(&self, call: &CallId, budgets: &[Budget]) -> Vec<Budget> {
+        let counted = self.calls.get(call).map_or(&[][..], |call| &call.budgets);
+        let is_new = |budget: &&Budget| counted.iter().all(|one| one.owner != budget.owner);
+        budgets.iter().filter(is_new).cloned().collect()
+    }
+
+    pub(crate) fn resume(&mut self, call: &CallId, budgets: &[Budget], now: u64) {
+        if !self.calls.contains_key(call) {
+            // The process that admitted the call has already counted it for the day.
+            self.add_call(call, budgets, 0, now);
+            self.answer(call, now);
+        }
+    }
+
+    /// Checks that all budgets cover the counted calls and `more` new ones.
+    pub(crate) fn check(&self, budgets: &[Budget], more: u64, now: u64) -> Result<(), Denied> {
+        budgets
+            .iter()
+            .try_for_each(|budget| self.totals(&budget.owner, now).check(budget, more))
+    }
+
+    pub(crate) fn answer(&mut self, call: &CallId, now: u64) {
+        if let Some(call) = self.calls.get_mut(call) {
+            call.counted_until.get_or_insert(now);
+        }
+    }
+
+    pub(crate) fn end(&mut self, call: &CallId, now: u64) {
+        if let Some(mut call) = self.calls.remove(call) {
+            self.count_talk(&mut call, true, now);
+        }
+    }
+
+    pub(crate) fn cancel(&mut self, call: &CallId, now: u64) {
+        let Some(mut call) = self.calls.remove(call) else {
+            return;
+        };
+        self.count_talk(&mut call, true, now);
+        for budget in &call.budgets {
+            self.change(&budget.owner, now, |count| count.remove_call(call.began_at));
+        }
+    }
+
+    /// Counts the talk time up to now, and forgets past days and calls that never began.
+    pub(crate) fn advance(&mut self, is_live: impl Fn(&CallId) -> bool, now: u64) {
+        let mut calls = std::mem::take(&mut self.calls);
+        calls.retain(|id, call| {
+            let is_over = now.abs_diff(call.began_at) >= BEGIN_TIMEOUT_MS && !is_live(id);
+            self.count_talk(call, is_over, now);
+            !is_over
+        });
+        self.calls = calls;
+        self.counts.retain(|_, nodes| {
+            nodes.retain(|_, count| count.day + 1 >= now / DAY_MS);
+            !nodes.is_empty()
+        });
+    }
+
+    /// The calls that must end. `limit` returns the present `minutes_per_day` of a budget.
+    pub(crate) fn out_of_minutes(&self, limit: impl Fn(&Budget) -> u32, now: u64) -> Vec<CallId> {
+        let is_spent = |budget: &Budget| {
+            let limit = u64::from(limit(budget));
+            limit > 0 && self.totals(&budget.owner, now).minutes() >= limit
+        };
+        let spent = self
+            .calls
+            .iter()
+            .filter(|(_, call)| call.budgets.iter().any(is_spent));
+        spent.map(|(id, _)| id.clone()).collect()
+    }
+
+    pub(crate) fn totals(&self, owner: &QuotaOwner, now: u64) -> Totals {
+        let mut totals = Totals::default();
+        for (node, count) in self.counts.get(owner).into_iter().flatten() {
+            if *node == self.node || now.abs_diff(count.updated_at) < LIVE_EXPIRY_MS {
+                totals.live += u64::from(count.live);
+            }
+            let count = count.at(now);
+            totals.calls += u64::from(count.calls);
+            totals.talk_ms = totals.talk_ms.saturating_add(count.talk_ms);
+            totals.last_second += count.recent.into_iter().map(u64::from).sum::<u64>();
+        }
+        totals
+    }
+
+    /// Returns whether the destination is new for the key.
+    pub(crate) fn add_destination(&mut self, key: &str, destination: &str) -> bool {
+        if self
+            .destinations
+            .get(key)
+            .is_some_and(|known| known.contains(destination))
+        {
+            return false;
+        }
+        self.has_unsent_destinations = true;
+        self.changes += 1;
+        self.destinations
+            .entry(key.to_owned())
+            .or_default()
+            .insert(destination.to_owned())
+    }
+
+    pub(crate) fn destinations_of(&self, name: &str) -> Vec<String> {
+        let known = self.destinations.get(name);
+        known.into_iter().flatten().cloned().collect()
+    }
+
+    /// Pairs of an owner's stored name and a destination.
+    pub(crate) fn destinations(&self) -> impl Iterator<Item = (&str, &str)> {
+        let keys = self.destinations.iter();
+        keys.flat_map(|(key, known)| known.iter().map(move |one| (&**key, &**one)))
+    }
+
+    /// Stores the parts of a report that are newer than the known ones.
+    pub(crate) fn merge(&mut self, report: Report, now: u64) {
+        for (owner, node, count) in report.counts {
+            let known = self
+                .counts
+                .entry(owner)
+                .or_default()
+                .entry(node)
+                .or_default();
+            if count.version > known.version {
+                // The time of arrival replaces the sender's time, so that expiry does not depend on its clock.
+                *known = Count {
+                    updated_at: now,
+                    ..count
+                };
+                self.changes += 1;
+            }
+        }
+        // The sender informs the other nodes itself. If each receiver did too, all nodes would send to all.
+        let has_unsent_destinations = self.has_unsent_destinations;
+        for (key, destination) in report.destinations {
+            self.add_destination(&key, &destination);
+        }
+        self.has_unsent_destinations = has_unsent_destinations;
+    }
+
+    /// This node's counts of some owners.
+    pub(crate) fn own_report(
+        &self,
+        owners: impl IntoIterator<Item = QuotaOwner>,
+        now: u64,
+    ) -> Report {
+        let counts = owners.into_iter().filter_map(|owner| {
+            let count = self.counts.get(&owner)?.get(&self.node)?.at(now);
+            Some((owner, self.node, count))
+        });
+        Report {
+            counts: counts.collect(),
+            destinations: Vec::new(),
+        }
+    }
+
+    /// The counts of all nodes, so that those of a lost node still count after a restart of this one.
+    pub(crate) fn full_report(&self) -> Report {
+        let counts = self.counts.iter().flat_map(|(owner, nodes)| {
+            nodes
+                .iter()
+                .map(|(node, count)| (owner.clone(), *node, *count))
+        });
+        Report {
+            counts: counts.collect(),
+            destinations: self.owned_destinations(),
+        }
+    }
+
+    /// This node's changes since the last call; `None` without any.
+    pub(crate) fn take_unsent(&mut self, now: u64) -> Option<Report> {
+        let owners = std::mem::take(&mut self.unsent);
+        let mut report = self.own_report(owners, now);
+        if std::mem::take(&mut self.has_unsent_destinations) {
+            report.destinations = self.owned_destinations();
+        }
+        report.into_non_empty()
+    }
+
+    /// All counts of this node and all destinations, for a node that has missed a report; `None` without any.
+    pub(crate) fn catch_up_report(&self, now: u64) -> Option<Report> {
+        let mut report = self.own_report(self.own_owners(), now);
+        report.destinations = self.owned_destinations();
+        report.into_non_empty()
+    }
+
+    /// The number of changes so far.
+    pub(crate) fn changes(&self) -> u64 {
+        self.changes
+    }
+
+    pub(crate) fn has_calls(&self) -> bool {
+        !self.calls.is_empty()
+    }
+
+    fn own_owners(&self) -> HashSet<QuotaOwner> {
+        let own = self
+            .counts
+            .iter()
+            .filter(|(_, nodes)| nodes.contains_key(&self.node));
+        own.map(|(owner, _)| owner.clone()).collect()
+    }
+
+    fn owned_destinations(&self) -> Vec<(String, String)> {
+        self.destinations()
+            .map(|(key, one)| (key.to_owned(), one.to_owned()))
+            .collect()
+    }
+
+    fn add_call(&mut self, id: &CallId, budgets: &[Budget], new_calls: u32, now: u64) {
+        for budget in budgets {
+            self.change(&budget.owner, now, |count| {
+                count.calls = count.calls.saturating_add(new_calls);
+                count.recent[0] += new_calls;
+                count.live += 1;
+            });
+        }
+        let call = CountedCall {
+            budgets: budgets.to_vec(),
+            began_at: now,
+            counted_until: None,
+        };
+        self.calls.insert(id.clone(), call);
+    }
+
+    fn count_talk(&mut self, call: &mut CountedCall, is_over: bool, now: u64) {
+        let since = call
+            .counted_until
+            .as_mut()
+            .map_or(now, |until| std::mem::replace(until, now));
+        for budget in &call.budgets {
+            self.change(&budget.owner, now, |count| {
+                count.talk_ms += now.saturating_sub(since).min(MAX_STEP_MS);
+                count.live = count.live.saturating_sub(is_over.into());
+            });
+        }
+    }
+
+    fn change(&mut self, owner: &QuotaOwner, now: u64, change: impl FnOnce(&mut Count)) {
+        let count = self
+            .counts
+            .entry(owner.clone())
+            .or_default()
+            .entry(self.node)
+            .or_default();
+        *count = count.at(now);
+        // Microseconds exceed the versions of an earlier process, even those that it did not save.
+        count.version = (count.version + 1).max(now * 1_000);
+        change(count);
+        self.unsent.insert(owner.clone());
+        self.changes += 1;
+    }
+}

@@ -1,0 +1,134 @@
+use tandem_model::{Quota, ReasonCode};
+
+use crate::count::DAY_MS;
+use crate::ledger::{BEGIN_TIMEOUT_MS, LIVE_EXPIRY_MS, Report};
+use crate::*;
+
+const NOON: u64 = 20_000 * DAY_MS + DAY_MS / 2;
+
+fn ledger(node: u64) -> Ledger {
+    Ledger::restored(node, Report::default(), NOON)
+}
+
+fn call(number: u32) -> CallId {
+    CallId::try_new(format!("SCL_{number}")).expect("an id")
+}
+
+fn admit(ledger: &mut Ledger, number: u32, quota: Quota, now: u64) -> Result<(), ReasonCode> {
+    let owner = QuotaOwner::Key("key".into());
+    ledger
+        .admit(&call(number), &[Budget { owner, quota }], now)
+        .map_err(|denied| denied.reason)
+}
+
+#[test]
+fn daily_calls_last_until_midnight() {
+    let mut first = ledger(1);
+    let quota = Quota {
+        calls_per_day: 1,
+        ..Quota::default()
+    };
+    assert_eq!(admit(&mut first, 1, quota, NOON), Ok(()));
+    first.cancel(&call(1), NOON);
+    assert_eq!(admit(&mut first, 2, quota, NOON), Ok(()));
+    assert_eq!(admit(&mut first, 2, quota, NOON), Ok(()), "a repeat");
+    let mut again = Ledger::restored(
+        1,
+        from_wire::report(to_wire::report(first.full_report())),
+        NOON,
+    );
+    let midnight = NOON + DAY_MS / 2;
+    assert_eq!(
+        admit(&mut again, 3, quota, midnight - 1),
+        Err(ReasonCode::CallsPerDay)
+    );
+    assert_eq!(admit(&mut again, 3, quota, midnight), Ok(()));
+}
+
+#[test]
+fn cancelled_call_of_yesterday_frees_nothing_today() {
+    let mut ledger = ledger(1);
+    let quota = Quota {
+        calls_per_day: 1,
+        ..Quota::default()
+    };
+    let midnight = NOON + DAY_MS / 2;
+    assert_eq!(admit(&mut ledger, 1, quota, midnight - 1), Ok(()));
+    assert_eq!(admit(&mut ledger, 2, quota, midnight), Ok(()));
+    ledger.cancel(&call(1), midnight);
+    assert_eq!(
+        admit(&mut ledger, 3, quota, midnight),
+        Err(ReasonCode::CallsPerDay)
+    );
+}
+
+#[test]
+fn second_slides() {
+    let mut ledger = ledger(1);
+    let quota = Quota {
+        calls_per_second: 1,
+        ..Quota::default()
+    };
+    assert_eq!(admit(&mut ledger, 1, quota, NOON + 900), Ok(()));
+    assert_eq!(
+        admit(&mut ledger, 2, quota, NOON + 1_899),
+        Err(ReasonCode::CallsPerSecond)
+    );
+    assert_eq!(admit(&mut ledger, 2, quota, NOON + 1_900), Ok(()));
+}
+
+#[test]
+fn spent_minutes_end_live_calls() {
+    let mut ledger = ledger(1);
+    let quota = Quota {
+        minutes_per_day: 1,
+        ..Quota::default()
+    };
+    for number in [1, 2] {
+        assert_eq!(admit(&mut ledger, number, quota, NOON), Ok(()));
+        ledger.answer(&call(number), NOON + 10_000);
+    }
+    for (now, ended) in [(NOON + 39_999, 0), (NOON + 40_000, 2)] {
+        ledger.advance(|_| true, now);
+        assert_eq!(ledger.out_of_minutes(|_| 1, now).len(), ended);
+    }
+    assert_eq!(
+        admit(&mut ledger, 3, quota, NOON + 40_000),
+        Err(ReasonCode::MinutesPerDay)
+    );
+}
+
+#[test]
+fn lost_calls_free_their_places() {
+    let mut here = ledger(1);
+    let mut there = ledger(2);
+    let quota = Quota {
+        concurrent_calls: 1,
+        ..Quota::default()
+    };
+    assert_eq!(admit(&mut there, 1, quota, NOON), Ok(()));
+    here.merge(there.take_unsent(NOON).expect("a change"), NOON);
+    assert_eq!(
+        admit(&mut here, 2, quota, NOON),
+        Err(ReasonCode::CallsAtOnce)
+    );
+    assert_eq!(admit(&mut here, 2, quota, NOON + LIVE_EXPIRY_MS), Ok(()));
+    there.advance(|_| false, NOON + BEGIN_TIMEOUT_MS);
+    assert_eq!(admit(&mut there, 3, quota, NOON + BEGIN_TIMEOUT_MS), Ok(()));
+}
+
+#[test]
+fn late_report_is_ignored() {
+    let mut here = ledger(1);
+    let mut there = ledger(2);
+    let quota = Quota {
+        concurrent_calls: 1,
+        ..Quota::default()
+    };
+    assert_eq!(admit(&mut there, 1, quota, NOON), Ok(()));
+    let late = there.take_unsent(NOON).expect("a change");
+    there.end(&call(1), NOON);
+    here.merge(there.take_unsent(NOON).expect("a change"), NOON);
+    here.merge(late, NOON);
+    assert_eq!(admit(&mut here, 2, quota, NOON), Ok(()));
+}

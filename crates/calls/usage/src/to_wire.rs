@@ -1,0 +1,29 @@
+use tandem_wire::internal::{self as wire, usage_count};
+
+use crate::QuotaOwner;
+use crate::ledger::Report;
+
+pub(crate) fn report(report: Report) -> wire::UsageReport {
+    let counts = report
+        .counts
+        .into_iter()
+        .map(|(owner, node, count)| wire::UsageCount {
+            payer: Some(match owner {
+                QuotaOwner::Trunk(id) => usage_count::Payer::TrunkId(id.to_string()),
+                QuotaOwner::Key(key) => usage_count::Payer::Key(key.into()),
+                QuotaOwner::Account(id) => usage_count::Payer::AccountId(id.to_string()),
+            }),
+            node,
+            version: count.version,
+            day: count.day,
+            calls: count.calls,
+            talk_ms: count.talk_ms,
+            live: count.live,
+            recent: count.recent.into(),
+        });
+    let known = |(key, destination)| wire::KnownDestination { key, destination };
+    wire::UsageReport {
+        counts: counts.collect(),
+        destinations: report.destinations.into_iter().map(known).collect(),
+    }
+}

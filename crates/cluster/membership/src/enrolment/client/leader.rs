@@ -1,0 +1,178 @@
+//! A connection to the leader, which has proved that it belongs to the cluster.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use tandem_consensus::{Member, NodeId, SchemaLevel};
+use tandem_trust::{ConnectError, Fingerprint, Issued, PublicKey, connect_pinned};
+use tandem_wire::internal as wire;
+use tandem_wire::internal::enrolment_client::EnrolmentClient;
+use tokio::time::timeout;
+use tonic::transport::Channel;
+use tonic::{Response, Status};
+
+use crate::enrolment::error::JoinError;
+use crate::enrolment::leader::Announced;
+use crate::enrolment::secret::Secret;
+use crate::enrolment::token::Token;
+
+/// The members that are asked for the leader in one attempt. More than two are needed only if the lead moves meanwhile.
+const MAX_HOPS: usize = 3;
+/// Longer than a change waits behind those of many other nodes, with voters in several regions.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(20);
+/// The most that this node's clock may differ from a member's. Certificates, API tokens and call records depend on it.
+const MAX_CLOCK_SKEW: Duration = Duration::from_secs(60);
+
+/// The leader's `Enrolment` service.
+pub struct LeaderClient {
+    client: EnrolmentClient<Channel>,
+}
+
+/// The answer to a valid token.
+pub struct Enrolled {
+    /// The node's certificate, which names its cluster, id and roles.
+    pub issued: Issued,
+    /// The cluster's vault key, as 64 hexadecimal digits.
+    pub vault_key: String,
+}
+
+impl LeaderClient {
+    /// Connects to the leader of the member whose port between nodes is at `address`. Sends no secret.
+    ///
+    /// # Errors
+    /// [`JoinError::Unavailable`] or [`JoinError::Untrusted`].
+    pub async fn connect(address: &str, authorities: &[Fingerprint]) -> Result<Self, JoinError> {
+        let mut address = address.to_owned();
+        for _ in 0..MAX_HOPS {
+            let connected = connect_pinned(&address, authorities).await;
+            let (channel, server) = connected.map_err(|error| not_connected(&address, &error))?;
+            let mut client = EnrolmentClient::new(channel);
+            let found = answer(client.find_leader(wire::FindLeaderRequest {})).await;
+            let found =
+                found.map_err(|error| JoinError::Unavailable(format!("{address}: {error}")))?;
+            check_clock(&address, found.time_unix_nanos)?;
+            if !found.address.is_empty() {
+                address = found.address;
+                continue;
+            }
+            // Gateways face the internet. One that is taken over must not collect the tokens of voters.
+            if !server.may_vote {
+                let text = format!("{address} claims to lead, but its certificate allows no vote");
+                return Err(JoinError::Untrusted(text));
+            }
+            return Ok(Self { client });
+        }
+        Err(JoinError::unavailable("the members name different leaders"))
+    }
+
+    /// Shows a token, and has a key certified. With the same `node_secret`, a repeat gets the same id and takes no
+    /// further use of the token.
+    ///
+    /// # Errors
+    /// [`JoinError`].
+    pub async fn enrol(
+        &mut self,
+        token: &Token,
+        applicant: &Applicant<'_>,
+    ) -> Result<Enrolled, JoinError> {
+        let request = wire::EnrolRequest {
+            token_id: token.id.to_string(),
+            token_secret: Bytes::copy_from_slice(token.secret.reveal()),
+            node_secret: Bytes::copy_from_slice(applicant.secret.reveal()),
+            public_key: Bytes::copy_from_slice(applicant.key.der()),
+            is_returning: applicant.is_returning,
+            needs_vote: applicant.needs_vote,
+            schema_level: SchemaLevel::own().number(),
+        };
+        let reply = answer(self.client.enrol(request)).await?;
+        Ok(Enrolled {
+            issued: Issued::from_bytes(&reply.issued).map_err(JoinError::unavailable)?,
+            vault_key: reply.vault_key,
+        })
+    }
+
+    /// Asks to be a member with these addresses and roles. The node's port between nodes must be open.
+    ///
+    /// # Errors
+    /// [`JoinError`].
+    pub async fn announce(
+        &mut self,
+        node: NodeId,
+        secret: &Secret,
+        member: &Member,
+    ) -> Result<Announced, JoinError> {
+        let request = wire::AnnounceRequest {
+            node,
+            node_secret: Bytes::copy_from_slice(secret.reveal()),
+            address: member.address.clone(),
+            http: member.http.clone(),
+            region: member.region.clone(),
+            is_voter: member.roles.voter,
+            is_gateway: member.roles.gateway,
+            has_rooms: member.roles.rooms,
+        };
+        if answer(self.client.announce(request)).await?.needs_token {
+            return Ok(Announced::NeedsToken);
+        }
+        Ok(Announced::Member)
+    }
+}
+
+/// The node that shows a token.
+pub struct Applicant<'a> {
+    /// The secret in its data directory.
+    pub secret: &'a Secret,
+    /// The key that its certificate is for.
+    pub key: PublicKey,
+    /// Whether it has had an id.
+    pub is_returning: bool,
+    /// Whether its configuration has the role `voter`.
+    pub needs_vote: bool,
+}
+
+async fn answer<T>(
+    call: impl Future<Output = Result<Response<T>, Status>>,
+) -> Result<T, JoinError> {
+    let answered = timeout(REQUEST_TIMEOUT, call).await;
+    let response = answered.map_err(|_| JoinError::unavailable("the cluster does not answer"))?;
+    Ok(response?.into_inner())
+}
+
+fn not_connected(address: &str, error: &ConnectError) -> JoinError {
+    match error {
+        ConnectError::Unreachable(_) => JoinError::Unavailable(format!("{address}: {error}")),
+        ConnectError::Refused(_) => {
+            JoinError::Untrusted(format!("{address}: {error}; no secret was sent"))
+        }
+    }
+}
+
+fn check_clock(address: &str, theirs: u64) -> Result<(), JoinError> {
+    let own = tandem_telemetry::now().unix_nanos;
+    let skew = Duration::from_nanos(own.abs_diff(theirs));
+    if skew <= MAX_CLOCK_SKEW {
+        return Ok(());
+    }
+    let side = if own > theirs { "ahead of" } else { "behind" };
+    Err(JoinError::Untrusted(format!(
+        "this node's clock is {} s {side} that of {address}, and the most is {} s: set both clocks, for example by NTP",
+        skew.as_secs(),
+        MAX_CLOCK_SKEW.as_secs()
+    )))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn wrong_clock_is_named() {
+        let now = tandem_telemetry::now().unix_nanos;
+        let hour = 3_600_000_000_000;
+        assert_eq!(check_clock("a:1", now), Ok(()));
+        for (theirs, side) in [(now - hour, "ahead of"), (now + hour, "behind")] {
+            let refused = check_clock("a:1", theirs);
+            assert!(matches!(refused, Err(JoinError::Untrusted(text)) if text.contains(side)));
+        }
+    }
+}

@@ -1,0 +1,254 @@
+//! The changes that the leader makes for a node that joins or leaves. Each may be repeated after any failure.
+
+use std::sync::Arc;
+
+use tandem_catalog::joining::{
+    Application, Enrolment, JoinCommand, JoinRefusal, JoinRole, SecretHash, Standing,
+};
+use tandem_catalog::{Actor, Command};
+use tandem_consensus::{Member, NodeId, SchemaLevel};
+use tandem_control_plane::ControlPlane;
+use tandem_trust::{Fingerprint, Issued, PublicKey};
+use tokio::sync::RwLock;
+
+use super::requests::Requests;
+use crate::Membership;
+use crate::certificates::Certificates;
+use crate::enrolment::error::JoinError;
+use crate::enrolment::token::is_superseded;
+
+/// The author of these changes in the history.
+const ACTOR: &str = "tandem";
+
+/// Admits and removes nodes. Its methods fail on a node that does not lead. Clones share their state.
+#[derive(Clone)]
+pub struct Admission {
+    plane: ControlPlane,
+    /// `None` without TLS between the nodes.
+    certificates: Option<Certificates>,
+    /// A removal is two changes. It excludes enrolments, so that it cannot remove a node that has returned in between.
+    removal: Arc<RwLock<()>>,
+    requests: Arc<Requests>,
+}
+
+/// The answer to a node that announces itself.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Announced {
+    /// It is a member, with the announced addresses and roles.
+    Member,
+    /// It was removed because it stayed away, and must enrol again.
+    NeedsToken,
+}
+
+impl Admission {
+    /// A node needs one, for its service and its sweeper.
+    #[must_use]
+    pub fn new(membership: &Membership) -> Self {
+        Self {
+            plane: membership.nodes.plane().clone(),
+            certificates: membership.certificates.clone(),
+            removal: Arc::default(),
+            requests: Arc::default(),
+        }
+    }
+
+    pub(super) fn requests(&self) -> &Requests {
+        &self.requests
+    }
+
+    /// The authority that signs; `None` if the cluster has none of its own.
+    pub(super) fn authority(&self) -> Option<Fingerprint> {
+        self.certificates.as_ref()?.authority()
+    }
+
+    /// Records this node as the founder of its cluster, so that it can announce other addresses later.
+    ///
+    /// # Errors
+    /// [`JoinError::Unavailable`].
+    pub async fn found(&self, secret: SecretHash) -> Result<(), JoinError> {
+        let first = Enrolment {
+            node: self.plane.node_id(),
+            secret,
+            token: None,
+            role: JoinRole::Voter,
+            standing: Standing::Joined,
+            schema_level: SchemaLevel::own().number(),
+        };
+        self.record(JoinCommand::Found(Box::new(first))).await
+    }
+
+    /// Checks a token against this node's catalog. This changes nothing and waits for nothing.
+    pub(super) fn check(&self, application: &Application) -> Result<(), JoinError> {
+        let catalog = self.plane.catalog();
+        let joining = catalog.joining();
+        let token = joining.authenticate(application)?;
+        if is_superseded(token, self.authority()) {
+            return Err(JoinError::Refused(format!(
+                "the join token {} pins an authority that has been replaced: create another with `tandem cluster token create`",
+                token.id
+            )));
+        }
+        if let Some(known) = joining.enrolment_with(application.node_secret) {
+            self.check_not_removed(known)?;
+        }
+        joining.enrol(application, tandem_telemetry::now())?;
+        Ok(())
+    }
+
+    /// Gives an id and a certificate to a node that has passed [`Self::check`].
+    pub(super) async fn enrol(
+        &self,
+        application: Application,
+        key: &PublicKey,
+    ) -> Result<Issued, JoinError> {
+        let _no_removal = self.removal.read().await;
+        let secret = application.node_secret;
+        let token = application.token.clone();
+        self.record(JoinCommand::Enrol(Box::new(application)))
+            .await?;
+        let catalog = self.plane.catalog();
+        let enrolment = catalog.joining().enrolment_with(secret);
+        let Enrolment { node, role, .. } = **enrolment.ok_or(JoinRefusal::Removed)?;
+        let _request = self.requests.open(node);
+        let certificates = self
+            .certificates
+            .as_ref()
+            .ok_or(JoinRefusal::UnknownToken)?;
+        let pinned = certificates.pin(node, key, role == JoinRole::Voter).await;
+        pinned.map_err(JoinError::unavailable)?;
+        let issued = certificates.issue(node, key);
+        tracing::info!(node, %token, "a node has enrolled");
+        issued.map_err(JoinError::unavailable)
+    }
+
+    /// The enrolment of the node that has this id and secret.
+    ///
+    /// # Errors
+    /// [`JoinError::Refused`] if the node was removed for good.
+    pub fn identify(&self, node: NodeId, secret: SecretHash) -> Result<Arc<Enrolment>, JoinError> {
+        let catalog = self.plane.catalog();
+        let enrolment = catalog.joining().enrolment(node);
+        let enrolment = enrolment.filter(|enrolment| enrolment.secret == secret);
+        let enrolment = enrolment.ok_or(JoinRefusal::Removed)?;
+        self.check_not_removed(enrolment)?;
+        Ok(Arc::clone(enrolment))
+    }
+
+    /// Makes a node a member, or updates its entry.
+    ///
+    /// # Errors
+    /// [`JoinError`].
+    pub async fn announce(
+        &self,
+        enrolment: &Enrolment,
+        member: Member,
+    ) -> Result<Announced, JoinError> {
+        let node = enrolment.node;
+        let _request = self.requests.open(node);
+        if enrolment.standing == Standing::Absent {
+            return Ok(Announced::NeedsToken);
+        }
+        if member.roles.voter && enrolment.role == JoinRole::Gateway {
+            return Err(JoinError::Refused(format!(
+                "node {node} has joined with a gateway's token, which makes no voter: remove \"voter\" from node.roles"
+            )));
+        }
+        let known = self.plane.status().members.remove(&node);
+        if known.as_ref().is_none_or(|known| known.member != member) {
+            // Without it, this node would close the connection to one that is no member yet.
+            let _invitation = self.plane.trust().map(|trust| trust.invite(node));
+            self.check_reachable(node, &member).await?;
+            if known.is_none() {
+                self.vacate(&member.address).await?;
+            }
+            // An operator may have removed the node while it was being asked.
+            self.check_not_removed(enrolment)?;
+            self.plane.add_learner(node, member.clone()).await?;
+            tracing::info!(
+                node,
+                address = member.address,
+                "a node has announced itself"
+            );
+        }
+        if enrolment.standing == Standing::Admitted {
+            self.note_membership(node, &member).await?;
+        }
+        Ok(Announced::Member)
+    }
+
+    /// Records that an admitted node has become a member.
+    pub(super) async fn note_membership(
+        &self,
+        node: NodeId,
+        member: &Member,
+    ) -> Result<(), JoinError> {
+        let to = if member.roles.voter {
+            Standing::AwaitsVote
+        } else {
+            Standing::Joined
+        };
+        let from = Standing::Admitted;
+        self.record(JoinCommand::Advance { node, from, to }).await
+    }
+
+    /// Removes a node without a vote so that it may return with a token.
+    pub(super) async fn remove_absent(&self, enrolment: &Enrolment) -> Result<(), JoinError> {
+        let _no_enrolment = self.removal.write().await;
+        let Enrolment { node, standing, .. } = *enrolment;
+        // The mark comes first. Without it, a missing member counts as removed by an operator.
+        if standing != Standing::Absent {
+            let from = standing;
+            let to = Standing::Absent;
+            self.record(JoinCommand::Advance { node, from, to }).await?;
+        }
+        let catalog = self.plane.catalog();
+        let marked = catalog.joining().enrolment(node);
+        let is_marked = marked.is_some_and(|marked| marked.standing == Standing::Absent);
+        let member = self.plane.status().members.remove(&node);
+        if is_marked && member.is_some_and(|member| !member.is_voter) {
+            self.plane.remove(node).await?;
+            tracing::info!(node, "an absent gateway was removed");
+        }
+        Ok(())
+    }
+
+    pub(super) async fn record(&self, command: JoinCommand) -> Result<(), JoinError> {
+        let command = Command::Joining(command);
+        self.plane.execute(Actor::new(ACTOR), command).await?;
+        Ok(())
+    }
+
+    /// A member that the leader cannot reach would get no log, so the node learns of a wrong address before it is one.
+    async fn check_reachable(&self, node: NodeId, member: &Member) -> Result<(), JoinError> {
+        self.plane.reach(node, member).await.map_err(|error| {
+            JoinError::Unavailable(format!(
+                "the leader cannot reach this node at {} ({error}): open that port, or set --advertise",
+                member.address
+            ))
+        })
+    }
+
+    /// Removes the members at an address where a new node has answered. They would seem alive as long as that one runs.
+    async fn vacate(&self, address: &str) -> Result<(), JoinError> {
+        let catalog = self.plane.catalog();
+        let members = self.plane.status().members.into_iter();
+        for (node, former) in members.filter(|(_, one)| one.member.address == address) {
+            let enrolment = catalog.joining().enrolment(node);
+            let Some(enrolment) = enrolment.filter(|one| one.token.is_some() && !former.is_voter)
+            else {
+                return Err(JoinError::Unavailable(format!(
+                    "node {node} is a member at {address}: if it is gone for good, run `tandem cluster remove {node}`"
+                )));
+            };
+            self.remove_absent(enrolment).await?;
+        }
+        Ok(())
+    }
+
+    fn check_not_removed(&self, enrolment: &Enrolment) -> Result<(), JoinRefusal> {
+        if enrolment.has_joined() && !self.plane.status().members.contains_key(&enrolment.node) {
+            return Err(JoinRefusal::Removed);
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,252 @@
+//! The leader's rounds over the enrolled nodes: it finishes their joining, and removes those that stay away.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use tandem_catalog::joining::{Enrolment, JoinCommand, Joining, Standing};
+use tandem_consensus::{MemberStatus, NodeId, Status};
+use tandem_control_plane::{ControlPlane, Leader};
+use tokio::time::{Instant, sleep};
+
+use super::absences::Absences;
+use super::admission::Admission;
+use crate::enrolment::error::JoinError;
+use crate::nodes::{HEARTBEAT_EXPIRY, Nodes};
+
+const INTERVAL: Duration = Duration::from_millis(500);
+
+/// Runs on every member, and acts while that leads a cluster with its own authority.
+pub struct Sweeper {
+    nodes: Arc<Nodes>,
+    admission: Admission,
+    remove_after: Duration,
+    absences: Absences,
+}
+
+/// The next step for one node.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Step {
+    /// Its announcement was interrupted.
+    NoteMembership,
+    Promote,
+    /// It has its vote, or no longer wants one. After this it is never promoted by itself, so that a demotion lasts.
+    Settle,
+    RemoveAbsent,
+    /// An operator has removed it.
+    Forget,
+}
+
+impl Sweeper {
+    /// `remove_after` is how long a node without a vote may stay away.
+    #[must_use]
+    pub fn new(nodes: Arc<Nodes>, admission: Admission, remove_after: Duration) -> Self {
+        Self {
+            nodes,
+            admission,
+            remove_after,
+            absences: Absences::default(),
+        }
+    }
+
+    /// Runs until it is aborted.
+    pub async fn run(mut self) {
+        loop {
+            let begun = Instant::now();
+            sleep(INTERVAL).await;
+            if self.is_in_charge().await {
+                self.round(begun.elapsed()).await;
+            } else {
+                self.absences = Absences::default();
+            }
+        }
+    }
+
+    fn plane(&self) -> &ControlPlane {
+        self.nodes.plane()
+    }
+
+    /// A leader without a majority may be the one that is cut off.
+    async fn is_in_charge(&self) -> bool {
+        matches!(self.plane().leader(), Leader::Here)
+            && self.admission.authority().is_some()
+            && self.plane().lead().await.is_ok()
+    }
+
+    async fn round(&mut self, elapsed: Duration) {
+        // In this order, because a node is a member before the catalog says so.
+        let catalog = self.plane().catalog();
+        let status = self.plane().status();
+        let joining = catalog.joining();
+        let away = self.away(joining);
+        self.absences
+            .observe(status.term, elapsed, away.into_iter());
+
+        for enrolment in joining.enrolments() {
+            let node = enrolment.node;
+            let member = status.members.get(&node);
+            let is_overdue = self.absences.of(node) >= self.remove_after;
+            let Some(step) = next_step(enrolment, member, is_overdue) else {
+                continue;
+            };
+            if let Err(error) = self.take(step, enrolment, member).await {
+                tracing::debug!(node, ?step, %error, "left for the next round");
+            }
+        }
+        self.take_node_ids(joining, &status).await;
+    }
+
+    /// The nodes without a sign of life. Removed ones are left out, so that their time begins anew when they return.
+    fn away(&self, joining: &Joining) -> Vec<NodeId> {
+        let senders = self.admission.requests().take_senders();
+        joining
+            .enrolments()
+            .filter(|enrolment| enrolment.standing != Standing::Absent)
+            .map(|enrolment| enrolment.node)
+            .filter(|node| !senders.contains(node) && !self.is_heard(*node))
+            .collect()
+    }
+
+    fn is_heard(&self, node: NodeId) -> bool {
+        let pulse = self.nodes.pulse_of(node);
+        pulse.is_some_and(|(_, age)| age < HEARTBEAT_EXPIRY)
+    }
+
+    async fn take(
+        &self,
+        step: Step,
+        enrolment: &Enrolment,
+        member: Option<&MemberStatus>,
+    ) -> Result<(), JoinError> {
+        let node = enrolment.node;
+        match step {
+            Step::NoteMembership => match member {
+                Some(known) => self.admission.note_membership(node, &known.member).await,
+                None => Ok(()),
+            },
+            Step::Promote => self.promote(node).await,
+            Step::Settle => self.settle(node).await,
+            Step::RemoveAbsent => self.admission.remove_absent(enrolment).await,
+            Step::Forget => self.admission.record(JoinCommand::Forget(node)).await,
+        }
+    }
+
+    /// The second voter of a cluster is needed for every change, so a node must run to get its vote.
+    async fn promote(&self, node: NodeId) -> Result<(), JoinError> {
+        let pulse = self.nodes.pulse_of(node);
+        if !self.is_heard(node) || !pulse.is_some_and(|(pulse, _)| pulse.is_ready) {
+            return Ok(());
+        }
+        self.plane().promote(node).await?;
+        tracing::info!(node, "a node has caught up, and is a voter");
+        self.settle(node).await
+    }
+
+    async fn settle(&self, node: NodeId) -> Result<(), JoinError> {
+        let from = Standing::AwaitsVote;
+        let to = Standing::Joined;
+        self.admission
+            .record(JoinCommand::Advance { node, from, to })
+            .await
+    }
+
+    /// Notes the ids of members that an operator has added, because a certificate names its node after the removal too.
+    async fn take_node_ids(&self, joining: &Joining, status: &Status) {
+        let last = status.members.keys().max().copied().unwrap_or_default();
+        // An assigned id is higher than that of the leader, so it is never 1.
+        if last > joining.last_node_id().max(1)
+            && let Err(error) = self.admission.record(JoinCommand::TakeNodeIds(last)).await
+        {
+            tracing::debug!(last, %error, "the ids of the members are left for the next round");
+        }
+    }
+}
+
+fn next_step(
+    enrolment: &Enrolment,
+    member: Option<&MemberStatus>,
+    is_overdue: bool,
+) -> Option<Step> {
+    let Some(member) = member else {
+        return match enrolment.standing {
+            Standing::Admitted => is_overdue.then_some(Step::RemoveAbsent),
+            Standing::AwaitsVote | Standing::Joined => Some(Step::Forget),
+            Standing::Absent => None,
+        };
+    };
+    let is_removable = !member.is_voter && enrolment.token.is_some();
+    let wants_vote = member.member.roles.voter && !member.is_voter;
+    match enrolment.standing {
+        Standing::Absent => is_removable.then_some(Step::RemoveAbsent),
+        _ if is_removable && is_overdue => Some(Step::RemoveAbsent),
+        Standing::Admitted => Some(Step::NoteMembership),
+        Standing::AwaitsVote if wants_vote => Some(Step::Promote),
+        Standing::AwaitsVote => Some(Step::Settle),
+        Standing::Joined => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tandem_catalog::joining::{JoinRole, SecretHash};
+    use tandem_consensus::{Member, Roles};
+    use tandem_model::JoinTokenId;
+
+    use super::*;
+
+    fn enrolment(standing: Standing) -> Enrolment {
+        Enrolment {
+            node: 2,
+            secret: SecretHash([0; 32]),
+            token: Some(JoinTokenId::from_random(1)),
+            role: JoinRole::Voter,
+            standing,
+            schema_level: 0,
+        }
+    }
+
+    fn member(is_voter: bool) -> MemberStatus {
+        let roles = Roles {
+            voter: true,
+            ..Roles::default()
+        };
+        MemberStatus {
+            member: Member {
+                roles,
+                ..Member::default()
+            },
+            is_voter,
+            matched_index: None,
+            journal_differs: false,
+            notice: None,
+        }
+    }
+
+    #[test]
+    fn voters_and_the_founder_are_never_removed() {
+        let joined = enrolment(Standing::Joined);
+        let step = next_step(&joined, Some(&member(false)), true);
+        assert_eq!(step, Some(Step::RemoveAbsent));
+        assert_eq!(next_step(&joined, Some(&member(true)), true), None);
+        let founder = Enrolment {
+            token: None,
+            ..joined
+        };
+        assert_eq!(next_step(&founder, Some(&member(false)), true), None);
+    }
+
+    #[test]
+    fn demoted_voter_is_not_promoted_again() {
+        let learner = member(false);
+        let step = |standing| next_step(&enrolment(standing), Some(&learner), false);
+        assert_eq!(step(Standing::AwaitsVote), Some(Step::Promote));
+        assert_eq!(step(Standing::Joined), None);
+    }
+
+    #[test]
+    fn interrupted_changes_are_finished() {
+        let learner = member(false);
+        let step = |standing| next_step(&enrolment(standing), Some(&learner), false);
+        assert_eq!(step(Standing::Admitted), Some(Step::NoteMembership));
+        assert_eq!(step(Standing::Absent), Some(Step::RemoveAbsent));
+    }
+}

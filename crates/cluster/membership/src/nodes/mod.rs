@@ -1,0 +1,335 @@
+//! The state of the cluster's nodes, from their heartbeats.
+
+mod capacity;
+mod certificate;
+mod close_watch;
+mod detector;
+mod far_voters;
+mod from_wire;
+mod liveness;
+mod members;
+mod prober;
+mod pulse;
+mod report;
+mod service;
+mod to_wire;
+
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant};
+
+use tandem_consensus::{Member, NodeId, SchemaLevel};
+use tandem_control_plane::ControlPlane;
+use tandem_dispatch::placement::{DecidingNode, GatewayState, GatewayView, Load};
+use tandem_model::Region;
+use tandem_peers::{Links, Peers};
+use tandem_tasks::Spawner;
+use tandem_tasks::lock;
+use tokio::sync::watch;
+
+pub use capacity::Capacity;
+pub use certificate::CertificateReport;
+pub use close_watch::CloseWatch;
+use close_watch::CloseWatches;
+pub use liveness::{Incarnation, Liveness, NodeState};
+use members::Members;
+use prober::Prober;
+pub use pulse::{DiskUsage, HEARTBEAT_EXPIRY, NodeFacts, PULSE_INTERVAL, Pulse};
+pub use service::NodesService;
+
+/// [`Nodes::refresh_heartbeats`] leaves younger heartbeats as they are.
+const MAX_FRESH_AGE: Duration = Duration::from_secs(2);
+
+/// Whether a node takes new calls and rooms.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub enum Admission {
+    /// The node takes them.
+    #[default]
+    Open,
+    /// Closed until an operator opens it again, or the node restarts.
+    Drained,
+    /// Like [`Self::Drained`], and the node moves its calls and rooms to other nodes.
+    HandingOver,
+    /// Closed for good.
+    ShuttingDown,
+}
+
+/// The state of this node and of the other members.
+pub struct Nodes {
+    plane: ControlPlane,
+    process: Process,
+    facts: Mutex<NodeFacts>,
+    cpu_permille: AtomicU32,
+    capacity: Capacity,
+    disk: Mutex<Option<DiskUsage>>,
+    is_ready: AtomicBool,
+    admission: watch::Sender<Admission>,
+    members: Members,
+    close_watches: CloseWatches,
+}
+
+struct Process {
+    incarnation: Incarnation,
+    started_at: Instant,
+}
+
+impl Default for Process {
+    fn default() -> Self {
+        Self {
+            // 0 stands for an unknown incarnation.
+            incarnation: Incarnation(rand::random::<u64>().max(1)),
+            started_at: Instant::now(),
+        }
+    }
+}
+
+impl Nodes {
+    /// Starts the task that passes changes of the membership on. [`Self::detect_failures`] must run too.
+    #[must_use]
+    pub fn start(plane: ControlPlane, tasks: &Spawner) -> Arc<Self> {
+        if plane.cluster().is_some() {
+            let plane = plane.clone();
+            tasks.spawn("follower of members", async move {
+                plane.follow_members().await
+            });
+        }
+        Arc::new(Self::new(plane))
+    }
+
+    fn new(plane: ControlPlane) -> Self {
+        let process = Process::default();
+        Self {
+            members: Members::new(plane.clone(), process.incarnation),
+            plane,
+            process,
+            facts: Mutex::default(),
+            cpu_permille: AtomicU32::new(0),
+            capacity: Capacity::default(),
+            disk: Mutex::default(),
+            is_ready: AtomicBool::new(false),
+            admission: watch::Sender::default(),
+            close_watches: CloseWatches::default(),
+        }
+    }
+
+    /// Sends requests to the other members.
+    #[must_use]
+    pub fn peers(&self) -> &Peers {
+        self.plane.peers()
+    }
+
+    /// The log of this node.
+    #[must_use]
+    pub fn plane(&self) -> &ControlPlane {
+        &self.plane
+    }
+
+    /// Sets this node's configuration for heartbeats.
+    pub fn introduce(&self, own: NodeFacts) {
+        *lock(&self.facts) = own;
+    }
+
+    /// Marks this node as ready for calls.
+    pub fn set_ready(&self) {
+        tracing::debug!(node = self.plane.node_id(), "node is ready");
+        self.is_ready.store(true, Ordering::Relaxed);
+    }
+
+    /// Marks this node as shutting down, so that other nodes send it no more calls.
+    pub fn drain(&self) {
+        self.admission.send_replace(Admission::ShuttingDown);
+    }
+
+    /// Drains this node at an operator's request, or ends that. Returns the new state: a shutdown cannot be undone.
+    pub fn set_admission(&self, wanted: Admission) -> Admission {
+        self.admission.send_modify(|admission| {
+            if *admission != Admission::ShuttingDown {
+                *admission = wanted;
+            }
+        });
+        let admission = *self.admission.borrow();
+        tracing::debug!(node = self.plane.node_id(), ?admission, "admission set");
+        admission
+    }
+
+    /// Whether this node is drained or shutting down.
+    #[must_use]
+    pub fn is_draining(&self) -> bool {
+        *self.admission.borrow() != Admission::Open
+    }
+
+    /// Watches whether this node takes new work.
+    #[must_use]
+    pub fn watch_admission(&self) -> watch::Receiver<Admission> {
+        self.admission.subscribe()
+    }
+
+    /// Sets this node's processor use, in thousandths of the machine's capacity.
+    pub fn set_cpu(&self, permille: u32) {
+        self.cpu_permille.store(permille, Ordering::Relaxed);
+    }
+
+    /// The room for new calls on this node's media threads.
+    #[must_use]
+    pub fn capacity(&self) -> &Capacity {
+        &self.capacity
+    }
+
+    /// Sets the disk usage that this node reports.
+    pub fn set_disk(&self, disk: DiskUsage) {
+        *lock(&self.disk) = Some(disk);
+    }
+
+    /// Identifies this run of the process.
+    #[must_use]
+    pub fn incarnation(&self) -> Incarnation {
+        self.process.incarnation
+    }
+
+    /// Keeps the heartbeats and the liveness of the other members current. Runs until it is dropped.
+    pub async fn detect_failures(&self) {
+        let own = || self.pulse();
+        self.prober().run(&self.close_watches, own).await;
+    }
+
+    /// Fetches the heartbeats of all other members now, for an answer that must show a recent change.
+    pub async fn fetch_heartbeats(&self) {
+        self.members.follow(&self.plane.status());
+        let others = self.members.detector().roster().others().collect();
+        self.prober().fetch(others).await;
+    }
+
+    /// Fetches the heartbeats that are older than two seconds, except those of members that are away. In a large cluster
+    /// only changes of state and larger changes of load spread by themselves. In a small one this returns at once.
+    pub async fn refresh_heartbeats(&self) {
+        let stale = self.members.detector().stale(MAX_FRESH_AGE, Instant::now());
+        self.prober().fetch(stale).await;
+    }
+
+    fn prober(&self) -> Prober<'_> {
+        Prober::new(&self.plane, &self.members)
+    }
+
+    /// Watches the verdicts of [`Self::detect_failures`] on the other members. A new member has none until it or a
+    /// neighbour has answered, or its first request is overdue.
+    #[must_use]
+    pub fn watch_liveness(&self) -> watch::Receiver<BTreeMap<NodeId, Liveness>> {
+        self.members.watch_liveness()
+    }
+
+    /// Has a member probed fast, beginning at once. [`Self::watch_liveness`] then shows the end of its process at once,
+    /// and its silence after five round trips and 0.6 s, in another region 0.9 s. If the connection must be opened first,
+    /// these times are 0.7 s and 2 s.
+    pub fn watch_closely(&self, node: NodeId) -> CloseWatch {
+        self.close_watches.add(node)
+    }
+
+    /// Has a member probed once, because a request to it has failed although it seemed to be alive.
+    pub fn doubt(&self, node: NodeId) {
+        self.members.detector().check(node);
+    }
+
+    /// Whether the cluster is so small that all members probe each other, and keep their connections open.
+    #[must_use]
+    pub fn is_small_cluster(&self) -> bool {
+        self.members.detector().roster().is_small()
+    }
+
+    /// The round trips to the other members.
+    #[must_use]
+    pub fn links(&self) -> &Links {
+        self.peers().links()
+    }
+
+    /// The heartbeat of this node.
+    #[must_use]
+    pub fn pulse(&self) -> Pulse {
+        let facts = lock(&self.facts).clone();
+        let load = Load {
+            calls: u32::try_from(self.plane.calls().live()).unwrap_or(u32::MAX),
+            most_calls: facts.most_calls,
+            cpu_permille: self.cpu_permille.load(Ordering::Relaxed),
+            is_overloaded: self.capacity.is_exhausted(),
+        };
+        Pulse {
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+            facts,
+            load,
+            is_ready: self.is_ready.load(Ordering::Relaxed) && self.plane.has_log(),
+            is_draining: self.is_draining(),
+            revision: self.plane.revision(),
+            staleness: self.plane.staleness(),
+            incarnation: self.process.incarnation,
+            schema_level: SchemaLevel::own(),
+            uptime: self.process.started_at.elapsed(),
+            disk: *lock(&self.disk),
+            certificate: CertificateReport::own(&self.plane),
+        }
+    }
+
+    /// The last heartbeat of a node, and the time since the node was last known to run; `None` if there was none.
+    #[must_use]
+    pub fn pulse_of(&self, node: NodeId) -> Option<(Pulse, Duration)> {
+        if node == self.plane.node_id() {
+            return Some((self.pulse(), Duration::ZERO));
+        }
+        self.members.last_heartbeat(node)
+    }
+
+    /// This node, as the deciding node for placement.
+    #[must_use]
+    pub fn here(&self) -> DecidingNode {
+        DecidingNode {
+            node: self.plane.node_id(),
+            region: lock(&self.facts).region.clone(),
+        }
+    }
+
+    /// All gateways of the cluster, as this node sees them. A node without a cluster sees only itself.
+    #[must_use]
+    pub fn gateways(&self) -> Vec<GatewayView> {
+        let members = self.plane.status().members;
+        let others = members
+            .iter()
+            .filter(|(id, _)| **id != self.plane.node_id())
+            .filter_map(|(id, status)| self.gateway(*id, Some(&status.member)));
+        let own = self.gateway(self.plane.node_id(), None);
+        own.into_iter().chain(others).collect()
+    }
+
+    /// Like [`Self::gateways`], but a gateway whose process has ended is away at once, and not only when its heartbeat
+    /// expires.
+    #[must_use]
+    pub fn running_gateways(&self) -> Vec<GatewayView> {
+        let mut gateways = self.gateways();
+        let liveness = self.watch_liveness();
+        let liveness = liveness.borrow();
+        for gateway in &mut gateways {
+            let verdict = liveness.get(&gateway.node);
+            if verdict.is_some_and(|verdict| verdict.state == NodeState::Dead) {
+                gateway.state = GatewayState::Away;
+            }
+        }
+        gateways
+    }
+
+    fn gateway(&self, node: NodeId, member: Option<&Member>) -> Option<GatewayView> {
+        let Some((pulse, since)) = self.pulse_of(node) else {
+            // Without a heartbeat, only the membership says that the node is a gateway.
+            let member = member.filter(|member| member.roles.gateway)?;
+            return Some(GatewayView {
+                node,
+                region: Region::try_new(&member.region).ok(),
+                countries: Vec::new(),
+                state: GatewayState::Away,
+            });
+        };
+        pulse.facts.is_gateway.then(|| GatewayView {
+            node,
+            state: pulse.state(since),
+            region: pulse.facts.region,
+            countries: pulse.facts.countries,
+        })
+    }
+}
