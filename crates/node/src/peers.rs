@@ -48,7 +48,6 @@ impl ClusterPort {
         let mut services = services
             .add_service(api.forward.clone())
             .add_service(api.webhook_copies())
-            .add_service(api.call_records())
             .add_service(reception.server());
         if let Some(rooms) = rooms.service() {
             services = services.add_service(rooms);

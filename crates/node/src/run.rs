@@ -14,6 +14,7 @@ mod signalling;
 mod signals;
 mod sip_servers;
 mod state;
+mod stores;
 
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -40,6 +41,7 @@ use self::rooms::{RoomHost, WebRtc};
 use self::signalling::{LastCalls, Signalling};
 use self::signals::{Request, Signals, StartSignals};
 use self::state::State;
+use self::stores::Stores;
 use crate::admission::Admission;
 use crate::capture::SipCapture;
 use crate::peers::{ClusterPort, Credentials};
@@ -47,6 +49,8 @@ use crate::periodic::{NodeParts, PERIOD, run_periodic_tasks};
 
 /// How long the last BYEs and requests may take at shutdown.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
+/// How long a stopping node may copy data whose replica is down. If that is not enough, `cluster remove` refuses the node.
+const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The command that has started the node.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -112,6 +116,7 @@ struct Node {
     /// The phone behind the page for test calls; `None` unless the node has the API key of `tandem dev`.
     test_phone: Option<SipIo<Infallible>>,
     state: State,
+    stores: Stores,
     rooms: RoomHost,
     /// `None` without a cluster.
     peers: Option<ClusterPort>,
@@ -157,7 +162,10 @@ impl Node {
             &streams,
         )?;
         let test_phone = api::start_test_phone(config, media.handle(), &mut api)?;
+        let stores = Stores::open(config, state.nodes(), capture.handle()).await?;
         let backends = Backends {
+            records: stores.records.store().clone(),
+            outboxes: Arc::clone(&stores.outboxes),
             membership: state.membership.clone(),
             usage: Arc::clone(&state.usage),
             phones: Arc::clone(&state.phones),
@@ -172,7 +180,10 @@ impl Node {
         let peers = ClusterPort::start(
             config,
             state.nodes(),
-            state.services(),
+            state
+                .services()
+                .add_service(stores.records.server())
+                .add_service(stores.outboxes.server()),
             rooms.all(),
             &api,
             &enrolment,
@@ -245,6 +256,7 @@ impl Node {
             media,
             test_phone,
             state,
+            stores,
             rooms,
             peers,
             joining,
@@ -326,16 +338,19 @@ impl Node {
         drain::transfer_leadership(self.state.nodes()).await;
     }
 
-    /// Moves the rooms and calls to other nodes. Calls that cannot move may continue here for `grace`.
+    /// Moves the rooms, calls and outboxes to other nodes. Calls that cannot move may continue here for `grace`.
     async fn hand_over(&mut self, grace: Duration) -> LastCalls {
         // The servers still run meanwhile: the remaining calls need them for their agents and for rooms on other nodes.
         // The rooms go first, so that the next gateway of each call finds its room at its new place.
         let rooms = RoomMover::new(self.rooms.all());
         rooms.move_all().await;
-        tokio::select! {
+        let last_calls = tokio::select! {
             last_calls = self.signalling.move_calls(&self.state, grace) => last_calls,
             never = rooms.keep_moving() => match never {},
-        }
+        };
+        // The node may never come back.
+        self.stores.outboxes.hand_over(HAND_OVER_TIMEOUT).await;
+        last_calls
     }
 
     /// Deals with the remaining calls, and stops all parts.
@@ -346,6 +361,7 @@ impl Node {
         self.periodic_tasks.finish().await;
         self.joining.shutdown().await;
         self.api.shutdown(SHUTDOWN_TIMEOUT).await;
+        self.stores.shutdown(SHUTDOWN_TIMEOUT).await;
         self.call_tasks.shutdown(SHUTDOWN_TIMEOUT).await;
         if let Some(peers) = self.peers {
             peers.shutdown().await;

@@ -35,5 +35,4 @@ pub use call_to_wire::call_to_wire;
 pub use methods::AdminMethods;
 pub use objects::draft::check_objects;
 pub use readers::WatchBounds;
-pub use records::exchange::{RecordsOwner, RecordsService};
 pub use watch::{Step, Steps, Watchers};

@@ -7,6 +7,7 @@ use tandem_failover_io::Replication;
 use tandem_membership::Membership;
 use tandem_model::SigningKeys;
 use tandem_outbound::{Outbound, Ringer};
+use tandem_outbox::Outboxes;
 use tandem_registrar_io::phones::PhoneRegistry;
 use tandem_rooms::Cluster;
 use tandem_sip_proto::RefusedNetworks;
@@ -39,6 +40,8 @@ pub struct Handles {
     pub ringer: Arc<Ringer>,
     /// The copies of calls, for failover.
     pub replication: Arc<Replication>,
+    /// The data of this node that needs a replica.
+    pub outboxes: Arc<Outboxes>,
     /// The rooms of all nodes.
     pub rooms: Cluster,
     /// The media streams of this node.

@@ -2,9 +2,11 @@
 
 use std::sync::Arc;
 
+use tandem_call_store::CallStore;
 use tandem_failover_io::Replication;
 use tandem_membership::Membership;
 use tandem_outbound::{Outbound, Ringer};
+use tandem_outbox::Outboxes;
 use tandem_registrar_io::phones::PhoneRegistry;
 use tandem_rooms::Cluster;
 use tandem_telemetry::instruments::MetricsPage;
@@ -24,6 +26,10 @@ pub struct Backends {
     pub ringer: Arc<Ringer>,
     /// The copies of calls, for failover.
     pub replication: Arc<Replication>,
+    /// This node's call records.
+    pub records: CallStore,
+    /// The data of this node that needs a replica. The API adds its webhook events and audit entries.
+    pub outboxes: Arc<Outboxes>,
     /// The rooms of all nodes.
     pub rooms: Cluster,
     /// The page at `/metrics`.

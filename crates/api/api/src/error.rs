@@ -24,9 +24,6 @@ pub enum ServeError {
         /// The error of the operating system.
         source: io::Error,
     },
-    /// A thread of the store of call records cannot be started.
-    #[error("cannot start the store of call records: {0}")]
-    Records(#[source] io::Error),
     /// The protobuf descriptors are invalid.
     #[error("gRPC reflection cannot be served: {0}")]
     Reflection(#[from] tonic_reflection::server::Error),

@@ -7,9 +7,9 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use tandem_api_accounts::{AccountMethods, SipServers};
-use tandem_api_admin::{AdminMethods, CallStreams, RecordsOwner, RecordsService, Watchers};
+use tandem_api_admin::{AdminMethods, CallStreams, Watchers};
 use tandem_api_base::Handles;
-use tandem_api_base::audit::{Audit, AuditMethods, Outbox as AuditOutbox};
+use tandem_api_base::audit::{Audit, AuditMethods, AuditQueue};
 use tandem_api_base::commands::Commands;
 use tandem_api_base::endpoints::Endpoints;
 use tandem_api_base::forward::Forwarder;
@@ -32,9 +32,9 @@ use tandem_signalling::{Agents, DispatchService, Signalling};
 use tandem_sip_proto::OwnPort;
 use tandem_tasks::{Spawner, TaskGroup};
 use tandem_tcp_io::{FairListener, PortLimits};
+use tandem_webhooks::{WebhookReplication, WebhookReplicationService};
 use tandem_wire::DESCRIPTORS;
 use tandem_wire::internal::forward_server::ForwardServer;
-use tandem_wire::internal::records_server::RecordsServer;
 use tandem_wire::internal::webhook_copies_server::WebhookCopiesServer;
 use tonic::codec::CompressionEncoding::Gzip;
 use tonic::transport::Server;
@@ -54,7 +54,6 @@ use crate::http::router::{metrics_router, router};
 use crate::http::state::Http;
 use crate::methods::NodeMethods;
 use crate::ready::Readiness;
-use crate::webhooks::copies::{CopiesOwner, CopiesService};
 use crate::webhooks::notifier::NotifierOwner;
 
 /// The interval of keep-alive pings on gRPC connections.
@@ -85,8 +84,7 @@ pub struct Running {
     is_draining: Arc<AtomicBool>,
     tasks: TaskGroup,
     notifier: NotifierOwner,
-    copies: CopiesOwner,
-    records: RecordsOwner,
+    webhook_replication: WebhookReplication,
 }
 
 /// Starts both servers.
@@ -127,15 +125,15 @@ async fn start(
     let http = listeners.http.address();
     let grpc = listeners.grpc.address();
     let metrics_address = listeners.metrics.as_ref().map(FairListener::address);
-    let outbox = AuditOutbox::open(config.audit_dir.clone()).map_err(ServeError::Audit)?;
+    let queue = AuditQueue::open(config.audit_dir.clone()).map_err(ServeError::Audit)?;
     let tasks = TaskGroup::current();
     let stopping = tasks.stopping();
 
     // First, because agents, recordings and the limits of clients all send events to it.
     let notifier = NotifierOwner::start(&config, &backends).await?;
-    let copies = CopiesOwner::start(nodes, &notifier.webhooks);
-    let records = RecordsOwner::start(config.records.clone(), nodes, config.capture.clone());
-    let records = records.await.map_err(ServeError::Records)?;
+    let webhook_replication = WebhookReplication::start(nodes, &notifier.webhooks);
+    backends.outboxes.add(webhook_replication.outbox());
+    let records = backends.records.clone();
     let (forwarder, leader_connection) = Forwarder::new(
         plane.clone(),
         Arc::clone(nodes),
@@ -143,7 +141,8 @@ async fn start(
         options.forward_timeout,
     );
     tasks.spawn_graceful("client of the leader", leader_connection);
-    let (audit, audit_sender) = Audit::new(outbox, plane.clone(), forwarder.clone());
+    let (audit, audit_sender) = Audit::new(queue, Arc::clone(nodes), forwarder.clone());
+    backends.outboxes.add(audit.outbox());
     tasks.spawn("sender of audit entries", audit_sender);
     let agents = Agents::new(
         Arc::clone(nodes),
@@ -171,7 +170,7 @@ async fn start(
         &config.recordings,
         &format!("{scheme}://{http}"),
         notifier.events.clone(),
-        records.store().clone(),
+        records.clone(),
         stopping.clone(),
     );
     tasks.spawn_graceful("recorder", recorder);
@@ -192,12 +191,12 @@ async fn start(
             Box::new(LiveKitMethods::new(&handles, egress.clone())),
             Box::new(DispatchService::new(&handles, agents)),
             Box::new(call_streams.clone()),
-            Box::new(AuditMethods::new(handles.plane.clone())),
+            Box::new(AuditMethods::new(handles.audit.clone())),
             Box::new(AccountMethods::new(&handles, sip_servers.clone())),
             Box::new(AdminMethods::new(
                 &handles,
                 config.capture.clone(),
-                records.store().clone(),
+                records.clone(),
                 CallRecordings::new(egress.clone()),
                 notifier.webhooks.clone(),
                 call_streams.clone(),
@@ -257,8 +256,7 @@ async fn start(
         is_draining,
         tasks,
         notifier,
-        copies,
-        records,
+        webhook_replication,
     })
 }
 
@@ -321,6 +319,7 @@ fn handles(
         outbound: backends.outbound,
         ringer: backends.ringer,
         replication: backends.replication,
+        outboxes: backends.outboxes,
         rooms: backends.rooms,
         forwarder: writers.forwarder,
         audit: writers.audit,
@@ -337,16 +336,10 @@ impl Running {
         &self.sip_servers
     }
 
-    /// Stores the undelivered webhook events of other nodes. Mount it only where they connect, as it trusts them.
+    /// Stores the undelivered webhook events of other nodes.
     #[must_use]
-    pub fn webhook_copies(&self) -> WebhookCopiesServer<CopiesService> {
-        self.copies.server()
-    }
-
-    /// Keeps the copies of other nodes' call records. Mount it only where they connect, as it trusts them.
-    #[must_use]
-    pub fn call_records(&self) -> RecordsServer<RecordsService> {
-        self.records.server()
+    pub fn webhook_copies(&self) -> WebhookCopiesServer<WebhookReplicationService> {
+        self.webhook_replication.server()
     }
 
     /// Reports on `/readyz` and in gRPC's health service that this node takes no new work. Requests are still served.
@@ -362,10 +355,7 @@ impl Running {
         // After the servers, because clients that leave cause events.
         self.notifier.shutdown(timeout).await;
         // Other nodes deliver the remaining events, unless this node is back soon.
-        tokio::join!(
-            self.copies.shutdown(timeout),
-            self.records.shutdown(timeout)
-        );
+        self.webhook_replication.shutdown(timeout).await;
     }
 }
 

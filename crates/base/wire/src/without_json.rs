@@ -3,8 +3,8 @@
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de, ser};
 
 use crate::internal::{
-    FindRecordingsReply, FindRecordingsRequest, RecordAuditReply, RecordAuditRequest,
-    RecordedCalls, RecordingIds,
+    CopyAuditReply, CopyAuditRequest, FindRecordingsReply, FindRecordingsRequest, RecordAuditReply,
+    RecordAuditRequest, RecordedCalls, RecordingIds,
 };
 
 const REFUSAL: &str = "this message has no JSON form: use protobuf";
@@ -26,6 +26,8 @@ macro_rules! refuse_json {
 }
 
 refuse_json!(
+    CopyAuditReply,
+    CopyAuditRequest,
     FindRecordingsReply,
     FindRecordingsRequest,
     RecordAuditReply,

@@ -33,6 +33,9 @@ pub struct ServeArgs {
     /// File with the token, which is read whenever the token is needed; overrides --token
     #[arg(long, value_name = "FILE")]
     token_file: Option<PathBuf>,
+    /// Let a member of another cluster join with its records; a cluster that is restored from its backup needs no such option
+    #[arg(long, requires = "join")]
+    switch_cluster: bool,
     /// Region of this node [default: local]
     #[arg(long, value_name = "NAME", value_parser = Region::try_new)]
     region: Option<Region>,
@@ -57,7 +60,11 @@ impl ServeArgs {
         let token = file.or(self.token.map(TokenSource::Text));
         let entry = match self.join {
             _ if self.init => Entry::Found,
-            Some(url) => Entry::Join(Invitation { url, token }),
+            Some(url) => Entry::Join(Invitation {
+                url,
+                token,
+                may_switch: self.switch_cluster,
+            }),
             None => Entry::Configured,
         };
         let overrides = Overrides {

@@ -35,6 +35,11 @@ use self::sections::{
 };
 pub use self::threads::Threads;
 
+// The names of these parts in `storage.dir`.
+pub(crate) const LOG_DIR: &str = "log";
+pub(crate) const TRUST_DIR: &str = "trust";
+pub(crate) const KEY_FILE: &str = "vault.key";
+
 /// API key of `tandem dev`.
 pub const DEV_KEY: &str = "devkey";
 /// Secret of [`DEV_KEY`].
@@ -172,20 +177,20 @@ impl Config {
     /// Returns the directory of the log, with journal and snapshot.
     #[must_use]
     pub fn log_dir(&self) -> PathBuf {
-        self.storage.dir.join("log")
+        self.storage.dir.join(LOG_DIR)
     }
 
     /// Returns the directory of the node's certificate and keys.
     #[must_use]
     pub fn trust_dir(&self) -> PathBuf {
-        self.storage.dir.join("trust")
+        self.storage.dir.join(TRUST_DIR)
     }
 
     /// Returns the file with the encryption key, which is unused if the key is in the environment.
     #[must_use]
     pub fn key_file(&self) -> PathBuf {
         let file = self.secrets.key_file.clone();
-        file.unwrap_or_else(|| self.storage.dir.join("vault.key"))
+        file.unwrap_or_else(|| self.storage.dir.join(KEY_FILE))
     }
 
     /// Returns the file with the webhook events of this node.

@@ -8,13 +8,19 @@ use anyhow::{Context as _, Result};
 use serde::{Deserialize, Serialize};
 use tandem_membership::enrolment::Secret;
 
-/// The node's place in its cluster. The file is written last, so it also says that the node has joined.
+pub(super) const MEMBER_FILE: &str = "member.toml";
+pub(super) const SECRET_FILE: &str = "node-secret";
+pub(super) const ADMIN_KEY_FILE: &str = "admin.env";
+
+/// The node's id in its cluster. The file is written last, so it also says that the node has joined.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub(super) struct Place {
+pub(super) struct MemberFile {
     pub(super) cluster: String,
     pub(super) node: u64,
     /// Only for early and clear errors. The leader goes by its own record.
     pub(super) may_vote: bool,
+    /// The CA that the node's last token of this cluster pins. It may have been replaced since.
+    pub(super) token_authority: Option<String>,
 }
 
 /// The files of a node that founds or joins a cluster.
@@ -35,23 +41,23 @@ impl NodeFiles {
     /// The file with the first API key of a cluster that was founded without `[api.keys]`.
     #[must_use]
     pub fn admin_key_path(&self) -> PathBuf {
-        self.dir.join("admin.env")
+        self.dir.join(ADMIN_KEY_FILE)
     }
 
-    pub(super) fn has_place(&self) -> bool {
-        self.place_path().exists()
+    pub(super) fn has_membership(&self) -> bool {
+        self.member_path().exists()
     }
 
-    pub(super) fn place(&self) -> Result<Option<Place>> {
-        let path = self.place_path();
+    pub(super) fn membership(&self) -> Result<Option<MemberFile>> {
+        let path = self.member_path();
         let Some(bytes) = read(&path)? else {
             return Ok(None);
         };
         toml::from_slice(&bytes).with_context(|| path.display().to_string())
     }
 
-    pub(super) fn store_place(&self, place: &Place) -> Result<()> {
-        self.write(&self.place_path(), toml::to_string(place)?.as_bytes())
+    pub(super) fn store_membership(&self, member: &MemberFile) -> Result<()> {
+        self.write(&self.member_path(), toml::to_string(member)?.as_bytes())
     }
 
     pub(super) fn has_secret(&self) -> bool {
@@ -63,7 +69,7 @@ impl NodeFiles {
     pub(super) fn secret(&self) -> Result<Secret> {
         let path = self.secret_path();
         let stored = read(&path)?;
-        if stored.is_none() && !self.has_place() {
+        if stored.is_none() && !self.has_membership() {
             let secret = Secret::random();
             self.write(&path, secret.reveal())?;
             return Ok(secret);
@@ -79,12 +85,12 @@ impl NodeFiles {
         self.write(&self.admin_key_path(), text.as_bytes())
     }
 
-    fn place_path(&self) -> PathBuf {
-        self.dir.join("member.toml")
+    fn member_path(&self) -> PathBuf {
+        self.dir.join(MEMBER_FILE)
     }
 
     fn secret_path(&self) -> PathBuf {
-        self.dir.join("node-secret")
+        self.dir.join(SECRET_FILE)
     }
 
     /// The process's umask keeps other users from reading the file.

@@ -7,7 +7,7 @@ use tandem_membership::Membership;
 use tandem_membership::enrolment::Admission;
 use tandem_model::{ApiKeySpec, Role};
 
-use super::files::{NodeFiles, Place};
+use super::files::{MemberFile, NodeFiles};
 use super::prepare::Managed;
 use crate::config::Config;
 
@@ -43,10 +43,11 @@ pub async fn found(
         files.store_admin_key(&first_key(config, plane).await?)?;
     }
     // From now on the node never founds a cluster, also if it loses its log.
-    files.store_place(&Place {
+    files.store_membership(&MemberFile {
         cluster: plane.cluster().context("no cluster")?.name.clone(),
         node: plane.node_id(),
         may_vote: true,
+        token_authority: None,
     })
 }
 

@@ -1,7 +1,7 @@
 //! The URL and the token of `--join`, and the first enrolment with them.
 
 use std::io::Write as _;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
@@ -9,11 +9,11 @@ use tandem_control_plane::Vault;
 use tandem_http_client::HttpClient;
 use tandem_membership::enrolment::{Applicant, ClusterUrl, Enrolled, JoinError, Token};
 use tandem_tasks::Backoff;
-use tandem_trust::Directory;
+use tandem_trust::{Directory, Fingerprint};
 
-use super::files::{NodeFiles, Place};
-use crate::config::Config;
+use super::files::{MemberFile, NodeFiles};
 use crate::config::values::Secret;
+use crate::config::{Config, TRUST_DIR};
 
 /// The pauses between requests to a cluster that is unavailable.
 pub(super) const RETRIES: Backoff =
@@ -26,6 +26,8 @@ pub struct Invitation {
     pub url: ClusterUrl,
     /// A member needs none to restart.
     pub token: Option<TokenSource>,
+    /// Whether a member may follow the token to a cluster that is not restored from its own.
+    pub may_switch: bool,
 }
 
 /// Where the token is.
@@ -51,31 +53,68 @@ impl Invitation {
     }
 
     /// Enrols a new node, and stores its certificate and the vault key. Waits for as long as the cluster is unavailable.
-    pub(super) async fn accept(&self, config: &Config, needs_vote: bool) -> Result<Place> {
-        let files = NodeFiles::new(&config.storage.dir);
-        let trust = Directory::new(config.trust_dir());
-        let key = trust.next_key().context("the key of this node")?;
+    pub(super) async fn accept(&self, config: &Config, needs_vote: bool) -> Result<MemberFile> {
+        let enrolled = self
+            .enrol_into(config, &config.storage.dir, needs_vote)
+            .await?;
+        store_vault_key(config, &config.key_file(), &enrolled.vault_key)?;
+        self.install(&config.storage.dir, &enrolled)
+    }
+
+    /// Enrols with the secret and the key in `dir`, which are made if they are missing.
+    pub(super) async fn enrol_into(
+        &self,
+        config: &Config,
+        dir: &Path,
+        needs_vote: bool,
+    ) -> Result<Enrolled> {
+        let key = trust_in(dir).next_key().context("the key of this node")?;
         let applicant = Applicant {
-            secret: &files.secret()?,
+            secret: &NodeFiles::new(dir).secret()?,
             key: key.public(),
             is_returning: false,
             needs_vote,
         };
         let http = config.webhooks.http_client().context("webhooks.ca")?;
-        let enrolled = self.enrol_when_available(&http, &applicant).await?;
+        Ok(self.enrol_when_available(&http, &applicant).await?)
+    }
 
-        store_vault_key(config, &enrolled.vault_key)?;
-        trust
+    /// Stores the certificate in `dir`, and then the file that says that the node has joined.
+    pub(super) fn install(&self, dir: &Path, enrolled: &Enrolled) -> Result<MemberFile> {
+        trust_in(dir)
             .install(&enrolled.issued)
             .context("the certificate of this node")?;
         let claims = enrolled.issued.certificate().claims.clone();
-        let place = Place {
+        let member = MemberFile {
             cluster: claims.cluster,
             node: claims.node,
             may_vote: claims.may_vote,
+            token_authority: self.token().ok().map(|token| token.authority.to_string()),
         };
-        files.store_place(&place)?;
-        Ok(place)
+        NodeFiles::new(dir).store_membership(&member)?;
+        Ok(member)
+    }
+
+    /// Whether the token is for another cluster than the one with these CAs. Asks the member at the URL, and sends no secret.
+    ///
+    /// # Errors
+    /// The token cannot be read, or the member does not answer or does not fit the token.
+    pub(super) async fn is_for_another_cluster(
+        &self,
+        http: &HttpClient,
+        own: &[Fingerprint],
+    ) -> Result<bool, JoinError> {
+        let authority = self.token()?.authority;
+        if own.contains(&authority) {
+            return Ok(false);
+        }
+        self.url.connect(http, &[authority]).await?;
+        // A node that has missed a rotation does not know the token's CA either, but its own leads to that.
+        match self.url.connect(http, own).await {
+            Ok(_) => Ok(false),
+            Err(JoinError::Untrusted(_)) => Ok(true),
+            Err(error) => Err(error),
+        }
     }
 
     async fn enrol_when_available(
@@ -111,12 +150,15 @@ impl Invitation {
     }
 }
 
+fn trust_in(dir: &Path) -> Directory {
+    Directory::new(dir.join(TRUST_DIR))
+}
+
 /// A key that the operator provides stays. The leader admits the node only if that is the cluster's.
-fn store_vault_key(config: &Config, key: &str) -> Result<()> {
+pub(super) fn store_vault_key(config: &Config, file: &Path, key: &str) -> Result<()> {
     let secrets = &config.secrets;
     if secrets.key_env.is_some() || secrets.key_file.as_ref().is_some_and(|file| file.exists()) {
         return Ok(());
     }
-    let file = config.key_file();
-    Vault::install(&file, key).with_context(|| format!("the key file {}", file.display()))
+    Vault::install(file, key).with_context(|| format!("the key file {}", file.display()))
 }

@@ -9,6 +9,7 @@ mod invitation;
 mod overrides;
 mod prepare;
 mod presence;
+mod switch;
 
 pub use files::NodeFiles;
 pub use founding::found;

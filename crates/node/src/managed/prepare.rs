@@ -7,9 +7,10 @@ use tandem_cli::Fault;
 use tandem_membership::enrolment::Secret;
 use tandem_trust::Directory;
 
-use super::files::{NodeFiles, Place};
+use super::files::{MemberFile, NodeFiles};
 use super::invitation::Invitation;
 use super::overrides::{Overrides, advertise_own_address};
+use super::switch;
 use crate::config::sections::Role;
 use crate::config::{self, Config, ConfigError, GivenKeys};
 use crate::private_data;
@@ -88,7 +89,7 @@ pub fn prepare(
         keys.clone_from(given);
     })?;
     let managed = if is_managed {
-        take_place(&mut config, &keys, entry).map(Some)
+        take_membership(&mut config, &keys, entry).map(Some)
     } else {
         check_has_cluster(&config, &entry).map(|()| None)
     };
@@ -105,7 +106,7 @@ pub fn prepare(
 fn manages_itself(config: &Config, entry: &Entry) -> bool {
     let files = NodeFiles::new(&config.storage.dir);
     let has_log = config.log_dir().join("identity").exists();
-    files.has_place()
+    files.has_membership()
         || match entry {
             Entry::Configured => false,
             Entry::Found => !has_log || files.has_secret(),
@@ -123,7 +124,7 @@ fn check_has_cluster(config: &Config, entry: &Entry) -> Result<()> {
     Ok(())
 }
 
-fn take_place(config: &mut Config, given: &GivenKeys, entry: Entry) -> Result<Managed> {
+fn take_membership(config: &mut Config, given: &GivenKeys, entry: Entry) -> Result<Managed> {
     private_data::restrict_new_files();
     private_data::protect(config)
         .with_context(|| format!("storage.dir {}", config.storage.dir.display()))?;
@@ -132,15 +133,21 @@ fn take_place(config: &mut Config, given: &GivenKeys, entry: Entry) -> Result<Ma
         Entry::Join(invitation) => Some(invitation),
         Entry::Configured | Entry::Found => None,
     };
-    let secret = files.secret()?;
-    let stored = files.place()?;
+    switch::finish(&config.storage.dir)
+        .with_context(|| format!("storage.dir {}", config.storage.dir.display()))?;
+    let stored = files.membership()?;
     let is_founding = stored.is_none() && invitation.is_none();
-    let place = match (stored, &invitation) {
-        (Some(place), _) => place,
-        (None, Some(invitation)) => join(config, given, invitation)?,
-        (None, None) => begin_founding(config)?,
+    let member = match (stored, &invitation) {
+        (Some(member), None) => member,
+        (stored, Some(invitation)) => join(config, given, invitation, stored.as_ref())?,
+        (None, None) => {
+            // First, because the next start knows by the secret that this log is being founded.
+            files.secret()?;
+            begin_founding(config)?
+        }
     };
-    adopt(config, given, place)?;
+    let secret = files.secret()?;
+    adopt(config, given, member)?;
     let peer = invitation
         .as_ref()
         .map(|invitation| invitation.url.address());
@@ -152,21 +159,35 @@ fn take_place(config: &mut Config, given: &GivenKeys, entry: Entry) -> Result<Ma
     })
 }
 
-fn join(config: &Config, given: &GivenKeys, invitation: &Invitation) -> Result<Place> {
+/// Enrols a new node, or a member whose token is for another cluster.
+fn join(
+    config: &Config,
+    given: &GivenKeys,
+    invitation: &Invitation,
+    stored: Option<&MemberFile>,
+) -> Result<MemberFile> {
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build()?;
+    if let Some(member) = stored
+        && !runtime.block_on(switch::is_invited_elsewhere(config, member, invitation))?
+    {
+        return Ok(member.clone());
+    }
     ensure!(
         !given.contains("node.id"),
         "node.id is {}, but the cluster assigns the id of a node that joins: remove node.id",
         config.node.id
     );
     let needs_vote = given.contains("node.roles") && config.node.has_role(Role::Voter);
-    let runtime = tokio::runtime::Builder::new_current_thread()
-        .enable_all()
-        .build()?;
-    let accepted = runtime.block_on(invitation.accept(config, needs_vote));
-    accepted.with_context(|| format!("this node cannot join {}", invitation.url))
+    let joined = match stored {
+        Some(_) => runtime.block_on(switch::switch(config, invitation, needs_vote)),
+        None => runtime.block_on(invitation.accept(config, needs_vote)),
+    };
+    joined.with_context(|| format!("this node cannot join {}", invitation.url))
 }
 
-fn begin_founding(config: &Config) -> Result<Place> {
+fn begin_founding(config: &Config) -> Result<MemberFile> {
     ensure!(
         config.node.has_role(Role::Voter),
         "node.roles lacks \"voter\", which the first node of a cluster needs: add it"
@@ -177,24 +198,25 @@ fn begin_founding(config: &Config) -> Result<Place> {
         .context("the directory of certificates")?;
     let name = config.cluster.as_ref().map(|cluster| cluster.name.as_str());
     let name = name.filter(|name| !name.is_empty());
-    Ok(Place {
+    Ok(MemberFile {
         cluster: name.unwrap_or(DEFAULT_CLUSTER_NAME).to_owned(),
         node: config.node.id,
         may_vote: true,
+        token_authority: None,
     })
 }
 
-/// Writes the node's place into its configuration, unless that contradicts it.
-fn adopt(config: &mut Config, given: &GivenKeys, place: Place) -> Result<()> {
+/// Writes the node's membership into its configuration, unless that contradicts it.
+fn adopt(config: &mut Config, given: &GivenKeys, member: MemberFile) -> Result<()> {
     let node = &mut config.node;
     ensure!(
-        !given.contains("node.id") || node.id == place.node,
+        !given.contains("node.id") || node.id == member.node,
         "node.id is {}, but the data directory belongs to node {}: remove node.id",
         node.id,
-        place.node
+        member.node
     );
-    node.id = place.node;
-    if !place.may_vote {
+    node.id = member.node;
+    if !member.may_vote {
         ensure!(
             !given.contains("node.roles") || !node.has_role(Role::Voter),
             "node.roles has \"voter\", but this node has joined with a gateway's token, which makes no voter: remove that role"
@@ -203,11 +225,11 @@ fn adopt(config: &mut Config, given: &GivenKeys, place: Place) -> Result<()> {
     }
     let cluster = config.cluster.get_or_insert_default();
     ensure!(
-        cluster.name.is_empty() || cluster.name == place.cluster,
+        cluster.name.is_empty() || cluster.name == member.cluster,
         "cluster.name is {:?}, but this node belongs to the cluster {:?}: remove cluster.name",
         cluster.name,
-        place.cluster
+        member.cluster
     );
-    cluster.name = place.cluster;
+    cluster.name = member.cluster;
     Ok(())
 }

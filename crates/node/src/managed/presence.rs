@@ -95,6 +95,7 @@ impl Presence {
     async fn become_member(&mut self) -> Result<(), JoinError> {
         let mut backoff = RETRIES;
         while let Err(error) = self.announce().await {
+            let error = self.other_cluster().await.unwrap_or(error);
             if let JoinError::Refused(_) = error {
                 self.replication.copies().set_node_removed(true);
                 self.refuse_new_calls(&error);
@@ -113,6 +114,15 @@ impl Presence {
         }
         self.warned_at = None;
         Ok(())
+    }
+
+    /// The refusal for a node whose token is for another cluster. Only a new start can join that.
+    async fn other_cluster(&self) -> Option<JoinError> {
+        let invitation = self.managed.invitation.as_ref()?;
+        let own = self.trust.anchors().authorities();
+        invitation.is_for_another_cluster(&self.http, &own).await.ok()?.then(|| {
+            JoinError::Refused(format!("its cluster does not answer, and its token is for the one at {}: start it again to join that", invitation.url))
+        })
     }
 
     /// The node would route new calls by a catalog that never changes again.

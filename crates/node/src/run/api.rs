@@ -47,10 +47,6 @@ pub(super) fn api_config(
             &config.storage,
             config.webhooks.networks(),
         ),
-        records: config
-            .records
-            .to_store(&config.storage, &config.limits, &config.failover)
-            .context("records.postgres_url")?,
         audit_dir: config.storage.dir.join("audit"),
         capture: capture.clone(),
         streams: streams.clone(),

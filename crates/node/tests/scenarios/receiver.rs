@@ -16,7 +16,8 @@ const MAX_EVENTS: usize = 1_000;
 /// Records every request, and by default accepts it.
 pub(crate) struct Receiver {
     address: SocketAddr,
-    events: EventReceiver<Value>,
+    /// Each with the status of its answer.
+    events: EventReceiver<(Value, u16)>,
     status: Arc<AtomicU16>,
     is_over: Arc<AtomicBool>,
     listening: Option<JoinHandle<()>>,
@@ -61,7 +62,20 @@ impl Receiver {
 
     /// Waits for the next event.
     pub(crate) fn next(&self) -> Value {
-        self.events.recv_timeout(TIMEOUT).expect("an event in time")
+        self.events
+            .recv_timeout(TIMEOUT)
+            .expect("an event in time")
+            .0
+    }
+
+    /// Waits for the next event that got a 2xx.
+    pub(crate) fn next_accepted(&self) -> Value {
+        loop {
+            let (event, status) = self.events.recv_timeout(TIMEOUT).expect("an event in time");
+            if status < 300 {
+                return event;
+            }
+        }
     }
 }
 
@@ -77,7 +91,7 @@ impl Drop for Receiver {
 }
 
 /// Reads the requests of one connection until it closes.
-fn take(stream: &TcpStream, sender: &SyncSender<Value>, status: &AtomicU16) {
+fn take(stream: &TcpStream, sender: &SyncSender<(Value, u16)>, status: &AtomicU16) {
     let mut reader = BufReader::new(stream);
     loop {
         let mut length = 0;
@@ -102,7 +116,7 @@ fn take(stream: &TcpStream, sender: &SyncSender<Value>, status: &AtomicU16) {
         let status = status.load(Ordering::Relaxed);
         let answer = format!("HTTP/1.1 {status} Test\r\nContent-Length: 0\r\n\r\n");
         // The test may have ended.
-        let _ = sender.try_send(event);
+        let _ = sender.try_send((event, status));
         if reader.get_mut().write_all(answer.as_bytes()).is_err() {
             return;
         }

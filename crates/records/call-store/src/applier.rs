@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 use crossbeam_channel::{Receiver, RecvTimeoutError};
 use tandem_wire::internal as wire;
+use tandem_wire::internal::record_entry::Change;
 use tokio::sync::watch;
 
 use crate::database::{self, Sweep};
@@ -49,6 +50,7 @@ impl Target {
         match self {
             _ if is_for_all_databases(entry) => true,
             Self::Postgres(_) => entry.is_for_postgres,
+            Self::Local { origin, .. } if is_figures_of(entry, *origin) => false,
             Self::Local {
                 region,
                 is_only_database,
@@ -72,6 +74,15 @@ impl Target {
             }
         }
     }
+}
+
+/// The origin's own rows are the original, and may be newer by now.
+fn is_figures_of(entry: &wire::RecordEntry, origin: u64) -> bool {
+    matches!(entry.change, Some(Change::Figures(_)))
+        && entry
+            .writer
+            .as_ref()
+            .is_some_and(|writer| writer.origin == origin)
 }
 
 pub(crate) struct Applier {

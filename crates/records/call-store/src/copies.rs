@@ -1,10 +1,10 @@
-//! The outbox as the sender and the holder of copies see it. The API carries the entries between nodes.
+//! The outbox as the sender of copies and their replica see it.
 
 use std::time::Duration;
 
 use tandem_wire::internal as wire;
 
-use crate::outbox::{OutboxFile, is_for_all_databases};
+use crate::outbox::{OutboxFile, Pending, is_for_all_databases};
 use crate::progress::{Place, State};
 use crate::{CallStore, StoreError};
 
@@ -56,11 +56,7 @@ impl Copies {
             progress.wait(POSTGRES_GRACE, is_settled).await;
         }
         let positions = progress.state().positions;
-        let outbox = self.outbox.clone();
-        let read = tokio::task::spawn_blocking(move || outbox.read(positions.copied, head));
-        let rows = read
-            .await
-            .map_err(|error| StoreError::Other(error.to_string()))??;
+        let rows = self.read(positions.copied, head).await?;
         let last_row = rows.last().map_or(head, |row| row.sequence);
         let mut entries = Vec::new();
         for row in rows.into_iter().filter(|row| !row.is_copy) {
@@ -74,6 +70,40 @@ impl Copies {
         Ok(Uncopied { entries, last_row })
     }
 
+    /// The next entries after a row that still wait for PostgreSQL, those of other nodes too; `None` after the last.
+    pub(crate) async fn waiting_for_postgres(
+        &self,
+        after: &mut u64,
+    ) -> Result<Option<Vec<wire::RecordEntry>>, StoreError> {
+        let positions = self.store.progress.state().positions;
+        let rows = self
+            .read(positions.postgres.max(*after), positions.head)
+            .await?;
+        let Some(last) = rows.last() else {
+            return Ok(None);
+        };
+        *after = last.sequence;
+        Ok(Some(
+            rows.into_iter()
+                .flat_map(|row| row.entries)
+                .filter(|entry| entry.is_for_postgres)
+                .collect(),
+        ))
+    }
+
+    async fn read(&self, position: u64, head: u64) -> Result<Vec<Pending>, StoreError> {
+        let outbox = self.outbox.clone();
+        let rows = tokio::task::spawn_blocking(move || outbox.read(position, head)).await;
+        rows.map_err(|error| StoreError::Other(error.to_string()))?
+    }
+
+    /// Waits until the sender has sent all entries so far, or waits for a replica itself.
+    pub(crate) async fn sent(&self) {
+        let head = self.store.progress.state().positions.head;
+        let is_sent = |state: &State| state.positions.copied >= head || state.is_copying_stalled;
+        self.store.progress.wait(Duration::MAX, is_sent).await;
+    }
+
     /// Notes that these entries need no further attempt.
     pub fn confirm(&self, uncopied: &Uncopied) {
         self.store
@@ -81,24 +111,24 @@ impl Copies {
             .advance(|positions| positions.copied = uncopied.last_row);
     }
 
-    /// Writes all answered calls again, for a holder that lacks them.
+    /// Writes all answered calls again, for a replica that lacks them.
     pub fn reopen_calls(&self) {
         self.store.progress.reopen_calls();
     }
 
-    /// Says whether the sender is waiting for a holder, so that a shutdown does not wait for the sender.
+    /// Says whether the sender is waiting for a replica, so that a shutdown does not wait for the sender.
     pub fn set_stalled(&self, is_stalled: bool) {
         self.store.progress.set_copying_stalled(is_stalled);
     }
 
-    /// Whether so much waits that the sender must go on without a holder.
+    /// Whether so much waits that the sender must go on without a replica.
     #[must_use]
     pub fn is_backlogged(&self) -> bool {
         self.store.progress.state().is_backlogged
     }
 }
 
-/// Signs of life and deletions are also for the entries that the holder has in its own database.
+/// Signs of life and deletions are also for the entries that the replica has in its own database.
 fn needs_copy(entry: &wire::RecordEntry, is_in_postgres: bool) -> bool {
     is_for_all_databases(entry) || !(entry.is_for_postgres && is_in_postgres)
 }

@@ -38,6 +38,7 @@ impl Author {
             unix_nanos: now.unix_nanos,
             residency: residency.names(),
             is_for_postgres: location.is_some_and(|location| residency.allows(location.as_ref())),
+            is_repair: false,
             change,
         }
     }

@@ -10,9 +10,6 @@ use tandem_wire::internal as wire;
 /// Final statuses that come from a person and not from the network: absent, busy, gave up, or declined (ITU-T E.425).
 const STATUSES_OF_PEOPLE: [u16; 5] = [480, 486, 487, 600, 603];
 
-/// The origin of a copy that another holder may have too. Such a copy is found by searches, but not counted.
-pub const UNCOUNTED_ORIGIN: u64 = 0;
-
 /// A way to group calls.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Dimension {

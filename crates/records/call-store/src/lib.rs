@@ -1,7 +1,8 @@
 //! Keeps the records of ended calls, their SIP traces, their figures and the index of recordings in a database.
 //!
 //! A SIP thread only queues a record. One thread appends the queue to the *outbox* on disk, and others apply the outbox to
-//! the node's own SQLite database and to PostgreSQL. The API copies it to a second node. Read [`CallStore`] first.
+//! the node's own SQLite database and to PostgreSQL. `replication` copies it to a second node. Read [`CallStore`]
+//! first, and [`Records`] for the store of a running node.
 
 mod applier;
 mod codec;
@@ -20,6 +21,7 @@ mod period;
 mod progress;
 mod reader;
 mod recordings;
+mod replication;
 mod sql;
 mod store;
 mod waiting_traces;
@@ -30,10 +32,10 @@ pub use config::{PostgresConfig, Retention, StoreConfig};
 pub use copies::{Copies, Uncopied};
 pub use database::{AbandonedCall, CallName, Search, StoredCall, Table};
 pub use error::StoreError;
-pub use figures::{Dimension, Figures, Sums, UNCOUNTED_ORIGIN};
-pub use outbox::is_for_all_databases;
+pub use figures::{Dimension, Figures, Sums};
 pub use owner::{StoreNode, StoreOwner};
 pub use period::{InvalidPeriod, Period};
 pub use reader::Reader;
 pub use recordings::{IndexedRecording, RecordingIndex, RecordingSearch};
+pub use replication::{ClusterFigures, RecordPeers, Records, RecordsService};
 pub use store::{CallStore, Scope};

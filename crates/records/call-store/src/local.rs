@@ -22,6 +22,11 @@ impl LocalFile {
         }
     }
 
+    /// In bytes; 0 if the file is missing.
+    pub(crate) fn size(&self) -> u64 {
+        self.path.metadata().map_or(0, |file| file.len())
+    }
+
     pub(crate) fn for_reading(&self, deadline: Instant) -> Result<Sqlite, StoreError> {
         // The new file would give a part of the records as if it were all.
         if DamagedFile::beside(&self.path).is_some() {

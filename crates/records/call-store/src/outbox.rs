@@ -47,8 +47,7 @@ pub(crate) struct Pending {
 }
 
 /// Whether an entry concerns every database, wherever its writer's records are.
-#[must_use]
-pub fn is_for_all_databases(entry: &wire::RecordEntry) -> bool {
+pub(crate) fn is_for_all_databases(entry: &wire::RecordEntry) -> bool {
     matches!(
         entry.change,
         None | Some(

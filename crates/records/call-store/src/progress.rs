@@ -45,7 +45,7 @@ pub(crate) struct State {
     pub(crate) failures: BTreeMap<Place, StoreError>,
     /// Whether so much waits in the outbox that only the records of admitted calls are added.
     pub(crate) is_backlogged: bool,
-    is_copying_stalled: bool,
+    pub(crate) is_copying_stalled: bool,
 }
 
 impl State {

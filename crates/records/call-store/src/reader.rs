@@ -55,11 +55,16 @@ impl Databases {
         }
     }
 
+    /// The size of the node's own database, in bytes.
+    pub(crate) fn local_size(&self) -> u64 {
+        self.local.size()
+    }
+
     pub(crate) fn has_postgres(&self) -> bool {
         self.postgres.is_some()
     }
 
-    async fn read<T: Send + 'static>(
+    pub(crate) async fn read<T: Send + 'static>(
         self: Arc<Self>,
         place: Place,
         read: impl Read<T>,

@@ -4,12 +4,11 @@ use tandem_model::Residency;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 
+use crate::database::MAX_DELETED_ORPHANS;
 use crate::sql::{Row, Sql, Value};
 use crate::{CallStore, Scope, StoreError};
 
 const SELECT: &str = "SELECT node_id, origin, entry FROM recordings";
-/// The most deleted orphans that each database lists, the latest ones.
-const MAX_DELETED_ORPHANS: usize = 10_000;
 
 /// Writes and reads the index of recordings.
 #[derive(Clone)]

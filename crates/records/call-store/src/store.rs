@@ -12,7 +12,7 @@ use tokio::sync::oneshot;
 use crate::database::{self, Silence};
 use crate::entries::Author;
 use crate::progress::{Place, Progress, State};
-use crate::reader::Databases;
+use crate::reader::{Databases, Read};
 use crate::sql::Sql;
 use crate::writer::{Append, Command};
 use crate::{AbandonedCall, Reader, StoreError, codec};
@@ -77,6 +77,22 @@ impl CallStore {
     /// If one of them fails, or needs longer than `limit`.
     pub async fn settle(&self, scope: Scope, limit: Duration) -> Result<(), StoreError> {
         self.apply(Vec::new(), scope, limit).await
+    }
+
+    /// Reads the node's own database, once that has all entries so far.
+    pub(crate) async fn read_local<T: Send + 'static>(
+        &self,
+        read: impl Read<T>,
+    ) -> Result<T, StoreError> {
+        self.settle(Scope::Node, WRITE_TIMEOUT).await?;
+        self.read_local_now(read).await
+    }
+
+    pub(crate) async fn read_local_now<T: Send + 'static>(
+        &self,
+        read: impl Read<T>,
+    ) -> Result<T, StoreError> {
+        Arc::clone(&self.databases).read(Place::Local, read).await
     }
 
     fn places(&self, scope: Scope) -> Vec<Place> {

@@ -30,7 +30,7 @@ pub struct Lease {
     /// When the owner counts as lost, unless it has sent another batch.
     pub ends_at: Instant,
     /// Another node with the same copies, whose lease ends later.
-    pub next_holder: Option<u64>,
+    pub next_replica: Option<u64>,
 }
 
 /// The undelivered events of a lost node, for [`Webhooks::adopt`](crate::Webhooks::adopt).
@@ -71,6 +71,17 @@ impl HeldCopies {
             held.outbox.replay(record);
         }
         Ok(())
+    }
+
+    /// Ends the leases of some owners now.
+    pub fn expire(&mut self, is_lost: impl Fn(u64) -> bool, now: Instant) {
+        for held in self
+            .by_owner
+            .values_mut()
+            .filter(|held| is_lost(held.lease.owner))
+        {
+            held.lease.ends_at = now;
+        }
     }
 
     /// Drops the copies of a node, because another node has them or delivers them.
@@ -138,7 +149,7 @@ mod tests {
             owner: 1,
             series,
             ends_at,
-            next_holder: None,
+            next_replica: None,
         }
     }
 

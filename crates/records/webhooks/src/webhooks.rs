@@ -86,6 +86,16 @@ impl Webhooks {
         let _ = released.wait_for(|released| *released >= last).await;
     }
 
+    /// Whether a delivery waits for its receiver.
+    pub(crate) fn has_pending(&self) -> bool {
+        // Delivered ones are the oldest.
+        self.shared
+            .outbox()
+            .entries(..)
+            .rev()
+            .any(|(_, _, status)| status.state() == DeliveryState::Pending)
+    }
+
     /// Begins a copy of the undelivered events for another node.
     #[must_use]
     pub fn mirror(&self) -> Mirror {

@@ -65,6 +65,9 @@ impl CallLogService {
         answer.problems = reader
             .map(|reader| reader.problems().to_vec())
             .unwrap_or_default();
+        if has_ended_calls {
+            answer.problems.extend(self.records.losses(query.since));
+        }
         // Only the asking node cuts the page, after it has merged the calls of all nodes.
         if context.is_forwarded {
             return Ok(answer.into());
@@ -96,6 +99,9 @@ impl CallLogService {
                 answer.problems.extend(list.problems);
             }
         }
+        // Every voter reports a loss.
+        answer.problems.sort();
+        answer.problems.dedup();
         // Over gRPC a page must also fit into the client's largest message.
         let longest = answer
             .calls

@@ -16,6 +16,7 @@ use tandem_catalog::Command;
 use tandem_catalog::joining::JoinCommand;
 use tandem_control_plane::{ControlPlane, Leader, Member, MemberStatus, Role, Roles, Status};
 use tandem_membership::nodes::{HEARTBEAT_EXPIRY, Nodes};
+use tandem_outbox::Outboxes;
 use tandem_wire::admin as wire;
 use tokio::time::timeout;
 
@@ -32,6 +33,7 @@ const LEADER_TIMEOUT: Duration = Duration::from_millis(500);
 pub(crate) struct ClusterService {
     plane: ControlPlane,
     nodes: Arc<Nodes>,
+    outboxes: Arc<Outboxes>,
     commands: Commands,
     forwarder: Forwarder,
     regions: RegionService,
@@ -43,6 +45,7 @@ impl ClusterService {
         Self {
             plane: handles.plane.clone(),
             nodes: handles.membership.nodes.clone(),
+            outboxes: Arc::clone(&handles.outboxes),
             commands: handles.commands.clone(),
             forwarder: handles.forwarder.clone(),
             regions: RegionService::new(handles),
@@ -155,6 +158,16 @@ impl ClusterService {
     ) -> Outcome {
         self.check_may_change(context)?;
         let node = valid_node_id(request.node_id)?;
+        // Any other node forwards the request to the leader.
+        if !request.force && self.plane.leader() == Leader::Here {
+            self.outboxes
+                .check_removal(node)
+                .await
+                .map_err(|last_copy| {
+                    ApiError::new(Code::FailedPrecondition, last_copy.to_string())
+                        .with("reason", "last-copy")
+                })?;
+        }
         let catalog = self.plane.catalog();
         let enrolment = catalog.joining().enrolment(node);
         // A gateway that was removed for its absence is no member, but could return with its token.

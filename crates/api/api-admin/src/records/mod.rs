@@ -1,25 +1,26 @@
 //! The records of calls as one node has them: the latest in memory, and all in its databases.
 
 mod erasure;
-pub(crate) mod exchange;
 mod recordings;
 mod stats;
 
 use std::collections::HashSet;
+use std::sync::Arc;
 
 use tandem_api_base::context::Context;
 use tandem_api_base::{ApiError, Code, Handles};
 use tandem_api_livekit::CallRecordings;
 use tandem_call_log::{CallFilter, CallPosition, CallQuery, CallRecord, CallState};
 use tandem_call_store::{
-    CallName, CallStore, Reader, Scope, Search, StoredCall, Table, UNCOUNTED_ORIGIN,
+    CallName, CallStore, Reader, RecordPeers, Scope, Search, StoredCall, Table,
 };
 use tandem_control_plane::ControlPlane;
 use tandem_model::{CallId, Timestamp};
+use tandem_outbox::Outboxes;
 use tandem_sip_trace::{Capture, Captured};
+use tandem_wire::internal::RecordKey;
 
 pub(crate) use self::erasure::ErasureService;
-use self::exchange::OtherNodes;
 pub(crate) use self::stats::StatsService;
 
 /// The most records of one table and database that what-if replays, the latest ones. They take 2 kB of memory each.
@@ -40,7 +41,8 @@ pub(crate) struct Records {
     store: CallStore,
     capture: Capture,
     recordings: CallRecordings,
-    others: OtherNodes,
+    others: RecordPeers,
+    outboxes: Arc<Outboxes>,
 }
 
 impl Records {
@@ -52,7 +54,8 @@ impl Records {
     ) -> Self {
         Self {
             plane: handles.plane.clone(),
-            others: OtherNodes::new(&handles.membership.nodes),
+            others: RecordPeers::new(store.clone(), Arc::clone(&handles.membership.nodes)),
+            outboxes: Arc::clone(&handles.outboxes),
             store,
             capture,
             recordings,
@@ -177,8 +180,7 @@ impl Records {
         let live = self.plane.calls().list(CallFilter::Live, usize::MAX);
         let mut calls: Vec<_> = live.into_iter().map(|record| self.own(record)).collect();
         let mut problems = Vec::new();
-        let mut replayed_elsewhere = self.others.origins().await;
-        replayed_elsewhere.push(UNCOUNTED_ORIGIN);
+        let answering = self.others.origins().await;
         let query = CallQuery {
             since,
             ..CallQuery::default()
@@ -191,13 +193,14 @@ impl Records {
         for scope in scopes {
             let mut reader = self.store.reader(*scope).await;
             for table in Table::ALL {
-                let found = reader
+                let mut found = reader
                     .search(Search::new(table, &query, None, MAX_REPLAYED))
-                    .await
-                    .into_iter();
-                calls.extend(found.filter(|call| {
-                    *scope == Scope::Shared || !replayed_elsewhere.contains(&call.origin)
-                }));
+                    .await;
+                if *scope == Scope::Node {
+                    found.retain(|call| !answering.contains(&call.origin));
+                    self.drop_shared_copies(&mut found).await;
+                }
+                calls.extend(found);
             }
             problems.extend_from_slice(reader.problems());
         }
@@ -207,6 +210,33 @@ impl Records {
             Some(call.record.times.started) >= since && seen.insert(call.record.id.clone())
         });
         (calls, problems)
+    }
+
+    /// Several nodes may have a copy of a record. The one with the lowest id replays it.
+    async fn drop_shared_copies(&self, calls: &mut Vec<StoredCall>) {
+        let is_copy = |call: &StoredCall| call.origin != self.store.origin();
+        let key = |call: &StoredCall| RecordKey {
+            started_unix_nanos: call.record.times.started.unix_nanos,
+            call_id: call.record.id.to_string(),
+        };
+        let copies: Vec<_> = calls.iter().filter(|call| is_copy(call)).map(key).collect();
+        if copies.is_empty() {
+            return;
+        }
+        let elsewhere: HashSet<_> = self
+            .others
+            .known_at_lower_ids(copies)
+            .await
+            .into_iter()
+            .map(|key| key.call_id)
+            .collect();
+        calls.retain(|call| !elsewhere.contains(call.record.id.as_str()));
+    }
+
+    /// Why records since a time are missing for good.
+    pub(crate) fn losses(&self, since: Option<Timestamp>) -> Vec<String> {
+        self.outboxes
+            .lost_records(since.unwrap_or(Timestamp { unix_nanos: 0 }))
     }
 
     fn own(&self, record: CallRecord) -> StoredCall {

@@ -2,19 +2,18 @@
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
 use tandem_api_base::{ApiError, Handles, Outcome};
-use tandem_call_store::{CallStore, Dimension, Figures, Period, Scope, UNCOUNTED_ORIGIN};
+use tandem_call_store::{CallStore, ClusterFigures, Dimension, Figures, Period, RecordPeers};
 use tandem_catalog::Catalog;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{DispatchRuleId, TrunkId};
 use tandem_wire::admin as wire;
-use tandem_wire::internal::{FiguresReply, FiguresRequest, FiguresRow};
+use tandem_wire::internal::{FiguresRequest, FiguresRow};
 use tandem_wire::well_known::Timestamp;
-
-use super::exchange::{OtherNodes, own_figures};
 
 const DEFAULT_PERIOD_SECONDS: u64 = 24 * 60 * 60;
 /// The default and the maximum number of groups.
@@ -24,16 +23,14 @@ const MAX_GROUPS: usize = 1_000;
 #[derive(Clone)]
 pub(crate) struct StatsService {
     plane: ControlPlane,
-    store: CallStore,
-    others: OtherNodes,
+    records: RecordPeers,
 }
 
 impl StatsService {
     pub(crate) fn new(handles: &Handles, store: CallStore) -> Self {
         Self {
             plane: handles.plane.clone(),
-            store,
-            others: OtherNodes::new(&handles.membership.nodes),
+            records: RecordPeers::new(store, Arc::clone(&handles.membership.nodes)),
         }
     }
 
@@ -55,7 +52,7 @@ impl StatsService {
         let grouped = async {
             match by {
                 Some(by) => gather(by).await,
-                None => FiguresReply::default(),
+                None => ClusterFigures::default(),
             }
         };
         let (total, grouped) = tokio::join!(gather(whole), grouped);
@@ -84,38 +81,13 @@ impl StatsService {
     }
 
     /// The rows of all databases, in which each call counts once.
-    async fn gather(&self, context: &Context, request: FiguresRequest) -> FiguresReply {
-        let (mut replies, own) = tokio::join!(
-            self.others.figures(&request, &context.missing_nodes),
-            own_figures(&self.store, request.clone()),
-        );
-        replies.push(own);
-        let mut all = without_repeated_copies(replies);
-        // Read last, because each node has written its latest records there before it answered.
-        let mut shared = self.store.reader(Scope::Shared).await;
-        all.rows.extend(shared.figures(request).await);
-        all.problems.extend_from_slice(shared.problems());
-        all
+    async fn gather(&self, context: &Context, request: FiguresRequest) -> ClusterFigures {
+        let figures = self.records.figures(&request).await;
+        context
+            .missing_nodes
+            .add(figures.missing_nodes.iter().copied());
+        figures
     }
-}
-
-/// Copies count only for an origin whose own database has not answered: its node is away, or has lost its disk.
-fn without_repeated_copies(replies: Vec<FiguresReply>) -> FiguresReply {
-    let has_answered = |reply: &&FiguresReply| reply.problems.is_empty() || !reply.rows.is_empty();
-    let mut answered: BTreeSet<u64> = replies
-        .iter()
-        .filter(has_answered)
-        .map(|reply| reply.origin)
-        .collect();
-    answered.insert(UNCOUNTED_ORIGIN);
-    let mut all = FiguresReply::default();
-    for reply in replies {
-        let counts =
-            |row: &FiguresRow| row.origin == reply.origin || !answered.contains(&row.origin);
-        all.rows.extend(reply.rows.into_iter().filter(counts));
-        all.problems.extend(reply.problems);
-    }
-    all
 }
 
 /// The groups with the most attempts come first.
@@ -287,27 +259,5 @@ mod tests {
         limit_peaks(&mut region, &whole);
         assert_eq!(region.figures.unwrap().peak_calls, 5);
         assert_eq!(region.steps[0].figures.unwrap().peak_calls, 3);
-    }
-
-    #[test]
-    fn copies_count_only_for_an_absent_origin() {
-        let reply = |origin, of: &[u64]| FiguresReply {
-            origin,
-            rows: of
-                .iter()
-                .map(|origin| FiguresRow {
-                    origin: *origin,
-                    ..Default::default()
-                })
-                .collect(),
-            problems: Vec::new(),
-        };
-        let broken = FiguresReply {
-            problems: vec!["locked".to_owned()],
-            ..reply(4, &[])
-        };
-        let all = without_repeated_copies(vec![reply(1, &[1, 3, 4]), reply(2, &[2, 1]), broken]);
-        let origins: Vec<_> = all.rows.iter().map(|row| row.origin).collect();
-        assert_eq!(origins, [1, 3, 4, 2]);
     }
 }

@@ -1,14 +1,15 @@
 //! Records downloads and erasures in the history.
 //!
 //! ```text
-//! request ─► Audit::record ─► Outbox, on this node's disk ─► Sender ─► the leader's AuditMethods ─► the log
+//! request ─► Audit::record ─► AuditQueue, on this node's disk ─► Sender ─► the leader's AuditMethods ─► the log
 //! ```
 //!
-//! A request needs only the outbox. So it is also served without a quorum, and while an older member cannot read audit
-//! entries.
+//! A request needs only the queue. So it is also served without a quorum, and while an older member cannot read audit
+//! entries. The entries then go to the queue of a second node too, and the log recognises the repeat.
 
 mod event_ids;
-mod outbox;
+mod queue;
+mod replica;
 mod sender;
 mod service;
 
@@ -18,48 +19,82 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use tandem_catalog::{Actor, AuditEntry, AuditedAction, Envelope, Event};
 use tandem_control_plane::ControlPlane;
+use tandem_membership::nodes::Nodes;
 use tandem_model::EventId;
+use tandem_outbox::{Content, Outbox};
 use tokio::sync::watch;
 
 use crate::blocking::on_blocking_thread;
 use crate::forward::Forwarder;
 use crate::{ApiError, Code};
 use event_ids::EventIds;
-pub use outbox::Outbox;
+pub use queue::AuditQueue;
+use replica::Replica;
 use sender::{Progress, Sender};
 pub use service::AuditMethods;
 
 /// How long a request waits until its entry is in the history. It allows for two round trips between continents.
 const HISTORY_TIMEOUT: Duration = Duration::from_secs(2);
-/// The most entries of recordings in the outbox. Each is a file of about 200 octets.
+/// The most entries of recordings in the queue. Each is a file of about 200 octets.
 const MAX_WAITING: usize = 10_000;
 /// Further entries for backups and erasures, so that downloads of recordings cannot block those.
 const OPERATOR_RESERVE: usize = 10_000;
 
-/// Records the downloads and erasures that this node serves. Clones share the outbox.
+/// Records the downloads and erasures that this node serves. Clones share the queue.
 #[derive(Clone)]
 pub struct Audit {
     plane: ControlPlane,
-    outbox: Arc<Outbox>,
+    queue: Arc<AuditQueue>,
     progress: watch::Receiver<Progress>,
+    replica: Replica,
 }
 
 impl Audit {
-    /// Also returns the task that sends the entries of `outbox` to the leader. It never ends.
+    /// Also returns the task that sends the entries of `queue` to the leader. It never ends.
     pub fn new(
-        outbox: Outbox,
-        plane: ControlPlane,
+        queue: AuditQueue,
+        nodes: Arc<Nodes>,
         forwarder: Forwarder,
     ) -> (Self, BoxFuture<'static, ()>) {
-        let outbox = Arc::new(outbox);
-        let (sender, progress) = Sender::new(plane.clone(), forwarder, Arc::clone(&outbox));
+        let queue = Arc::new(queue);
+        let plane = nodes.plane().clone();
+        let replica = Replica::new(nodes, forwarder.clone(), Arc::clone(&queue));
+        let (sender, progress) = Sender::new(
+            plane.clone(),
+            forwarder,
+            Arc::clone(&queue),
+            replica.clone(),
+        );
         let task = async move { sender.run().await };
         let audit = Self {
             plane,
-            outbox,
+            queue,
             progress,
+            replica,
         };
         (audit, Box::pin(task))
+    }
+
+    /// The waiting entries as one of the node's outboxes.
+    #[must_use]
+    pub fn outbox(&self) -> Arc<dyn Outbox> {
+        Arc::new(self.clone())
+    }
+
+    /// Queues the entries of another node.
+    async fn keep(&self, envelopes: Vec<Envelope>) -> Result<(), ApiError> {
+        let bound = MAX_WAITING + OPERATOR_RESERVE;
+        let add = move |queue: &Arc<AuditQueue>| {
+            queue.set_copied(&envelopes);
+            envelopes
+                .into_iter()
+                .all(|envelope| queue.add(envelope, None, bound).is_some())
+        };
+        if on_blocking_thread(&self.queue, add).await? {
+            Ok(())
+        } else {
+            Err(self.full(bound))
+        }
     }
 
     /// Records an action before it is done, because a client could otherwise avoid the entry by disconnecting.
@@ -68,7 +103,7 @@ impl Audit {
     /// node's disk. A repeat for the same recording within 5 minutes makes no entry.
     ///
     /// # Errors
-    /// `unavailable` if the outbox is full. The action must not be done then.
+    /// `unavailable` if the queue is full. The action must not be done then.
     pub async fn record(&self, actor: Actor, action: AuditedAction) -> Result<(), ApiError> {
         let now = tandem_telemetry::now();
         let ids = EventIds::of(&actor, &action, now);
@@ -90,8 +125,8 @@ impl Audit {
             expected_revision: None,
             events: vec![Event::Audited(entry)],
         };
-        let add = move |outbox: &Arc<Outbox>| outbox.add(envelope, ids.earlier.as_ref(), bound);
-        let Some(waiting) = on_blocking_thread(&self.outbox, add).await? else {
+        let add = move |queue: &Arc<AuditQueue>| queue.add(envelope, ids.earlier.as_ref(), bound);
+        let Some(waiting) = on_blocking_thread(&self.queue, add).await? else {
             return Err(self.full(bound));
         };
         self.wait_for_history(&waiting).await;
@@ -102,7 +137,7 @@ impl Audit {
         let mut progress = self.progress.clone();
         let is_over =
             |progress: &Progress| *progress == Progress::Stalled || self.plane.has_recorded(id);
-        // The entry is safe in the outbox, whatever the outcome.
+        // The entry is safe in the queue, whatever the outcome.
         let _ = tokio::time::timeout(HISTORY_TIMEOUT, progress.wait_for(is_over)).await;
     }
 
@@ -112,6 +147,21 @@ impl Audit {
             "node {node} has {bound} audit entries that the cluster could not record yet: restore its quorum, or finish its upgrade"
         );
         ApiError::new(Code::Unavailable, text)
+    }
+}
+
+impl Outbox for Audit {
+    fn content(&self) -> Content {
+        Content::AuditEntries
+    }
+
+    fn has_last_copies(&self) -> bool {
+        *self.progress.borrow() == Progress::Stalled && !self.queue.uncopied().is_empty()
+    }
+
+    fn hand_over(&self) -> BoxFuture<'_, ()> {
+        self.queue.forget_copies();
+        Box::pin(self.replica.update())
     }
 }
 

@@ -1,4 +1,4 @@
-//! The task that moves entries from the outbox to the log.
+//! The task that moves entries from the queue to the log.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -10,7 +10,8 @@ use tandem_wire::internal::RecordAuditRequest;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
-use super::outbox::Outbox;
+use super::queue::AuditQueue;
+use super::replica::Replica;
 use super::service::submit;
 use crate::ApiError;
 use crate::blocking::on_blocking_thread;
@@ -36,7 +37,8 @@ pub(super) enum Progress {
 pub(super) struct Sender {
     plane: ControlPlane,
     forwarder: Forwarder,
-    outbox: Arc<Outbox>,
+    queue: Arc<AuditQueue>,
+    replica: Replica,
     /// Is set after every attempt, which wakes the requests that wait.
     progress: watch::Sender<Progress>,
 }
@@ -45,13 +47,15 @@ impl Sender {
     pub(super) fn new(
         plane: ControlPlane,
         forwarder: Forwarder,
-        outbox: Arc<Outbox>,
+        queue: Arc<AuditQueue>,
+        replica: Replica,
     ) -> (Self, watch::Receiver<Progress>) {
         let (progress, receiver) = watch::channel(Progress::Recording);
         let sender = Self {
             plane,
             forwarder,
-            outbox,
+            queue,
+            replica,
             progress,
         };
         (sender, receiver)
@@ -60,10 +64,10 @@ impl Sender {
     /// Runs until it is dropped.
     pub(super) async fn run(&self) {
         loop {
-            let oldest = on_blocking_thread(&self.outbox, |outbox| outbox.oldest(MAX_IN_FLIGHT));
+            let oldest = on_blocking_thread(&self.queue, |queue| queue.oldest(MAX_IN_FLIGHT));
             let envelopes = oldest.await.unwrap_or_default();
             if envelopes.is_empty() {
-                self.outbox.added().await;
+                self.queue.added().await;
             } else if let Err(error) = self.send_all(envelopes).await {
                 if self.progress.send_replace(Progress::Stalled) != Progress::Stalled {
                     tracing::warn!(
@@ -71,6 +75,7 @@ impl Sender {
                         "audit entries wait on this node until the cluster can record them"
                     );
                 }
+                self.replica.update().await;
                 sleep(RETRY_INTERVAL).await;
             } else {
                 self.progress.send_replace(Progress::Recording);
@@ -94,7 +99,7 @@ impl Sender {
                 Err(error) => result = Err(error),
             }
         }
-        on_blocking_thread(&self.outbox, move |outbox| outbox.remove(&recorded)).await?;
+        on_blocking_thread(&self.queue, move |queue| queue.remove(&recorded)).await?;
         result
     }
 

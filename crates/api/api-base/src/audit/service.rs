@@ -1,23 +1,26 @@
-//! The leader's side: records the audit entries of all nodes.
+//! Takes the audit entries of other nodes: as the leader, and as a replica.
 
 use tandem_catalog::{Command, Envelope};
 use tandem_control_plane::{ControlPlane, Request, decode_envelope};
 use tandem_model::Revision;
-use tandem_wire::internal::{RecordAuditReply, RecordAuditRequest};
+use tandem_wire::internal::{
+    CopyAuditReply, CopyAuditRequest, RecordAuditReply, RecordAuditRequest,
+};
 
+use super::Audit;
 use crate::context::Context;
 use crate::{Answer, ApiError, Outcome, method_table};
 
-/// The method by which other nodes hand their entries to the leader.
+/// The methods by which other nodes hand their entries on.
 pub struct AuditMethods {
-    plane: ControlPlane,
+    audit: Audit,
 }
 
 impl AuditMethods {
-    /// Records entries in the log of `plane`.
+    /// Serves other nodes with the log and the queue of `audit`.
     #[must_use]
-    pub fn new(plane: ControlPlane) -> Self {
-        Self { plane }
+    pub fn new(audit: Audit) -> Self {
+        Self { audit }
     }
 
     /// Checks no grant: the sending node has checked that of the action, and clients cannot reach the method.
@@ -28,8 +31,26 @@ impl AuditMethods {
     ) -> Outcome<RecordAuditReply> {
         let envelope = decode_envelope(request.envelope)
             .map_err(|error| ApiError::invalid(error.to_string()))?;
-        let revision = submit(&self.plane, &envelope).await?;
+        let revision = submit(&self.audit.plane, &envelope).await?;
         Ok(Answer::at(revision, RecordAuditReply {}))
+    }
+
+    async fn copy_audit(&self, _: &Context, request: CopyAuditRequest) -> Outcome<CopyAuditReply> {
+        // An envelope without an audit entry would stay at the head of the queue for ever.
+        let read = |bytes| {
+            decode_envelope(bytes)
+                .ok()
+                .filter(|envelope: &Envelope| envelope.audit_entry().is_some())
+        };
+        let envelopes = request
+            .envelopes
+            .into_iter()
+            .map(read)
+            .collect::<Option<_>>();
+        self.audit
+            .keep(envelopes.ok_or_else(|| ApiError::invalid("an envelope has no audit entry"))?)
+            .await?;
+        Ok(CopyAuditReply {}.into())
     }
 }
 
@@ -37,6 +58,7 @@ method_table! {
     AuditMethods;
     "tandem.admin.v1.Admin" {
         Internal "RecordAudit" => record_audit,
+        Internal "CopyAudit" => copy_audit,
     }
 }
 

@@ -17,7 +17,6 @@ use tandem_api_base::forward::FORWARD_TIMEOUT;
 use tandem_api_base::keys::KeyRing;
 use tandem_api_livekit::RecordingsConfig;
 use tandem_api_videosdk::VideoSdkKeys;
-use tandem_call_store::StoreConfig;
 use tandem_control_plane::StoredKeys;
 use tandem_http_client::HttpClient;
 use tandem_model::{KeyLimits, SigningKeys};
@@ -56,8 +55,6 @@ pub struct ApiConfig {
     /// Whether responses contain passwords.
     pub reveal_secrets: bool,
     pub recordings: RecordingsConfig,
-    /// The databases of call records.
-    pub records: StoreConfig,
     /// The folder in which audit entries wait until the cluster has recorded them.
     pub audit_dir: PathBuf,
     /// SIP traces of calls.

@@ -6,7 +6,6 @@
 //!
 //! The queue and the events are in [`tandem_api_base::events`], so that every service can send to it.
 
-pub(crate) mod copies;
 pub(crate) mod notifier;
 mod subscribers;
 mod to_wire;

@@ -190,6 +190,7 @@ const ROWS: &[(Needs, &[&str])] = &[
             "FindDeletedOrphans",
             "ReadCallEvents",
             "RecordAudit",
+            "CopyAudit",
         ],
     ),
 ];

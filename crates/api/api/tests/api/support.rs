@@ -3,6 +3,7 @@
 use std::net::SocketAddr;
 use std::path::Path;
 use std::sync::{Arc, LazyLock};
+use std::time::Duration;
 
 use bytes::Bytes;
 use http::{HeaderMap, Method, Request, StatusCode};
@@ -17,6 +18,7 @@ use tandem_api::{
     ApiConfig, CallLayout, ForwardService, Keys, Options, RecordingsConfig, Running, VideoSdkKeys,
     serve_with,
 };
+use tandem_call_store::{Records, StoreConfig};
 use tandem_control_plane::{Config, ControlPlane, ControlPlaneOwner, Vault};
 use tandem_failover_io::Replication;
 use tandem_http_client::Networks;
@@ -24,6 +26,7 @@ use tandem_membership::Membership;
 use tandem_membership::nodes::Nodes;
 use tandem_model::{IdSuffix, Residency, RoomName, SigningKeys};
 use tandem_outbound::{Outbound, Ringer};
+use tandem_outbox::Outboxes;
 use tandem_recorder::{Format, PauseKeys, RecorderConfig, SampleRate};
 use tandem_registrar_io::phones::PhoneRegistry;
 use tandem_rooms::{
@@ -53,6 +56,7 @@ pub(crate) struct Servers {
     running: Running,
     owner: ControlPlaneOwner,
     tasks: TaskGroup,
+    records: Records,
     media_owner: MediaOwner,
     pub(crate) plane: ControlPlane,
     pub(crate) nodes: Arc<Nodes>,
@@ -174,7 +178,6 @@ impl Servers {
 
                 public_url: None,
             },
-            records: tandem_call_store::StoreConfig::new(dir.path().join("records")),
             capture: tandem_sip_trace::Capture::new(tandem_sip_trace::Bounds::default()),
             streams,
             webhooks,
@@ -198,7 +201,16 @@ impl Servers {
         let usage = Usage::start(nodes(), dir.path(), &tasks).await;
         let outbound = Outbound::start(nodes(), &usage, dir.path(), Arc::new(()), &tasks).await;
         let phones = PhoneRegistry::start(nodes(), dir.path(), &tasks).await;
+        let records = Records::start(
+            StoreConfig::new(dir.path().join("records")),
+            &nodes(),
+            config.capture.clone(),
+        )
+        .await
+        .expect("opens");
         let backends = Backends {
+            records: records.store().clone(),
+            outboxes: Outboxes::start(nodes(), dir.path(), 1, Duration::ZERO, &tasks).await,
             membership: membership.clone(),
             ringer: Arc::new(Ringer::new(
                 Arc::clone(&outbound),
@@ -217,6 +229,7 @@ impl Servers {
             running: running.expect("serves"),
             owner,
             tasks,
+            records,
             media_owner,
             plane,
             nodes: nodes(),
@@ -251,6 +264,7 @@ impl Servers {
     pub(crate) async fn stop(self) {
         self.running.shutdown(TIMEOUT).await;
         drop((self.plane, self.nodes, self.client));
+        self.records.shutdown(TIMEOUT).await;
         self.tasks.finish().await;
         self.owner.shutdown().await;
         self.media_owner.shutdown();

@@ -3049,6 +3049,9 @@ pub struct ClusterDemoteRequest {
 pub struct ClusterRemoveRequest {
     #[prost(uint64, tag = "1")]
     pub node_id: u64,
+    /// Removes the node even if it has the last copy of call records, webhook events or audit entries.
+    #[prost(bool, tag = "2")]
+    pub force: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ClusterTransferLeaderRequest {

@@ -5615,11 +5615,17 @@ impl serde::Serialize for ClusterRemoveRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ClusterRemoveRequest", len)?;
         if true {
             #[allow(clippy::needless_borrow)]
             #[allow(clippy::needless_borrows_for_generic_args)]
             struct_ser.serialize_field("node_id", ToString::to_string(&self.node_id).as_str())?;
+        }
+        if true {
+            struct_ser.serialize_field("force", &self.force)?;
         }
         struct_ser.end()
     }
@@ -5633,11 +5639,13 @@ impl<'de> serde::Deserialize<'de> for ClusterRemoveRequest {
         const FIELDS: &[&str] = &[
             "node_id",
             "nodeId",
+            "force",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             NodeId,
+            Force,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -5661,6 +5669,7 @@ impl<'de> serde::Deserialize<'de> for ClusterRemoveRequest {
                     {
                         match value {
                             "nodeId" | "node_id" => Ok(GeneratedField::NodeId),
+                            "force" => Ok(GeneratedField::Force),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -5681,6 +5690,7 @@ impl<'de> serde::Deserialize<'de> for ClusterRemoveRequest {
                     V: serde::de::MapAccess<'de>,
             {
                 let mut node_id__ = None;
+                let mut force__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::NodeId => {
@@ -5691,6 +5701,12 @@ impl<'de> serde::Deserialize<'de> for ClusterRemoveRequest {
                                 Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
                             ;
                         }
+                        GeneratedField::Force => {
+                            if force__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("force"));
+                            }
+                            force__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -5698,6 +5714,7 @@ impl<'de> serde::Deserialize<'de> for ClusterRemoveRequest {
                 }
                 Ok(ClusterRemoveRequest {
                     node_id: node_id__.unwrap_or_default(),
+                    force: force__.unwrap_or_default(),
                 })
             }
         }

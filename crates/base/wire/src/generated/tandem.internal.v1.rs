@@ -1775,9 +1775,16 @@ pub mod enrolment_server {
 pub struct CopyRecordsRequest {
     #[prost(message, repeated, tag = "1")]
     pub entries: ::prost::alloc::vec::Vec<RecordEntry>,
+    /// The sender's database, which has the entries too.
+    #[prost(uint64, tag = "2")]
+    pub database: u64,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct CopyRecordsReply {}
+pub struct CopyRecordsReply {
+    /// The receiver's database.
+    #[prost(uint64, tag = "1")]
+    pub database: u64,
+}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct KnownCalls {
     #[prost(message, repeated, tag = "1")]
@@ -1805,8 +1812,14 @@ pub struct RecordEntry {
     /// Whether the entry belongs in PostgreSQL. Otherwise it belongs in the databases of its writer and of a second node.
     #[prost(bool, tag = "13")]
     pub is_for_postgres: bool,
+    /// Whether the entry replaces a lost copy. Its record is not counted, because `figures` of its origin follow.
+    #[prost(bool, tag = "15")]
+    pub is_repair: bool,
     /// An entry without a change is only a sign of life.
-    #[prost(oneof = "record_entry::Change", tags = "4, 5, 6, 7, 8, 9, 10, 11, 12, 14")]
+    #[prost(
+        oneof = "record_entry::Change",
+        tags = "4, 5, 6, 7, 8, 9, 10, 11, 12, 14, 16, 17"
+    )]
     pub change: ::core::option::Option<record_entry::Change>,
 }
 /// Nested message and enum types in `RecordEntry`.
@@ -1840,6 +1853,12 @@ pub mod record_entry {
         /// The id of a recording that another node than its own has deleted. Its own node must learn that when it returns.
         #[prost(string, tag = "14")]
         DeletedOrphan(::prost::alloc::string::String),
+        /// Rows of the writer's origin. Each replaces a row that has no more attempts.
+        #[prost(message, tag = "16")]
+        Figures(super::StoredFigures),
+        /// The tombstone of an erased call.
+        #[prost(message, tag = "17")]
+        ErasedCall(super::RecordKey),
     }
 }
 /// The process that wrote an entry.
@@ -2127,6 +2146,41 @@ pub struct StoredRecording {
     #[prost(string, tag = "6")]
     pub party: ::prost::alloc::string::String,
 }
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct StoredFigures {
+    #[prost(message, repeated, tag = "1")]
+    pub rows: ::prost::alloc::vec::Vec<StoredFiguresRow>,
+}
+/// A row of the table `figures`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StoredFiguresRow {
+    #[prost(uint64, tag = "1")]
+    pub step_seconds: u64,
+    #[prost(string, tag = "2")]
+    pub dimension: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "3")]
+    pub start_unix_seconds: u64,
+    #[prost(string, tag = "4")]
+    pub key: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "5")]
+    pub origin: u64,
+    #[prost(string, tag = "6")]
+    pub trunk_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "7")]
+    pub direction: ::prost::alloc::string::String,
+    #[prost(uint32, tag = "8")]
+    pub peak: u32,
+    /// In the order of the columns. The first is the number of attempts.
+    #[prost(sint64, repeated, tag = "9")]
+    pub sums: ::prost::alloc::vec::Vec<i64>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CopiedFiguresRequest {
+    #[prost(message, optional, tag = "1")]
+    pub selection: ::core::option::Option<FiguresRequest>,
+    #[prost(uint64, repeated, tag = "2")]
+    pub origins: ::prost::alloc::vec::Vec<u64>,
+}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct FiguresRequest {
     /// As `by` of GetCallStats, or "all".
@@ -2153,6 +2207,9 @@ pub struct FiguresReply {
     /// Why rows may be missing.
     #[prost(string, repeated, tag = "3")]
     pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The other origins of which the node has figures in this period.
+    #[prost(uint64, repeated, tag = "4")]
+    pub copied_origins: ::prost::alloc::vec::Vec<u64>,
 }
 /// The sums of one group in one step, for the records of one origin.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -2179,6 +2236,14 @@ pub struct RecordAuditRequest {
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RecordAuditReply {}
+/// The request of CopyAudit, which a node sends to a replica while the cluster cannot record its entries.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CopyAuditRequest {
+    #[prost(bytes = "bytes", repeated, tag = "1")]
+    pub envelopes: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CopyAuditReply {}
 /// The request of FindRecordings. It selects by `id`, or else by `calls` or `parties`, or else one page.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct FindRecordingsRequest {
@@ -2190,7 +2255,7 @@ pub struct FindRecordingsRequest {
     pub room: ::core::option::Option<::prost::alloc::string::String>,
     #[prost(string, optional, tag = "4")]
     pub before: ::core::option::Option<::prost::alloc::string::String>,
-    /// As `party` of StoredRecording. Release 0.1.0 ignores this field, and answers with a page.
+    /// As `party` of StoredRecording.
     #[prost(string, repeated, tag = "5")]
     pub parties: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
@@ -2337,7 +2402,7 @@ pub mod records_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// Keeps copies of another node's entries. Answers when they are on disk.
+        /// Keeps copies of another node's entries. Answers when they are on disk. Without entries, it only names the database.
         pub async fn copy(
             &mut self,
             request: impl tonic::IntoRequest<super::CopyRecordsRequest>,
@@ -2384,7 +2449,7 @@ pub mod records_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Records", "Known"));
             self.inner.unary(req, path, codec).await
         }
-        /// Returns the figures in this node's own database, those of its copies too.
+        /// Returns the figures of this node's own records.
         pub async fn figures(
             &mut self,
             request: impl tonic::IntoRequest<super::FiguresRequest>,
@@ -2406,6 +2471,28 @@ pub mod records_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Records", "Figures"));
             self.inner.unary(req, path, codec).await
         }
+        /// Returns this node's copies of the figures of other databases.
+        pub async fn copied_figures(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CopiedFiguresRequest>,
+        ) -> std::result::Result<tonic::Response<super::StoredFigures>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Records/CopiedFigures",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Records", "CopiedFigures"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -2420,7 +2507,7 @@ pub mod records_server {
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with RecordsServer.
     pub trait Records: std::marker::Send + std::marker::Sync + 'static {
-        /// Keeps copies of another node's entries. Answers when they are on disk.
+        /// Keeps copies of another node's entries. Answers when they are on disk. Without entries, it only names the database.
         fn copy(
             &self,
             request: tonic::Request<super::CopyRecordsRequest>,
@@ -2433,11 +2520,16 @@ pub mod records_server {
             &self,
             request: tonic::Request<super::KnownCalls>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<super::KnownCalls>, tonic::Status>> + Send;
-        /// Returns the figures in this node's own database, those of its copies too.
+        /// Returns the figures of this node's own records.
         fn figures(
             &self,
             request: tonic::Request<super::FiguresRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<super::FiguresReply>, tonic::Status>> + Send;
+        /// Returns this node's copies of the figures of other databases.
+        fn copied_figures(
+            &self,
+            request: tonic::Request<super::CopiedFiguresRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::StoredFigures>, tonic::Status>> + Send;
     }
     #[derive(Debug)]
     pub struct RecordsServer<T> {
@@ -2631,6 +2723,51 @@ pub mod records_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = FiguresSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Records/CopiedFigures" => {
+                    #[allow(non_camel_case_types)]
+                    struct CopiedFiguresSvc<T: Records>(pub Arc<T>);
+                    impl<
+                        T: Records,
+                    > tonic::server::UnaryService<super::CopiedFiguresRequest>
+                    for CopiedFiguresSvc<T> {
+                        type Response = super::StoredFigures;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::CopiedFiguresRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Records>::copied_figures(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CopiedFiguresSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -10173,6 +10310,401 @@ pub mod nodes_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+/// Also the form in which a voter saves them.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ReplicaReports {
+    #[prost(message, repeated, tag = "1")]
+    pub reports: ::prost::alloc::vec::Vec<ReplicaReport>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReportReply {}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct HandOverRequest {}
+/// Where the data of one node has its other copies.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReplicaReport {
+    #[prost(uint64, tag = "1")]
+    pub node: u64,
+    /// The random id of the node's database of call records. It changes when the node loses its disk.
+    #[prost(uint64, tag = "2")]
+    pub database: u64,
+    /// When the node made the report. Of two reports of one database, the later one counts.
+    #[prost(uint64, tag = "3")]
+    pub unix_nanos: u64,
+    /// The databases that may have the only other copy of some call records.
+    #[prost(uint64, repeated, tag = "4")]
+    pub replicas: ::prost::alloc::vec::Vec<u64>,
+    /// The kinds of data of which no other node has a copy, such as "call records".
+    #[prost(string, repeated, tag = "5")]
+    pub last_copies: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// When a voter noticed that the database is no longer a member's; 0 while it is.
+    #[prost(uint64, tag = "6")]
+    pub left_unix_nanos: u64,
+}
+/// Generated client implementations.
+pub mod outboxes_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    #[derive(Debug, Clone)]
+    pub struct OutboxesClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl OutboxesClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> OutboxesClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> OutboxesClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            OutboxesClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Gives a voter the reports that the sender knows. Fails with FAILED_PRECONDITION if the voter does not know the
+        /// sender as a member yet.
+        pub async fn report(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReplicaReports>,
+        ) -> std::result::Result<tonic::Response<super::ReportReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Outboxes/Report",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Outboxes", "Report"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Has a node that is about to be removed hand its entries on, for a moment. Returns its report after that.
+        pub async fn hand_over(
+            &mut self,
+            request: impl tonic::IntoRequest<super::HandOverRequest>,
+        ) -> std::result::Result<tonic::Response<super::ReplicaReport>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Outboxes/HandOver",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Outboxes", "HandOver"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod outboxes_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with OutboxesServer.
+    pub trait Outboxes: std::marker::Send + std::marker::Sync + 'static {
+        /// Gives a voter the reports that the sender knows. Fails with FAILED_PRECONDITION if the voter does not know the
+        /// sender as a member yet.
+        fn report(
+            &self,
+            request: tonic::Request<super::ReplicaReports>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::ReportReply>, tonic::Status>> + Send;
+        /// Has a node that is about to be removed hand its entries on, for a moment. Returns its report after that.
+        fn hand_over(
+            &self,
+            request: tonic::Request<super::HandOverRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::ReplicaReport>, tonic::Status>> + Send;
+    }
+    #[derive(Debug)]
+    pub struct OutboxesServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> OutboxesServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for OutboxesServer<T>
+    where
+        T: Outboxes,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/tandem.internal.v1.Outboxes/Report" => {
+                    #[allow(non_camel_case_types)]
+                    struct ReportSvc<T: Outboxes>(pub Arc<T>);
+                    impl<T: Outboxes> tonic::server::UnaryService<super::ReplicaReports>
+                    for ReportSvc<T> {
+                        type Response = super::ReportReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ReplicaReports>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Outboxes>::report(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ReportSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Outboxes/HandOver" => {
+                    #[allow(non_camel_case_types)]
+                    struct HandOverSvc<T: Outboxes>(pub Arc<T>);
+                    impl<T: Outboxes> tonic::server::UnaryService<super::HandOverRequest>
+                    for HandOverSvc<T> {
+                        type Response = super::ReplicaReport;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::HandOverRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Outboxes>::hand_over(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = HandOverSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for OutboxesServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "tandem.internal.v1.Outboxes";
+    impl<T> tonic::server::NamedService for OutboxesServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct StoreWebhooksRequest {
     /// Random, and the same in all requests that build on each other.
@@ -10189,7 +10721,7 @@ pub struct StoreWebhooksRequest {
     pub lease_ms: u32,
     /// The node that has the same copies with a longer lease. It is told to drop them when this node delivers them.
     #[prost(uint64, optional, tag = "6")]
-    pub next_holder: ::core::option::Option<u64>,
+    pub next_replica: ::core::option::Option<u64>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct StoreWebhooksReply {}

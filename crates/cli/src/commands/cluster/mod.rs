@@ -100,14 +100,14 @@ pub enum ClusterCommand {
     /// Add a running node to the cluster
     Join(JoinArgs),
     /// Remove the node at --url from its cluster
-    Leave(Common),
+    Leave(LeaveArgs),
     /// Make a learner a voter
     #[command(visible_alias = "add-voter")]
     Promote(MemberArgs),
     /// Make a voter a learner
     Demote(MemberArgs),
     /// Remove a member from the cluster, even one that is lost for good
-    Remove(MemberArgs),
+    Remove(RemoveArgs),
     /// Transfer leadership to a voter
     TransferLeader(MemberArgs),
     /// Keep one of several journals that differ; the other nodes save theirs and replace it at their next start
@@ -173,6 +173,31 @@ pub struct MemberArgs {
     pub common: Common,
 }
 
+/// Options of `tandem cluster remove`.
+#[derive(Clone, Debug, Args)]
+pub struct RemoveArgs {
+    #[command(flatten)]
+    member: MemberArgs,
+    #[command(flatten)]
+    force: Force,
+}
+
+/// Options of `tandem cluster leave`.
+#[derive(Clone, Debug, Args)]
+pub struct LeaveArgs {
+    #[command(flatten)]
+    force: Force,
+    #[command(flatten)]
+    common: Common,
+}
+
+#[derive(Clone, Debug, Args)]
+struct Force {
+    /// Remove the node even if it has the last copy of call records, webhook events or audit entries
+    #[arg(long)]
+    force: bool,
+}
+
 pub(crate) fn run(command: ClusterCommand, out: &mut dyn Write) -> Result<(), Fault> {
     match command {
         ClusterCommand::Cert(command) => cert::run(&command, out),
@@ -195,7 +220,7 @@ pub(crate) fn run(command: ClusterCommand, out: &mut dyn Write) -> Result<(), Fa
         ClusterCommand::Token(command) => token::run(&command, out),
         ClusterCommand::Join(args) => join(&args, out),
         ClusterCommand::Repair(args) => repair(&args, out),
-        ClusterCommand::Leave(common) => leave(&common, out),
+        ClusterCommand::Leave(args) => leave(&args, out),
         ClusterCommand::Promote(args) => {
             let request = ClusterPromoteRequest { node_id: args.id };
             change_member(
@@ -217,9 +242,12 @@ pub(crate) fn run(command: ClusterCommand, out: &mut dyn Write) -> Result<(), Fa
             )
         }
         ClusterCommand::Remove(args) => {
-            let request = ClusterRemoveRequest { node_id: args.id };
+            let request = ClusterRemoveRequest {
+                node_id: args.member.id,
+                force: args.force.force,
+            };
             change_member(
-                &args,
+                &args.member,
                 &methods::CLUSTER_REMOVE,
                 &request,
                 "has been removed",
@@ -365,11 +393,15 @@ fn repair(args: &RepairArgs, out: &mut dyn Write) -> Result<(), Fault> {
 }
 
 /// Removes the connected node from its cluster.
-fn leave(common: &Common, out: &mut dyn Write) -> Result<(), Fault> {
+fn leave(args: &LeaveArgs, out: &mut dyn Write) -> Result<(), Fault> {
+    let common = &args.common;
     let id = status_of(&common.connection)?.node_id;
     let status = Client::new(&common.connection)?.call(
         &methods::CLUSTER_REMOVE,
-        &ClusterRemoveRequest { node_id: id },
+        &ClusterRemoveRequest {
+            node_id: id,
+            force: args.force.force,
+        },
     )?;
     show(&common.output, status.json(), out, |_| {
         format!("node {id} has left the cluster: stop it, and delete its data directory\n")

@@ -16,6 +16,8 @@ pub(super) struct Hosts {
     dir: tempfile::TempDir,
     net: Net,
     running: BTreeMap<u8, Child>,
+    /// The host that gets commands, and at which nodes join.
+    entry: u8,
     _turn: Turn,
 }
 
@@ -26,6 +28,7 @@ impl Hosts {
             dir: tempfile::tempdir().expect("a folder"),
             net: Net::claim(),
             running: BTreeMap::new(),
+            entry: 1,
             _turn: Turn::for_cluster(),
         }
     }
@@ -41,6 +44,11 @@ impl Hosts {
         let file = self.file("init.toml", "[cluster]\nremove_gateways_after = \"5s\"\n");
         self.serve(host, &["--init", "--config", &file]);
         self.wait_until_ready(host);
+    }
+
+    /// Sends later commands and joins to this host, in place of host 1.
+    pub(super) fn enter_at(&mut self, host: u8) {
+        self.entry = host;
     }
 
     /// Writes a file, and returns its path.
@@ -77,9 +85,9 @@ impl Hosts {
         self.running.insert(host, child.expect("it starts"));
     }
 
-    /// Starts a node that joins at host 1.
+    /// Starts a node that joins at the entry host.
     pub(super) fn start_joining(&mut self, host: u8, token: &str, more: &[&str]) {
-        let url = self.url(1);
+        let url = self.url(self.entry);
         self.serve(host, &[&["--join", &url, "--token", token], more].concat());
     }
 
@@ -142,7 +150,7 @@ impl Hosts {
         assert!(sent.expect("kill runs").success());
     }
 
-    /// Runs a command at host 1 with the key that `--init` has made.
+    /// Runs a command at the entry host with the key that `--init` has made.
     pub(super) fn try_tandem(&self, command: &str) -> Output {
         let lines = fs::read_to_string(self.data(1).join("admin.env")).expect("the first key");
         let variables = lines
@@ -151,6 +159,7 @@ impl Hosts {
         let ran = Command::new(TANDEM)
             .args(command.split(' '))
             .envs(variables)
+            .env("TANDEM_URL", self.url(self.entry))
             .output();
         ran.expect("it runs")
     }

@@ -4,6 +4,7 @@ mod hosts;
 mod key_limits;
 mod refusals;
 mod removal;
+mod replacement;
 
 use std::fs;
 use std::net::SocketAddr;

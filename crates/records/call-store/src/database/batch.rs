@@ -5,17 +5,18 @@ use std::collections::BTreeMap;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 
-use super::Table;
 use super::calls::NewCalls;
 use super::figures::FigureChanges;
 use super::open_calls::OpenCallChanges;
 use super::traces::NewTraces;
+use super::{Table, erasure, figures, key_values};
 use crate::StoreError;
 use crate::sql::{Sql, Value};
 
-const PUT_RECORDING: &str = "INSERT INTO recordings (id, room, call_id, started_ns, node_id, origin, entry, party) \
-    VALUES ($1, $2, $3, $4, $5, $6, $7, $8) ON CONFLICT (id) DO UPDATE \
-    SET node_id = excluded.node_id, origin = excluded.origin, entry = excluded.entry, party = excluded.party";
+const PUT_RECORDING: &str = "INSERT INTO recordings (id, room, call_id, started_ns, node_id, origin, entry, party, residency) \
+    VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9) ON CONFLICT (id) DO UPDATE \
+    SET node_id = excluded.node_id, origin = excluded.origin, entry = excluded.entry, party = excluded.party, \
+    residency = excluded.residency";
 const PUT_DELETED_ORPHAN: &str =
     "INSERT INTO deleted_orphans VALUES ($1, $2) ON CONFLICT DO NOTHING";
 
@@ -29,6 +30,8 @@ pub(super) struct Batch<'a> {
     /// By id; `None` for a deleted one.
     recordings: BTreeMap<&'a str, Option<Vec<Value>>>,
     deleted_orphans: Vec<Vec<Value>>,
+    copied_figures: Vec<&'a wire::StoredFiguresRow>,
+    tombstones: Vec<Vec<Value>>,
 }
 
 impl<'a> Batch<'a> {
@@ -41,6 +44,8 @@ impl<'a> Batch<'a> {
             figures: FigureChanges::default(),
             recordings: BTreeMap::new(),
             deleted_orphans: Vec::new(),
+            copied_figures: Vec::new(),
+            tombstones: Vec::new(),
         };
         for entry in entries {
             if let Some(writer) = &entry.writer {
@@ -57,17 +62,19 @@ impl<'a> Batch<'a> {
             Some(Change::HandedOver(key)) => self.open_calls.hand_over(writer, key),
             Some(Change::Ended(record)) => {
                 self.open_calls.end(writer, record);
-                self.calls.add(writer, record);
+                self.calls.add(writer, record, entry.is_repair);
             }
             Some(Change::Refused(record)) => {
                 self.open_calls.end(writer, record);
-                self.refused.add(writer, record);
+                self.refused.add(writer, record, entry.is_repair);
             }
             Some(Change::Trace(trace)) => self.traces.add(trace, entry.unix_nanos),
             Some(Change::Peak(peak)) => self.figures.add_peak(writer, peak, entry.unix_nanos),
             Some(Change::Recording(recording)) => {
-                self.recordings
-                    .insert(&recording.id, Some(recording_values(writer, recording)));
+                self.recordings.insert(
+                    &recording.id,
+                    Some(recording_values(writer, recording, &entry.residency)),
+                );
             }
             Some(Change::DeletedRecording(id)) => {
                 self.recordings.insert(id, None);
@@ -76,6 +83,8 @@ impl<'a> Batch<'a> {
                 let values = vec![id.as_str().into(), entry.unix_nanos.into()];
                 self.deleted_orphans.push(values);
             }
+            Some(Change::Figures(figures)) => self.copied_figures.extend(&figures.rows),
+            Some(Change::ErasedCall(key)) => self.tombstones.push(key_values(key)),
             Some(Change::ErasedNumber(_)) | None => {}
         }
     }
@@ -86,6 +95,9 @@ impl<'a> Batch<'a> {
         self.open_calls.write(sql)?;
         self.traces.write(sql)?;
         self.figures.write(sql)?;
+        // After the additions, because these rows may include the records of this batch.
+        figures::merge(sql, &self.copied_figures)?;
+        erasure::erase_calls(sql, &self.tombstones)?;
         let deleted = self
             .recordings
             .iter()
@@ -99,7 +111,11 @@ impl<'a> Batch<'a> {
     }
 }
 
-fn recording_values(writer: &wire::RecordWriter, recording: &wire::StoredRecording) -> Vec<Value> {
+fn recording_values(
+    writer: &wire::RecordWriter,
+    recording: &wire::StoredRecording,
+    residency: &[String],
+) -> Vec<Value> {
     vec![
         recording.id.as_str().into(),
         Value::key(&recording.room),
@@ -109,5 +125,6 @@ fn recording_values(writer: &wire::RecordWriter, recording: &wire::StoredRecordi
         writer.origin.into(),
         recording.json.as_str().into(),
         Value::key(&recording.party),
+        residency.join(",").as_str().into(),
     ]
 }

@@ -1,7 +1,7 @@
 //! Inserts records, so that each call has one and counts once in the figures.
 
-use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
 
 use tandem_model::{CallId, Timestamp};
 use tandem_wire::internal as wire;
@@ -11,13 +11,15 @@ use super::figures::FigureChanges;
 use super::knowledge::Knowledge;
 use super::{StoredCall, Table, blocks, erasure, key_values};
 use crate::sql::{Dialect, Sql, Value, placeholders};
-use crate::{StoreError, UNCOUNTED_ORIGIN, codec};
+use crate::{StoreError, codec};
 
 /// Records for one table.
 pub(super) struct NewCalls {
     table: Table,
     /// Sorted, so that two nodes which write the same calls lock them in the same order.
     calls: BTreeMap<(Timestamp, CallId), StoredCall>,
+    /// The calls that came by a repair. The figures of their origin follow them.
+    uncounted: BTreeSet<CallId>,
 }
 
 impl NewCalls {
@@ -25,10 +27,16 @@ impl NewCalls {
         Self {
             table,
             calls: BTreeMap::new(),
+            uncounted: BTreeSet::new(),
         }
     }
 
-    pub(super) fn add(&mut self, writer: &wire::RecordWriter, stored: &wire::StoredRecord) {
+    pub(super) fn add(
+        &mut self,
+        writer: &wire::RecordWriter,
+        stored: &wire::StoredRecord,
+        is_repair: bool,
+    ) {
         let Some(record) = codec::record::decode(stored) else {
             tracing::warn!(
                 node = writer.node_id,
@@ -37,6 +45,9 @@ impl NewCalls {
             return;
         };
         let key = (record.times.started, record.id.clone());
+        if is_repair && !self.calls.contains_key(&key) {
+            self.uncounted.insert(record.id.clone());
+        }
         let call = StoredCall {
             record,
             node_id: writer.node_id,
@@ -68,10 +79,12 @@ impl NewCalls {
             .calls
             .values()
             .filter(|call| erased.is_empty() || !erased.contains(&key(call)));
-        let mut known = self.insert(sql, new.collect(), figures)?;
-        known.retain(|call| {
-            call.origin != UNCOUNTED_ORIGIN && Knowledge::of(&call.record) > Knowledge::Outline
-        });
+        let mut known = self.insert(sql, new.collect(), |call| {
+            if !self.uncounted.contains(&call.record.id) {
+                figures.add_call(self.table, call);
+            }
+        })?;
+        known.retain(|call| Knowledge::of(&call.record) > Knowledge::Outline);
         for knowledge in [Knowledge::Lost, Knowledge::Inferred, Knowledge::Whole] {
             let delete = format!(
                 "DELETE FROM {} WHERE started_ns = $1 AND call_id = $2 AND {} RETURNING {}",
@@ -87,7 +100,7 @@ impl NewCalls {
                 figures.remove_call(self.table, &earlier);
             }
         }
-        self.insert(sql, known, figures)?;
+        self.insert(sql, known, |call| figures.add_call(self.table, call))?;
         Ok(())
     }
 
@@ -96,7 +109,7 @@ impl NewCalls {
         &self,
         sql: &mut dyn Sql,
         calls: Vec<&'a StoredCall>,
-        figures: &mut FigureChanges,
+        mut on_inserted: impl FnMut(&StoredCall),
     ) -> Result<Vec<&'a StoredCall>, StoreError> {
         if calls.is_empty() {
             return Ok(calls);
@@ -122,7 +135,7 @@ impl NewCalls {
         for (call, rows) in calls.into_iter().zip(inserted) {
             match rows {
                 0 => known.push(call),
-                _ => figures.add_call(self.table, call),
+                _ => on_inserted(call),
             }
         }
         Ok(known)
@@ -133,6 +146,5 @@ impl NewCalls {
 fn replaces(later: &StoredCall, earlier: &StoredCall) -> bool {
     let knowledge = Knowledge::of(&later.record);
     let former = Knowledge::of(&earlier.record);
-    let knows_more = knowledge > former || (knowledge == former && knowledge > Knowledge::Lost);
-    knows_more && later.origin != UNCOUNTED_ORIGIN
+    knowledge > former || (knowledge == former && knowledge > Knowledge::Lost)
 }

@@ -61,13 +61,25 @@ pub(super) fn erase(sql: &mut dyn Sql, number: &str) -> Result<(), StoreError> {
         .map(key_values)
         .collect();
     tracing::debug!(calls = keys.len(), dialect = ?sql.dialect(), "the calls of a number are erased");
+    delete(sql, &keys)
+}
+
+/// Applies the tombstones of another database.
+pub(super) fn erase_calls(sql: &mut dyn Sql, keys: &[Vec<Value>]) -> Result<(), StoreError> {
+    if keys.is_empty() {
+        return Ok(());
+    }
+    delete(sql, keys)
+}
+
+fn delete(sql: &mut dyn Sql, keys: &[Vec<Value>]) -> Result<(), StoreError> {
     sql.execute_each(
         "INSERT INTO erased_calls VALUES ($1, $2) ON CONFLICT DO NOTHING",
-        &keys,
+        keys,
     )?;
     for table in Table::ALL.map(Table::name) {
         let delete = format!("DELETE FROM {table} WHERE started_ns = $1 AND call_id = $2");
-        sql.execute_each(&delete, &keys)?;
+        sql.execute_each(&delete, keys)?;
     }
     // Of all erased calls, because the entries before this one may have been applied for a second time.
     let traces = "DELETE FROM traces WHERE (started_ns, call_id) IN (SELECT started_ns, call_id FROM erased_calls)";

@@ -1,6 +1,7 @@
 //! The table of figures. It changes in the transaction of the records, and outlives them.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use tandem_wire::internal as wire;
 
@@ -14,6 +15,9 @@ use crate::{Dimension, Period, StoreError, Sums};
 const NANOS: u64 = 1_000_000_000;
 const KEY_COLUMNS: &str =
     "step_seconds, dimension, start_seconds, key, origin, trunk_id, direction";
+/// The rows of a request, with the parameters of [`select_period`].
+const SELECTION: &str = "step_seconds = $1 AND dimension = $2 AND start_seconds >= $3 AND start_seconds < $4 \
+    AND $5 IN ('', trunk_id) AND $6 IN ('', direction)";
 /// The most rows that one answer is made of. Fifty trunks have 36,000 in a month.
 const MAX_ROWS: usize = 500_000;
 
@@ -108,13 +112,7 @@ impl FigureChanges {
         }
         let rows: Vec<_> = self.0.iter().chain(&hours).map(values).collect();
         let additions = SUM_COLUMNS.map(|sum| format!("{sum} = figures.{sum} + excluded.{sum}"));
-        let upsert = format!(
-            "INSERT INTO figures ({KEY_COLUMNS}, peak, {}) VALUES ({}) ON CONFLICT ({KEY_COLUMNS}) DO UPDATE SET {}, \
-             peak = CASE WHEN excluded.peak > figures.peak THEN excluded.peak ELSE figures.peak END",
-            SUM_COLUMNS.join(", "),
-            placeholders(8 + SUM_COLUMNS.len()),
-            additions.join(", "),
-        );
+        let upsert = format!("{}, {}", upsert_with_peak(), additions.join(", "));
         sql.execute_each(&upsert, &rows).map(drop)
     }
 }
@@ -134,27 +132,161 @@ fn values((key, change): (&Key, &Change)) -> Vec<Value> {
     values
 }
 
+/// Applies the rows of another database. Of two rows with the same key, the one with more attempts is the later one.
+pub(super) fn merge(sql: &mut dyn Sql, rows: &[&wire::StoredFiguresRow]) -> Result<(), StoreError> {
+    if rows.is_empty() {
+        return Ok(());
+    }
+    let replacements = SUM_COLUMNS.map(|sum| format!("{sum} = excluded.{sum}"));
+    let upsert = format!(
+        "{}, {} WHERE excluded.attempts >= figures.attempts",
+        upsert_with_peak(),
+        replacements.join(", ")
+    );
+    let lists: Vec<_> = rows.iter().map(|row| row_values(row)).collect();
+    sql.execute_each(&upsert, &lists).map(drop)
+}
+
+/// The beginning of a statement that inserts a row, or else keeps the higher peak.
+fn upsert_with_peak() -> String {
+    format!(
+        "INSERT INTO figures ({}) VALUES ({}) ON CONFLICT ({KEY_COLUMNS}) DO UPDATE SET \
+         peak = CASE WHEN excluded.peak > figures.peak THEN excluded.peak ELSE figures.peak END",
+        all_columns(),
+        placeholders(8 + SUM_COLUMNS.len()),
+    )
+}
+
+/// In the order of [`row_values`] and [`read_row`].
+fn all_columns() -> String {
+    format!("{KEY_COLUMNS}, peak, {}", SUM_COLUMNS.join(", "))
+}
+
+fn row_values(row: &wire::StoredFiguresRow) -> Vec<Value> {
+    let mut values = vec![
+        row.step_seconds.into(),
+        row.dimension.as_str().into(),
+        row.start_unix_seconds.into(),
+        Value::key(&row.key),
+        row.origin.into(),
+        row.trunk_id.as_str().into(),
+        row.direction.as_str().into(),
+        u64::from(row.peak).into(),
+    ];
+    // A node of another release may have more or fewer sums.
+    let sums = row.sums.iter().copied().chain(std::iter::repeat(0));
+    values.extend(sums.take(SUM_COLUMNS.len()).map(Value::Integer));
+    values
+}
+
+fn read_row(row: &Row) -> wire::StoredFiguresRow {
+    wire::StoredFiguresRow {
+        step_seconds: row.number(0),
+        dimension: row.text(1).to_owned(),
+        start_unix_seconds: row.number(2),
+        key: row.text(3).to_owned(),
+        origin: row.number(4),
+        trunk_id: row.text(5).to_owned(),
+        direction: row.text(6).to_owned(),
+        peak: row.number(7).try_into().unwrap_or(u32::MAX),
+        sums: (8..8 + SUM_COLUMNS.len())
+            .map(|column| row.signed(column))
+            .collect(),
+    }
+}
+
+/// The rows of one origin whose minutes or hours, as `step` says, begin in a range of Unix seconds.
+pub(crate) fn figures_of_origin(
+    sql: &mut dyn Sql,
+    origin: u64,
+    step: u64,
+    starts: &Range<u64>,
+) -> Result<Vec<wire::StoredFiguresRow>, StoreError> {
+    let select = format!(
+        "SELECT {} FROM figures WHERE step_seconds = $1 AND dimension = $2 AND start_seconds >= $3 AND start_seconds < $4 AND origin = $5",
+        all_columns()
+    );
+    let lists = Dimension::ALL.map(|dimension| {
+        vec![
+            step.into(),
+            dimension.name().into(),
+            starts.start.into(),
+            starts.end.into(),
+            origin.into(),
+        ]
+    });
+    Ok(sql
+        .query_each(&select, &lists)?
+        .iter()
+        .map(read_row)
+        .collect())
+}
+
+/// The first minute or hour from `since` on in which an origin has figures.
+pub(super) fn next_start(
+    sql: &mut dyn Sql,
+    origin: u64,
+    step: u64,
+    since: u64,
+) -> Result<Option<u64>, StoreError> {
+    let select = "SELECT start_seconds FROM figures WHERE step_seconds = $1 AND dimension = $2 AND start_seconds >= $3 \
+        AND origin = $4 ORDER BY start_seconds LIMIT 1";
+    sql.number(
+        select,
+        &[
+            step.into(),
+            Dimension::All.name().into(),
+            since.into(),
+            origin.into(),
+        ],
+    )
+}
+
+/// All origins that have figures here.
+pub(crate) fn origins(sql: &mut dyn Sql) -> Result<Vec<u64>, StoreError> {
+    let select = "SELECT DISTINCT origin FROM figures WHERE step_seconds = $1 AND dimension = $2";
+    let rows = sql.query(select, &[HOUR.into(), Dimension::All.name().into()])?;
+    Ok(rows.iter().map(|row| row.number(0)).collect())
+}
+
 /// One row for each origin, group and step that has calls.
 pub(crate) fn read_figures(
     sql: &mut dyn Sql,
     request: &wire::FiguresRequest,
 ) -> Result<Vec<wire::FiguresRow>, StoreError> {
-    let period = Period {
-        since: request.since_unix_seconds,
-        until: request.until_unix_seconds,
-        step: request.step_seconds,
-    };
     // PostgreSQL's sum of BIGINT has another type.
     let sums = SUM_COLUMNS
         .map(|sum| format!("CAST(sum({sum}) AS BIGINT)"))
         .join(", ");
     let select = format!(
-        "SELECT start_seconds, key, origin, CAST(sum(peak) AS BIGINT), {sums} FROM figures \
-         WHERE step_seconds = $1 AND dimension = $2 AND start_seconds >= $3 AND start_seconds < $4 \
-         AND $5 IN ('', trunk_id) AND $6 IN ('', direction) GROUP BY start_seconds, key, origin LIMIT {MAX_ROWS}"
+        "SELECT CAST(0 AS BIGINT), '', start_seconds, key, origin, '', '', CAST(sum(peak) AS BIGINT), {sums} FROM figures \
+         WHERE {SELECTION} GROUP BY start_seconds, key, origin LIMIT {MAX_ROWS}"
     );
-    let mut steps = BTreeMap::new();
-    for (length, part) in period.parts() {
+    Ok(sum_by_step(request, select_period(sql, &select, request)?))
+}
+
+/// The rows of some origins as they are stored, so that those of several databases can be compared.
+pub(crate) fn read_copied_figures(
+    sql: &mut dyn Sql,
+    request: &wire::FiguresRequest,
+    origins: &[u64],
+) -> Result<Vec<wire::StoredFiguresRow>, StoreError> {
+    let origins: Vec<_> = origins.iter().map(u64::to_string).collect();
+    let select = format!(
+        "SELECT {} FROM figures WHERE {SELECTION} AND origin IN ({}) LIMIT {MAX_ROWS}",
+        all_columns(),
+        origins.join(", ")
+    );
+    select_period(sql, &select, request)
+}
+
+fn select_period(
+    sql: &mut dyn Sql,
+    select: &str,
+    request: &wire::FiguresRequest,
+) -> Result<Vec<wire::StoredFiguresRow>, StoreError> {
+    let mut all = Vec::new();
+    for (length, part) in period(request).parts() {
         let parameters = [
             length.into(),
             request.dimension.as_str().into(),
@@ -163,36 +295,47 @@ pub(crate) fn read_figures(
             request.trunk_id.as_str().into(),
             request.direction.as_str().into(),
         ];
-        let rows = sql.query(&select, &parameters)?;
+        let rows = sql.query(select, &parameters)?;
         if rows.len() == MAX_ROWS {
             return Err(StoreError::TooSlow);
         }
-        for row in rows {
-            let step = (
-                row.number(2),
-                row.text(1).to_owned(),
-                period.step_of(row.number(0)),
-            );
-            add_row(steps.entry(step).or_default(), &row);
-        }
+        all.extend(rows.iter().map(read_row));
     }
-    let rows = steps
-        .into_iter()
-        .map(|((origin, key, start), row)| wire::FiguresRow {
-            origin,
-            key,
-            start_unix_seconds: start,
-            ..row
-        });
-    Ok(rows.collect())
+    Ok(all)
 }
 
-fn add_row(step: &mut wire::FiguresRow, row: &Row) {
-    step.sums.resize(SUM_COLUMNS.len(), 0);
-    for (sum, column) in step.sums.iter_mut().zip(4..) {
-        *sum = sum.saturating_add(row.signed(column));
+/// Adds stored rows up to one for each origin, group and step of the request.
+pub(crate) fn sum_by_step(
+    request: &wire::FiguresRequest,
+    rows: Vec<wire::StoredFiguresRow>,
+) -> Vec<wire::FiguresRow> {
+    let mut steps = BTreeMap::new();
+    for row in rows {
+        let start = period(request).step_of(row.start_unix_seconds);
+        let step = steps
+            .entry((row.origin, row.key.clone(), start))
+            .or_insert_with(|| wire::FiguresRow {
+                origin: row.origin,
+                key: row.key,
+                start_unix_seconds: start,
+                sums: vec![0; SUM_COLUMNS.len()],
+                peaks: BTreeMap::new(),
+            });
+        for (sum, added) in step.sums.iter_mut().zip(row.sums) {
+            *sum = sum.saturating_add(added);
+        }
+        if row.peak > 0 {
+            let peak = step.peaks.entry(row.start_unix_seconds).or_default();
+            *peak = peak.saturating_add(row.peak);
+        }
     }
-    if let Ok(peak @ 1..) = row.number(3).try_into() {
-        step.peaks.insert(row.number(0), peak);
+    steps.into_values().collect()
+}
+
+fn period(request: &wire::FiguresRequest) -> Period {
+    Period {
+        since: request.since_unix_seconds,
+        until: request.until_unix_seconds,
+        step: request.step_seconds,
     }
 }

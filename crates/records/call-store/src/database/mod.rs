@@ -12,6 +12,7 @@ mod knowledge;
 mod open_calls;
 mod retention;
 mod salvage;
+mod scan;
 mod schema;
 mod search;
 mod traces;
@@ -21,16 +22,22 @@ use tandem_wire::internal as wire;
 
 use self::batch::Batch;
 pub(crate) use self::erasure::{calls_of_number, keys_of_number};
-pub(crate) use self::figures::read_figures;
+pub(crate) use self::figures::{
+    figures_of_origin, origins, read_copied_figures, read_figures, sum_by_step,
+};
 pub use self::open_calls::AbandonedCall;
 pub(crate) use self::open_calls::{Silence, abandoned, stored_keys};
 pub(crate) use self::retention::Sweep;
 pub(crate) use self::salvage::salvage;
+pub(crate) use self::scan::Scan;
 pub(crate) use self::schema::migrate;
 pub use self::search::{CallName, Search};
 pub(crate) use self::traces::read_trace;
 use crate::sql::{Dialect, Row, Sql, Value};
 use crate::{StoreError, codec};
+
+/// The most deleted orphans that each database lists, the latest ones.
+pub(crate) const MAX_DELETED_ORPHANS: usize = 10_000;
 
 /// A table of records.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -55,7 +55,12 @@ pub(super) fn merge(
             };
             let entry = Entry {
                 recording,
-                node_id: row.node_id,
+                // A node that has joined a restored cluster has a new id.
+                node_id: if row.origin == reply.origin {
+                    reply.node_id
+                } else {
+                    row.node_id
+                },
                 owner: owner(row, reply, replies, &is_member),
             };
             let other = entries.get(&entry.recording.id);
@@ -77,7 +82,8 @@ fn owner(
     if row.origin == holder.origin {
         return Owner::Present;
     }
-    match replies.iter().find(|reply| reply.node_id == row.node_id) {
+    let of_origin = replies.iter().find(|reply| reply.origin == row.origin);
+    match of_origin.or_else(|| replies.iter().find(|reply| reply.node_id == row.node_id)) {
         Some(reply) if !reply.problems.is_empty() => Owner::Silent,
         Some(reply) if reply.origin == row.origin => Owner::Deleted,
         None if is_member(row.node_id) => Owner::Silent,

@@ -3,13 +3,13 @@
 use std::collections::HashSet;
 use std::time::Duration;
 
-use tandem_call_log::{CallLog, CallQuery};
-use tandem_call_store::{AbandonedCall, CallStore, Scope, Search, Table};
+use tandem_call_log::CallQuery;
 use tandem_control_plane::ControlPlane;
 use tokio::time::{Instant, MissedTickBehavior, interval_at};
 
-use super::other_nodes::OtherNodes;
+use super::RecordPeers;
 use super::service::known_here;
+use crate::{AbandonedCall, CallStore, Scope, Search, Table};
 
 /// The time that failover gets to continue a call or to report its end. Its re-INVITE alone may take 8 s.
 const FAILOVER_TIME: Duration = Duration::from_secs(15);
@@ -21,12 +21,8 @@ const RECALLED_CALLS: usize = 1_000;
 /// is aborted.
 ///
 /// Failover reports most of these calls itself. It cannot if it is off, or if a call ended just before the crash.
-pub(super) async fn close_abandoned_calls(
-    store: CallStore,
-    calls: CallLog,
-    others: OtherNodes,
-    max_outage: Duration,
-) {
+pub(super) async fn close_abandoned_calls(peers: RecordPeers, max_outage: Duration) {
+    let store = peers.store();
     let mut checks = interval_at(Instant::now() + FAILOVER_TIME, CHECK_INTERVAL);
     checks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
@@ -36,8 +32,10 @@ pub(super) async fn close_abandoned_calls(
             continue;
         }
         let keys: Vec<_> = abandoned.iter().map(AbandonedCall::key).collect();
-        let (here, elsewhere) =
-            tokio::join!(known_here(&store, &calls, keys.clone()), others.known(keys));
+        let (here, elsewhere) = tokio::join!(
+            known_here(&peers, keys.clone()),
+            peers.known_at(keys, |_| true)
+        );
         let known: HashSet<String> = here
             .into_iter()
             .chain(elsewhere)

@@ -1,6 +1,6 @@
 //! The audit entries that the log does not have yet: a folder with one encoded envelope in each file.
 
-use std::collections::VecDeque;
+use std::collections::{HashSet, VecDeque};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard};
 use std::{fs, io};
@@ -13,14 +13,16 @@ use tandem_telemetry::instruments;
 use tokio::sync::Notify;
 
 /// The waiting entries. Its methods block on the disk, unless they are `async`.
-pub struct Outbox {
+pub struct AuditQueue {
     dir: PathBuf,
     /// The oldest first. It stays locked while a file changes, so that both agree.
     waiting: Mutex<VecDeque<Envelope>>,
+    /// The waiting entries that another node has too.
+    copied: Mutex<HashSet<EventId>>,
     added: Notify,
 }
 
-impl Outbox {
+impl AuditQueue {
     /// Reads the entries in `dir`. The folder is created with the first entry, so that a node with a full disk still starts.
     ///
     /// # Errors
@@ -37,12 +39,13 @@ impl Outbox {
         Ok(Self {
             dir,
             waiting: Mutex::new(waiting.into()),
+            copied: Mutex::default(),
             added: Notify::new(),
         })
     }
 
     /// Adds an envelope, unless one with its id or with the `earlier` id waits already. Returns the id of the waiting one;
-    /// `None` if the outbox has `bound` others.
+    /// `None` if the queue has `bound` others.
     pub(super) fn add(
         &self,
         envelope: Envelope,
@@ -73,12 +76,33 @@ impl Outbox {
         self.lock().iter().take(count).cloned().collect()
     }
 
+    /// The entries that no other node has.
+    pub(super) fn uncopied(&self) -> Vec<Envelope> {
+        let waiting = self.lock();
+        let copied = lock(&self.copied);
+        waiting
+            .iter()
+            .filter(|envelope| !copied.contains(&envelope.event_id))
+            .cloned()
+            .collect()
+    }
+
+    pub(super) fn set_copied(&self, envelopes: &[Envelope]) {
+        lock(&self.copied).extend(envelopes.iter().map(|envelope| envelope.event_id.clone()));
+    }
+
+    /// Counts all entries as not copied, because the node that has them too may have left.
+    pub(super) fn forget_copies(&self) {
+        lock(&self.copied).clear();
+    }
+
     /// Removes entries that the log has.
     pub(super) fn remove(&self, ids: &[EventId]) {
         let mut waiting = self.lock();
         waiting.retain(|envelope| !ids.contains(&envelope.event_id));
         instruments::audit_entries_waiting(waiting.len());
         for id in ids {
+            lock(&self.copied).remove(id);
             // A file that stays is sent again after a restart, and the log recognises its id.
             let _ = fs::remove_file(self.dir.join(id.as_str()));
         }
@@ -147,12 +171,12 @@ mod tests {
     #[test]
     fn entries_survive_a_restart_beside_a_damaged_file() {
         let dir = tempfile::tempdir().expect("a folder");
-        let open = || Outbox::open(dir.path().join("audit")).expect("opens");
-        let outbox = open();
+        let open = || AuditQueue::open(dir.path().join("audit")).expect("opens");
+        let queue = open();
         for number in 1..=3 {
-            outbox.add(envelope(number), None, 3).expect("has room");
+            queue.add(envelope(number), None, 3).expect("has room");
         }
-        outbox.remove(&[envelope(2).event_id]);
+        queue.remove(&[envelope(2).event_id]);
         fs::write(dir.path().join("audit/damaged"), b"\xff").expect("written");
         assert_eq!(open().oldest(9), [envelope(1), envelope(3)]);
     }
@@ -160,11 +184,11 @@ mod tests {
     #[test]
     fn full_outbox_accepts_only_repeats() {
         let dir = tempfile::tempdir().expect("a folder");
-        let outbox = Outbox::open(dir.path().to_owned()).expect("opens");
-        let first = outbox.add(envelope(1), None, 1);
-        assert_eq!(outbox.add(envelope(1), None, 1), first);
-        assert_eq!(outbox.add(envelope(2), first.as_ref(), 1), first);
-        assert_eq!(outbox.add(envelope(2), None, 1), None);
-        assert_eq!(outbox.oldest(9), [envelope(1)]);
+        let queue = AuditQueue::open(dir.path().to_owned()).expect("opens");
+        let first = queue.add(envelope(1), None, 1);
+        assert_eq!(queue.add(envelope(1), None, 1), first);
+        assert_eq!(queue.add(envelope(2), first.as_ref(), 1), first);
+        assert_eq!(queue.add(envelope(2), None, 1), None);
+        assert_eq!(queue.oldest(9), [envelope(1)]);
     }
 }

@@ -1,0 +1,306 @@
+//! The outboxes of one node, and what it knows of those of the others.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::{self, ErrorKind};
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use futures::future::join_all;
+use prost::Message as _;
+use tandem_membership::nodes::{Incarnation, Nodes};
+use tandem_model::Timestamp;
+use tandem_peers::NodeId;
+use tandem_tasks::{Spawner, lock};
+use tandem_wire::internal::outboxes_client::OutboxesClient;
+use tandem_wire::internal::{HandOverRequest, ReplicaReport, ReplicaReports};
+use tokio::task::spawn_blocking;
+use tokio::time::{sleep, timeout};
+
+use crate::reports::Reports;
+use crate::{Availability, Candidates, Outbox};
+
+/// How often a node looks whether its report has changed. Nothing is sent unless it has.
+const REPORT_INTERVAL: Duration = Duration::from_secs(1);
+const REPORT_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long a removal lets a running node hand its data on. A forwarded write has 3 s in all.
+const REMOVAL_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// All data of a node that needs a replica.
+pub struct Outboxes {
+    nodes: Arc<Nodes>,
+    outboxes: Mutex<Vec<Arc<dyn Outbox>>>,
+    own: Mutex<ReplicaReport>,
+    /// At a voter those of all nodes, and else only this node's.
+    reports: Mutex<Reports>,
+    retention: Duration,
+}
+
+/// A member has data that no other member has.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("node {node} has the last copy of some {kinds}: {}, or use --force to give them up", remedy(*.is_running))]
+pub struct LastCopy {
+    node: NodeId,
+    kinds: String,
+    is_running: bool,
+}
+
+fn remedy(is_running: bool) -> &'static str {
+    if is_running {
+        "try again when it has copied them, which needs a running member in the regions that they may go to"
+    } else {
+        "start it, so that it can copy them"
+    }
+}
+
+/// The reports that each voter's process has received from this node.
+type Delivered = BTreeMap<NodeId, (Option<Incarnation>, Reports)>;
+
+impl Outboxes {
+    /// Reads the saved reports from `dir`, and starts the task that exchanges them. `database` is the random id of this
+    /// node's database of call records, and `retention` the time for which that keeps them.
+    pub async fn start(
+        nodes: Arc<Nodes>,
+        dir: &Path,
+        database: u64,
+        retention: Duration,
+        tasks: &Spawner,
+    ) -> Arc<Self> {
+        let path = dir.join("replica-reports");
+        let own = ReplicaReport {
+            node: nodes.plane().node_id(),
+            database,
+            ..ReplicaReport::default()
+        };
+        let outboxes = Arc::new(Self {
+            nodes,
+            outboxes: Mutex::default(),
+            own: Mutex::new(own),
+            reports: Mutex::new(read(&path).await),
+            retention,
+        });
+        if outboxes.nodes.plane().cluster().is_some() {
+            tasks.spawn(
+                "reports of replicas",
+                Arc::clone(&outboxes).keep_reporting(path),
+            );
+        }
+        outboxes
+    }
+
+    /// Puts an outbox under the promise.
+    pub fn add(&self, outbox: Arc<dyn Outbox>) {
+        lock(&self.outboxes).push(outbox);
+    }
+
+    /// Has all outboxes copy the data whose other copy is at no running node, for at most `time_limit`.
+    pub async fn hand_over(&self, time_limit: Duration) {
+        let outboxes = lock(&self.outboxes).clone();
+        let all = join_all(outboxes.iter().map(|outbox| outbox.hand_over()));
+        if timeout(time_limit, all).await.is_err() {
+            tracing::debug!(?time_limit, "not all outboxes were handed on in time");
+        }
+    }
+
+    /// Sends the voters this node's last report, and lets go of the outboxes. Call it after they have stopped.
+    pub async fn close(&self) {
+        if self.nodes.plane().cluster().is_some() {
+            let report = self.own_report();
+            if !report.last_copies.is_empty() {
+                tracing::warn!(kinds = ?report.last_copies, "this node stops with the last copy of some data: keep its disk");
+            }
+            self.inform_voters(&mut Delivered::new()).await;
+        }
+        lock(&self.outboxes).clear();
+    }
+
+    /// Checks that the removal of a member loses nothing. A running one first hands its data on. Call it on the leader.
+    ///
+    /// # Errors
+    /// [`LastCopy`].
+    pub async fn check_removal(&self, node: NodeId) -> Result<(), LastCopy> {
+        let fresh = self.ask_to_hand_over(node).await;
+        let is_running = fresh.is_some();
+        let kinds = match fresh {
+            Some(report) => {
+                let kinds = report.last_copies.clone();
+                self.merge(vec![report]);
+                kinds
+            }
+            None => self
+                .current_reports()
+                .last_copies(node)
+                .into_iter()
+                .collect(),
+        };
+        if kinds.is_empty() {
+            return Ok(());
+        }
+        tracing::debug!(node, ?kinds, "a removal would lose data");
+        Err(LastCopy {
+            node,
+            kinds: kinds.join(" and "),
+            is_running,
+        })
+    }
+
+    /// Why call records since a time may be missing from every answer, in sentences for the operator. Only voters know.
+    #[must_use]
+    pub fn lost_records(&self, since: Timestamp) -> Vec<String> {
+        self.current_reports()
+            .lost_records(since)
+            .into_iter()
+            .map(|node| format!("node {node} has left the cluster or lost its disk with the last copy of some call records: ask for a later period"))
+            .collect()
+    }
+
+    pub(crate) fn is_member(&self, node: NodeId) -> bool {
+        self.nodes.plane().membership_with(node).is_some()
+    }
+
+    pub(crate) fn merge(&self, reports: Vec<ReplicaReport>) {
+        lock(&self.reports).merge(reports);
+    }
+
+    pub(crate) async fn hand_over_for_removal(&self) -> ReplicaReport {
+        self.hand_over(REMOVAL_TIMEOUT).await;
+        self.own_report()
+    }
+
+    /// `None` if the node does not answer.
+    async fn ask_to_hand_over(&self, node: NodeId) -> Option<ReplicaReport> {
+        if node == self.nodes.plane().node_id() {
+            return Some(self.hand_over_for_removal().await);
+        }
+        if Candidates::of(&self.nodes).get(node)?.availability == Availability::Down {
+            return None;
+        }
+        let ask = |channel| async {
+            OutboxesClient::new(channel)
+                .hand_over(HandOverRequest {})
+                .await
+        };
+        self.nodes
+            .peers()
+            .call(node, REMOVAL_TIMEOUT + REPORT_TIMEOUT, ask)
+            .await
+            .ok()
+    }
+
+    /// Its time changes only with its content.
+    fn own_report(&self) -> ReplicaReport {
+        let outboxes = lock(&self.outboxes).clone();
+        let replicas: BTreeSet<u64> = outboxes
+            .iter()
+            .flat_map(|outbox| outbox.replicas())
+            .collect();
+        let last_copies = outboxes
+            .iter()
+            .filter(|outbox| outbox.has_last_copies())
+            .map(|outbox| outbox.content().name().to_owned());
+        let mut own = lock(&self.own);
+        let current = ReplicaReport {
+            replicas: replicas.into_iter().collect(),
+            last_copies: last_copies.collect(),
+            ..own.clone()
+        };
+        if current != *own || own.unix_nanos == 0 {
+            let unix_nanos = tandem_telemetry::now().unix_nanos.max(own.unix_nanos + 1);
+            *own = ReplicaReport {
+                unix_nanos,
+                ..current
+            };
+        }
+        own.clone()
+    }
+
+    fn current_reports(&self) -> Reports {
+        let mut reports = lock(&self.reports);
+        // Without the log, every node would seem to have left.
+        if self.nodes.plane().has_log() {
+            reports.follow_members(
+                |node| self.is_member(node),
+                self.retention,
+                tandem_telemetry::now(),
+            );
+        }
+        reports.clone()
+    }
+
+    async fn keep_reporting(self: Arc<Self>, path: PathBuf) {
+        let mut delivered = Delivered::new();
+        let mut saved = lock(&self.reports).clone();
+        loop {
+            // First, so that the outboxes are added before the first report.
+            sleep(REPORT_INTERVAL).await;
+            let reports = self.inform_voters(&mut delivered).await;
+            // A full disk is reported by the log, and the write is tried again.
+            if reports != saved && save(&path, &reports).await.is_ok() {
+                saved = reports;
+            }
+        }
+    }
+
+    /// Sends all known reports to the running voters that lack them, so that a new voter also learns of stopped nodes.
+    async fn inform_voters(&self, delivered: &mut Delivered) -> Reports {
+        self.merge(vec![self.own_report()]);
+        let reports = self.current_reports();
+        let voters = self.nodes.plane().voters();
+        delivered.retain(|node, _| voters.contains_key(node));
+        let incarnation = |node| {
+            self.nodes
+                .pulse_of(node)
+                .map(|(pulse, _)| pulse.incarnation)
+        };
+        let lacking: Vec<_> = Candidates::of(&self.nodes)
+            .running()
+            .filter(|member| voters.contains_key(&member.node))
+            .map(|voter| (voter.node, (incarnation(voter.node), reports.clone())))
+            .filter(|(voter, delivery)| delivered.get(voter) != Some(delivery))
+            .collect();
+        let outcomes = join_all(lacking.iter().map(|(voter, _)| self.send(*voter, &reports))).await;
+        delivered.extend(
+            lacking
+                .into_iter()
+                .zip(outcomes)
+                .filter_map(|(delivery, is_sent)| is_sent.then_some(delivery)),
+        );
+        reports
+    }
+
+    async fn send(&self, voter: NodeId, reports: &Reports) -> bool {
+        let message = ReplicaReports {
+            reports: reports.all(),
+        };
+        let report = |channel| async { OutboxesClient::new(channel).report(message).await };
+        self.nodes
+            .peers()
+            .call(voter, REPORT_TIMEOUT, report)
+            .await
+            .is_ok()
+    }
+}
+
+/// A damaged file is reported and replaced: running nodes send their reports again.
+async fn read(path: &Path) -> Reports {
+    let saved = tokio::fs::read(path)
+        .await
+        .and_then(|bytes| Ok(ReplicaReports::decode(&*bytes)?));
+    if let Err(error) = &saved
+        && error.kind() != ErrorKind::NotFound
+    {
+        tracing::error!(%error, path = %path.display(), "the reports of replicas cannot be read");
+    }
+    let mut reports = Reports::default();
+    reports.merge(saved.unwrap_or_default().reports);
+    reports
+}
+
+async fn save(path: &Path, reports: &Reports) -> io::Result<()> {
+    let path = path.to_owned();
+    let bytes = ReplicaReports {
+        reports: reports.all(),
+    }
+    .encode_to_vec();
+    spawn_blocking(move || tandem_disk::replace(&path, &bytes)).await?
+}

@@ -1,0 +1,192 @@
+//! Decides from the nodes' reports whether a removal would lose data, and whether one has. Does no I/O.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use tandem_model::Timestamp;
+use tandem_peers::NodeId;
+use tandem_wire::internal::ReplicaReport;
+
+use crate::Content;
+
+/// The last report of each database: those of the members, and those of former members that still matter.
+#[derive(Clone, PartialEq, Default, Debug)]
+pub(crate) struct Reports(BTreeMap<u64, ReplicaReport>);
+
+impl Reports {
+    pub(crate) fn all(&self) -> Vec<ReplicaReport> {
+        self.0.values().cloned().collect()
+    }
+
+    pub(crate) fn merge(&mut self, reports: impl IntoIterator<Item = ReplicaReport>) {
+        for report in reports {
+            let known = self.0.get(&report.database);
+            if known.is_none_or(|known| known.unix_nanos < report.unix_nanos) {
+                self.0.insert(report.database, report);
+            }
+        }
+    }
+
+    /// Notes which databases have left the cluster or returned, and forgets those that no longer matter. A loss matters
+    /// for `retention`, after which its records would have expired anyway.
+    pub(crate) fn follow_members(
+        &mut self,
+        is_member: impl Fn(NodeId) -> bool,
+        retention: Duration,
+        now: Timestamp,
+    ) {
+        let present: BTreeSet<u64> = self
+            .0
+            .values()
+            .filter(|report| is_member(report.node))
+            .filter_map(|report| Some(self.of_node(report.node)?.database))
+            .collect();
+        for report in self.0.values_mut() {
+            if present.contains(&report.database) {
+                report.left_unix_nanos = 0;
+            } else if !has_left(report) {
+                report.left_unix_nanos = now.unix_nanos;
+            }
+        }
+        let oldest = now.saturating_sub(retention).unix_nanos;
+        let matters = |report: &ReplicaReport| {
+            report.left_unix_nanos >= oldest
+                && (has_own_last_records(report) || self.partners(report).next().is_some())
+        };
+        let forgotten: Vec<u64> = self
+            .0
+            .values()
+            .filter(|report| has_left(report) && !matters(report))
+            .map(|report| report.database)
+            .collect();
+        self.0.retain(|database, _| !forgotten.contains(database));
+    }
+
+    /// The kinds of data of which a member that does not answer has the last copy.
+    pub(crate) fn last_copies(&self, node: NodeId) -> BTreeSet<String> {
+        let Some(report) = self.of_node(node) else {
+            return BTreeSet::new();
+        };
+        let mut kinds: BTreeSet<_> = report.last_copies.iter().cloned().collect();
+        if self.partners(report).any(has_left) {
+            kinds.insert(Content::CallRecords.name().to_owned());
+        }
+        kinds
+    }
+
+    /// The nodes that have left with the last copy of call records that began at `since` or later.
+    pub(crate) fn lost_records(&self, since: Timestamp) -> BTreeSet<NodeId> {
+        self.0
+            .values()
+            .filter(|report| has_left(report) && report.left_unix_nanos >= since.unix_nanos)
+            .filter(|report| has_own_last_records(report) || self.partners(report).any(has_left))
+            .map(|report| report.node)
+            .collect()
+    }
+
+    /// The report of a node's present disk.
+    fn of_node(&self, node: NodeId) -> Option<&ReplicaReport> {
+        self.0
+            .values()
+            .filter(|report| report.node == node)
+            .max_by_key(|report| report.unix_nanos)
+    }
+
+    /// The databases that share records with this one alone. One that has made a new copy no longer names this one.
+    fn partners(&self, report: &ReplicaReport) -> impl Iterator<Item = &ReplicaReport> {
+        report
+            .replicas
+            .iter()
+            .filter_map(|database| self.0.get(database))
+            .filter(|replica| replica.replicas.contains(&report.database))
+    }
+}
+
+fn has_left(report: &ReplicaReport) -> bool {
+    report.left_unix_nanos != 0
+}
+
+fn has_own_last_records(report: &ReplicaReport) -> bool {
+    report
+        .last_copies
+        .iter()
+        .any(|kind| kind == Content::CallRecords.name())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const RETENTION: Duration = Duration::from_nanos(100);
+
+    /// The database of node 1 is 10, and so on.
+    fn report(node: NodeId, unix_nanos: u64, replicas: &[u64]) -> ReplicaReport {
+        ReplicaReport {
+            node,
+            database: 10 * node,
+            unix_nanos,
+            replicas: replicas.into(),
+            ..ReplicaReport::default()
+        }
+    }
+
+    fn at(unix_nanos: u64) -> Timestamp {
+        Timestamp { unix_nanos }
+    }
+
+    /// Nodes 1 and 2 have each other's records, and node 1 is removed.
+    fn pair_without_first() -> Reports {
+        let mut reports = Reports::default();
+        reports.merge([report(1, 1, &[20]), report(2, 1, &[10])]);
+        assert!(reports.last_copies(1).is_empty());
+        reports.follow_members(|node| node != 1, RETENTION, at(5));
+        reports
+    }
+
+    #[test]
+    fn second_of_a_pair_has_the_last_copy() {
+        let mut reports = pair_without_first();
+        assert_eq!(reports.last_copies(2), ["call records".to_owned()].into());
+        assert!(reports.lost_records(at(0)).is_empty());
+
+        reports.follow_members(|_| false, RETENTION, at(7));
+        assert_eq!(reports.lost_records(at(0)), [1, 2].into());
+        assert!(reports.lost_records(at(8)).is_empty());
+        reports.follow_members(|node| node == 2, RETENTION, at(9));
+        assert!(
+            reports.lost_records(at(0)).is_empty(),
+            "a node has returned"
+        );
+        reports.follow_members(|_| false, RETENTION, at(200));
+        assert!(
+            reports.lost_records(at(0)).is_empty(),
+            "the records have expired"
+        );
+    }
+
+    #[test]
+    fn new_replica_allows_the_removal() {
+        let mut reports = pair_without_first();
+        reports.merge([report(2, 6, &[30]), report(2, 2, &[10])]);
+        assert!(reports.last_copies(2).is_empty());
+        reports.follow_members(|node| node != 1, RETENTION, at(7));
+        assert_eq!(reports.all().len(), 1);
+    }
+
+    #[test]
+    fn emptied_disk_of_a_member_is_a_loss() {
+        let mut reports = Reports::default();
+        let alone = ReplicaReport {
+            last_copies: vec!["call records".to_owned()],
+            ..report(1, 1, &[])
+        };
+        let emptied = ReplicaReport {
+            database: 11,
+            ..report(1, 2, &[])
+        };
+        reports.merge([alone, emptied]);
+        reports.follow_members(|_| true, RETENTION, at(3));
+        assert_eq!(reports.lost_records(at(0)), [1].into());
+        assert!(reports.last_copies(1).is_empty());
+    }
+}

@@ -1,0 +1,179 @@
+//! Data outside the log outlives its nodes, and its cluster.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::net::SocketAddr;
+
+use tandem_rtp_proto::Codec;
+use tandem_test_kit::{Phone, wait_until};
+
+use super::hosts::Hosts;
+use crate::receiver::Receiver;
+
+fn route_calls(hosts: &Hosts) {
+    hosts.tandem("trunk in create --name main --numbers 100");
+    hosts.tandem("rule create --name all --direct echo");
+}
+
+fn call(hosts: &Hosts, host: u8) {
+    let gateway = SocketAddr::new(hosts.ip(host), 5060);
+    let mut phone = Phone::new(gateway, "anna", "100", Codec::Pcmu, 440.0);
+    phone.call();
+    phone.bye();
+}
+
+/// Waits until the export and the statistics both have this many calls.
+#[track_caller]
+fn expect_records(hosts: &Hosts, count: usize) {
+    wait_until(&format!("{count} calls are listed and counted"), || {
+        let export = hosts.try_tandem("call list --state ended -o jsonl");
+        let listed = String::from_utf8_lossy(&export.stdout).lines().count();
+        let stats = hosts.json("stats");
+        export.status.success()
+            && listed == count
+            && stats["total"]["stats"]["attempts"] == count.to_string()
+    });
+}
+
+/// A removal is refused while the node's data is being copied.
+fn remove(hosts: &Hosts, id: u64) {
+    wait_until("the node is removed", || {
+        hosts
+            .try_tandem(&format!("cluster remove {id}"))
+            .status
+            .success()
+    });
+}
+
+fn join_as_voter(hosts: &mut Hosts, host: u8, more: &[&str]) {
+    let token = hosts.tandem("cluster token create --role voter");
+    hosts.start_joining(host, &token, more);
+    hosts.wait_until_ready(host);
+    wait_until("it votes", || {
+        hosts.members()[&host.into()]["is_voter"] == true
+    });
+}
+
+#[test]
+fn all_nodes_are_replaced() {
+    let receiver = Receiver::start();
+    receiver.answer_with(503);
+    let mut hosts = Hosts::new();
+    let file = hosts.file(
+        "node.toml",
+        &format!(
+            "[webhooks]\nurls = [{:?}]\ninclude_events = [\"call_ended\"]\n",
+            receiver.url()
+        ),
+    );
+    let config = ["--config", &file];
+    hosts.serve(1, &["--init", "--config", &file]);
+    hosts.wait_until_ready(1);
+    route_calls(&hosts);
+    let token = hosts.tandem("cluster token create --uses 2");
+    hosts.start_joining(2, &token, &config);
+    hosts.wait_until_ready(2);
+    for host in [1, 2, 2] {
+        call(&hosts, host);
+    }
+    expect_records(&hosts, 3);
+    hosts.tandem(&format!("backup {}", hosts.file("backup", "")));
+
+    join_as_voter(&mut hosts, 3, &config);
+    hosts.tandem("cluster transfer-leader 3");
+    hosts.enter_at(3);
+    hosts.tandem("cluster demote 1");
+    assert_eq!(hosts.terminate(1), 0);
+    remove(&hosts, 1);
+    hosts.start_joining(4, &token, &config);
+    hosts.wait_until_ready(4);
+    assert_eq!(hosts.terminate(2), 0);
+    remove(&hosts, 2);
+
+    hosts.wait_for_members(&[3, 4]);
+    expect_records(&hosts, 3);
+    assert_eq!(hosts.tandem("history").matches("downloaded").count(), 1);
+    receiver.answer_with(204);
+    let accepted: Vec<_> = (0..3)
+        .map(|_| receiver.next_accepted()["id"].to_string())
+        .collect();
+    assert_eq!(
+        accepted.iter().collect::<BTreeSet<_>>().len(),
+        3,
+        "{accepted:?}"
+    );
+}
+
+#[test]
+fn last_copy_is_removed_only_by_force() {
+    let mut hosts = Hosts::new();
+    hosts.serve(1, &["--init", "--region", "us"]);
+    hosts.wait_until_ready(1);
+    hosts.tandem("trunk in create --name main --numbers 100 --regions eu");
+    hosts.tandem("rule create --name all --direct echo");
+    hosts.start_joining(
+        2,
+        &hosts.tandem("cluster token create"),
+        &["--region", "eu"],
+    );
+    hosts.wait_until_ready(2);
+    // No other node may have the record of this call.
+    call(&hosts, 2);
+    expect_records(&hosts, 1);
+    assert_eq!(hosts.terminate(2), 0);
+
+    let refusal = hosts.try_tandem("cluster remove 2");
+    let text = String::from_utf8_lossy(&refusal.stderr);
+    assert!(
+        text.contains("node 2 has the last copy of some call records"),
+        "{text}"
+    );
+    hosts.tandem("cluster remove 2 --force");
+    let export = hosts.try_tandem("call list -o jsonl");
+    let text = String::from_utf8_lossy(&export.stderr);
+    assert!(text.contains("node 2 has left the cluster"), "{text}");
+    assert_eq!(export.status.code(), Some(1));
+}
+
+#[test]
+fn survivor_joins_the_restored_cluster_with_its_records() {
+    let mut hosts = Hosts::founded();
+    route_calls(&hosts);
+    hosts.join(2, &hosts.tandem("cluster token create"));
+    call(&hosts, 2);
+    expect_records(&hosts, 1);
+    let backup = hosts.file("backup", "");
+    hosts.tandem(&format!("backup {backup}"));
+    hosts.kill(1);
+
+    let file = hosts.file(
+        "restored.toml",
+        &format!("storage.dir = {:?}\n", hosts.data(3)),
+    );
+    hosts.tandem(&format!("restore {backup} --init --config {file}"));
+    fs::copy(
+        hosts.data(1).join("vault.key"),
+        hosts.data(3).join("vault.key"),
+    )
+    .expect("copied");
+    hosts.serve(3, &["--init", "--config", &file]);
+    hosts.wait_until_ready(3);
+    hosts.enter_at(3);
+    hosts.join(2, &hosts.tandem("cluster token create"));
+    assert_eq!(hosts.members().len(), 2);
+    expect_records(&hosts, 1);
+}
+
+#[test]
+fn token_of_an_unrelated_cluster_needs_consent() {
+    let mut hosts = Hosts::founded();
+    let token = hosts.tandem("cluster token create");
+    hosts.serve(2, &["--init"]);
+    hosts.wait_until_ready(2);
+    hosts.start_joining(2, &token, &[]);
+    hosts.expect_refusal(2, "--switch-cluster");
+
+    hosts.start_joining(2, &token, &["--switch-cluster"]);
+    hosts.wait_until_ready(2);
+    hosts.wait_for_members(&[1, 2]);
+}

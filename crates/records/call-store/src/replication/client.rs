@@ -1,0 +1,170 @@
+//! Requests about records to the other members.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::join_all;
+use tandem_membership::nodes::Nodes;
+use tandem_outbox::Candidates;
+use tandem_peers::PeerChannel;
+use tandem_wire::internal as wire;
+use tandem_wire::internal::records_client::RecordsClient;
+use tonic::{Response, Status};
+
+use super::MAX_MESSAGE_LEN;
+use crate::CallStore;
+
+/// How long a node may take for one request.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(4);
+
+/// The records of the other members, as one node reaches them.
+#[derive(Clone)]
+pub struct RecordPeers {
+    store: CallStore,
+    nodes: Arc<Nodes>,
+}
+
+pub(super) struct Answers<T> {
+    pub(super) replies: Vec<T>,
+    pub(super) missing_nodes: BTreeSet<u64>,
+}
+
+impl RecordPeers {
+    /// `store` is that of this node.
+    #[must_use]
+    pub fn new(store: CallStore, nodes: Arc<Nodes>) -> Self {
+        Self { store, nodes }
+    }
+
+    pub(super) fn store(&self) -> &CallStore {
+        &self.store
+    }
+
+    pub(super) fn nodes(&self) -> &Nodes {
+        &self.nodes
+    }
+
+    /// The origins of the nodes that answer. Only copies have the records of all other origins.
+    pub async fn origins(&self) -> Vec<u64> {
+        let answers = self
+            .own_figures_of_others(&wire::FiguresRequest::default())
+            .await;
+        answers
+            .replies
+            .into_iter()
+            .map(|reply| reply.origin)
+            .collect()
+    }
+
+    /// The calls among these that a running member with a lower id has too. So of all nodes with a copy, one can act on it.
+    pub async fn known_at_lower_ids(&self, calls: Vec<wire::RecordKey>) -> Vec<wire::RecordKey> {
+        let own = self.nodes.plane().node_id();
+        self.known_at(calls, |node| node < own).await
+    }
+
+    /// The calls among these that are live or have a record at a running member that `is_asked`.
+    pub(super) async fn known_at(
+        &self,
+        calls: Vec<wire::RecordKey>,
+        is_asked: impl Fn(u64) -> bool,
+    ) -> Vec<wire::RecordKey> {
+        let request = &wire::KnownCalls { calls };
+        let answers = self
+            .ask(is_asked, |mut client| async move {
+                client.known(request.clone()).await
+            })
+            .await;
+        answers
+            .replies
+            .into_iter()
+            .flat_map(|reply| reply.calls)
+            .collect()
+    }
+
+    pub(super) async fn own_figures_of_others(
+        &self,
+        request: &wire::FiguresRequest,
+    ) -> Answers<wire::FiguresReply> {
+        self.ask(
+            |_| true,
+            |mut client| async move { client.figures(request.clone()).await },
+        )
+        .await
+    }
+
+    pub(super) async fn copied_figures_of_others(
+        &self,
+        request: &wire::CopiedFiguresRequest,
+    ) -> Answers<wire::StoredFigures> {
+        self.ask(
+            |_| true,
+            |mut client| async move { client.copied_figures(request.clone()).await },
+        )
+        .await
+    }
+
+    /// Returns the id of the node's database, once that node has the entries on its disk.
+    pub(super) async fn copy(
+        &self,
+        node: u64,
+        entries: Vec<wire::RecordEntry>,
+    ) -> Result<u64, Status> {
+        let request = wire::CopyRecordsRequest {
+            entries,
+            database: self.store.origin(),
+        };
+        let reply = self
+            .call(node, |mut client| async move { client.copy(request).await })
+            .await?;
+        Ok(reply.database)
+    }
+
+    async fn ask<T, F>(
+        &self,
+        is_asked: impl Fn(u64) -> bool,
+        request: impl Fn(RecordsClient<PeerChannel>) -> F,
+    ) -> Answers<T>
+    where
+        F: Future<Output = Result<Response<T>, Status>>,
+    {
+        let candidates = Candidates::of(&self.nodes);
+        let asked: Vec<u64> = candidates
+            .running()
+            .map(|member| member.node)
+            .filter(|node| is_asked(*node))
+            .collect();
+        let requests: Vec<_> = asked
+            .iter()
+            .map(|node| self.call(*node, &request))
+            .collect();
+        let mut answers = Answers {
+            replies: Vec::new(),
+            missing_nodes: candidates.down().collect(),
+        };
+        for (node, reply) in asked.into_iter().zip(join_all(requests).await) {
+            match reply {
+                Ok(reply) => answers.replies.push(reply),
+                Err(_) => drop(answers.missing_nodes.insert(node)),
+            }
+        }
+        answers
+    }
+
+    async fn call<T, F>(
+        &self,
+        node: u64,
+        request: impl FnOnce(RecordsClient<PeerChannel>) -> F,
+    ) -> Result<T, Status>
+    where
+        F: Future<Output = Result<Response<T>, Status>>,
+    {
+        let request = |channel| {
+            request(RecordsClient::new(channel).max_decoding_message_size(MAX_MESSAGE_LEN))
+        };
+        self.nodes
+            .peers()
+            .call(node, REQUEST_TIMEOUT, request)
+            .await
+    }
+}

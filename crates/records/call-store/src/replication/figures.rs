@@ -1,0 +1,245 @@
+//! The figures of the whole cluster, in which each call counts once.
+
+use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use tandem_model::Residency;
+use tandem_wire::internal as wire;
+use tandem_wire::internal::record_entry::Change;
+use tokio::time::sleep;
+
+use super::RecordPeers;
+use super::replicator::Replicator;
+use crate::period::{HOUR, MINUTE, round_down};
+use crate::sql::Sql;
+use crate::{CallStore, Scope, StoreError, database};
+
+/// The least time between two copies of this node's figures.
+const COPY_INTERVAL: Duration = Duration::from_secs(1);
+
+/// The answer of all databases.
+#[derive(Default, Debug)]
+pub struct ClusterFigures {
+    /// One for each origin, group and step.
+    pub rows: Vec<wire::FiguresRow>,
+    /// Why rows may be missing.
+    pub problems: Vec<String>,
+    /// The members that have not answered.
+    pub missing_nodes: BTreeSet<u64>,
+}
+
+impl RecordPeers {
+    /// Asks all nodes and PostgreSQL. Copies count only for an origin whose own database has not answered: its node is
+    /// away, has left, or has lost its disk.
+    pub async fn figures(&self, request: &wire::FiguresRequest) -> ClusterFigures {
+        let (mut answers, own) = tokio::join!(
+            self.own_figures_of_others(request),
+            own_figures(self.store(), request.clone())
+        );
+        answers.replies.push(own);
+        let mut all = ClusterFigures {
+            missing_nodes: answers.missing_nodes,
+            ..ClusterFigures::default()
+        };
+        let origins = unanswered_origins(&answers.replies);
+        for reply in answers.replies {
+            all.rows.extend(reply.rows);
+            all.problems.extend(reply.problems);
+        }
+        if !origins.is_empty() {
+            self.add_copies(request, origins, &mut all).await;
+        }
+        // Read last, because each node has written its latest records there before it answered.
+        let mut shared = self.store().reader(Scope::Shared).await;
+        all.rows.extend(shared.figures(request.clone()).await);
+        all.problems.extend_from_slice(shared.problems());
+        all
+    }
+
+    async fn add_copies(
+        &self,
+        selection: &wire::FiguresRequest,
+        origins: Vec<u64>,
+        all: &mut ClusterFigures,
+    ) {
+        let request = wire::CopiedFiguresRequest {
+            selection: Some(selection.clone()),
+            origins,
+        };
+        let (answers, own) = tokio::join!(
+            self.copied_figures_of_others(&request),
+            copied_figures(self.store(), request.clone())
+        );
+        all.missing_nodes.extend(answers.missing_nodes);
+        all.problems.extend(
+            own.as_ref()
+                .err()
+                .map(|error| format!("copied figures cannot be read: {error}")),
+        );
+        let copies = answers
+            .replies
+            .into_iter()
+            .chain(own)
+            .flat_map(|figures| figures.rows);
+        all.rows
+            .extend(database::sum_by_step(selection, latest_rows(copies)));
+    }
+}
+
+fn unanswered_origins(replies: &[wire::FiguresReply]) -> Vec<u64> {
+    let has_answered = |origin: &u64| {
+        replies.iter().any(|reply| {
+            reply.origin == *origin && (reply.problems.is_empty() || !reply.rows.is_empty())
+        })
+    };
+    let copied: BTreeSet<u64> = replies
+        .iter()
+        .flat_map(|reply| reply.copied_origins.clone())
+        .collect();
+    copied
+        .into_iter()
+        .filter(|origin| !has_answered(origin))
+        .collect()
+}
+
+/// Of several copies of a row, the one with the most attempts is the latest.
+fn latest_rows(
+    copies: impl Iterator<Item = wire::StoredFiguresRow>,
+) -> Vec<wire::StoredFiguresRow> {
+    let mut latest = BTreeMap::new();
+    for row in copies {
+        let key = (
+            row.origin,
+            row.step_seconds,
+            row.start_unix_seconds,
+            row.key.clone(),
+            row.trunk_id.clone(),
+            row.direction.clone(),
+        );
+        match latest.entry(key) {
+            Entry::Vacant(vacant) => drop(vacant.insert(row)),
+            Entry::Occupied(mut known) => {
+                let peak = row.peak.max(known.get().peak);
+                if row.sums.first() > known.get().sums.first() {
+                    known.insert(row);
+                }
+                known.get_mut().peak = peak;
+            }
+        }
+    }
+    latest.into_values().collect()
+}
+
+/// The figures of this node's own records. Its latest ones are in PostgreSQL by then, if it has that.
+pub(super) async fn own_figures(
+    store: &CallStore,
+    request: wire::FiguresRequest,
+) -> wire::FiguresReply {
+    let (mut reader, shared) = tokio::join!(store.reader(Scope::Node), store.reader(Scope::Shared));
+    let (rows, copies): (Vec<_>, Vec<_>) = reader
+        .figures(request)
+        .await
+        .into_iter()
+        .partition(|row| row.origin == store.origin());
+    let copied_origins: BTreeSet<u64> = copies.iter().map(|row| row.origin).collect();
+    wire::FiguresReply {
+        origin: store.origin(),
+        rows,
+        problems: [reader.problems(), shared.problems()].concat(),
+        copied_origins: copied_origins.into_iter().collect(),
+    }
+}
+
+pub(super) async fn copied_figures(
+    store: &CallStore,
+    request: wire::CopiedFiguresRequest,
+) -> Result<wire::StoredFigures, StoreError> {
+    let selection = request.selection.unwrap_or_default();
+    let read =
+        move |sql: &mut dyn Sql| database::read_copied_figures(sql, &selection, &request.origins);
+    Ok(wire::StoredFigures {
+        rows: store.read_local_now(read).await?,
+    })
+}
+
+/// Copies this node's figures of split hours whenever they change. Runs until it is aborted.
+pub(super) async fn keep_copied(replicator: Arc<Replicator>) {
+    loop {
+        let minutes = replicator.split_hours.take_minutes().await;
+        if let Err(error) = copy_minutes(replicator.store(), minutes).await {
+            tracing::debug!(%error, "figures were not copied");
+        }
+        sleep(COPY_INTERVAL).await;
+    }
+}
+
+async fn copy_minutes(store: &CallStore, minutes: BTreeSet<u64>) -> Result<(), StoreError> {
+    let periods: BTreeSet<(u64, u64)> = minutes
+        .into_iter()
+        .flat_map(|minute| [(MINUTE, minute), (HOUR, round_down(minute, HOUR))])
+        .collect();
+    let origin = store.origin();
+    let read = move |sql: &mut dyn Sql| {
+        let mut rows = Vec::new();
+        for &(step, start) in &periods {
+            rows.extend(database::figures_of_origin(
+                sql,
+                origin,
+                step,
+                &(start..start + step),
+            )?);
+        }
+        Ok(rows)
+    };
+    let rows = store.read_local(read).await?;
+    if rows.is_empty() {
+        return Ok(());
+    }
+    let entry = wire::RecordEntry {
+        is_for_postgres: false,
+        ..store.entry(
+            Change::Figures(wire::StoredFigures { rows }),
+            &Residency::ANYWHERE,
+        )
+    };
+    // Through the outbox, so that the rows follow the records that they count. Otherwise those would count twice.
+    store.append(vec![entry], false).await.map(drop)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn copies_count_only_for_silent_origins() {
+        let reply = |origin, copied: &[u64], problems: &[&str]| wire::FiguresReply {
+            origin,
+            copied_origins: copied.into(),
+            problems: problems.iter().map(ToString::to_string).collect(),
+            rows: Vec::new(),
+        };
+        let replies = [
+            reply(1, &[2, 3, 4], &[]),
+            reply(2, &[1, 4], &[]),
+            reply(3, &[], &["damaged"]),
+        ];
+        assert_eq!(unanswered_origins(&replies), [3, 4]);
+    }
+
+    #[test]
+    fn overlapping_copies_count_once() {
+        let row = |start_unix_seconds, attempts, peak| wire::StoredFiguresRow {
+            start_unix_seconds,
+            peak,
+            sums: vec![attempts],
+            ..Default::default()
+        };
+        let copies = [row(0, 3, 2), row(0, 5, 1), row(0, 4, 1), row(60, 1, 1)];
+        assert_eq!(
+            latest_rows(copies.into_iter()),
+            [row(0, 5, 2), row(60, 1, 1)]
+        );
+    }
+}

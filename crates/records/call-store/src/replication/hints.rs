@@ -1,0 +1,108 @@
+//! The entries that a former replica must still get, so that it keeps nothing that is withdrawn or deleted.
+
+use std::collections::{BTreeMap, HashMap};
+
+use tandem_wire::internal as wire;
+use tandem_wire::internal::record_entry::Change;
+
+/// The most entries that wait for one node. Beyond that, its stale calls are dropped when this process has ended.
+const MAX_HINTS: usize = 20_000;
+
+/// Open calls for PostgreSQL need no hint, because all nodes write them to the same rows.
+#[derive(Default)]
+pub(super) struct Hints {
+    /// For each open call, its replica and the entry that takes the call back from there.
+    open_calls: HashMap<String, (u64, wire::RecordEntry)>,
+    by_node: BTreeMap<u64, Vec<wire::RecordEntry>>,
+}
+
+impl Hints {
+    /// Notes that an entry goes to this replica, or to none.
+    pub(super) fn note(&mut self, replica: Option<u64>, entry: &wire::RecordEntry) {
+        let former = match &entry.change {
+            Some(Change::Opened(record)) => match replica.filter(|_| !entry.is_for_postgres) {
+                Some(replica) => self
+                    .open_calls
+                    .insert(record.call_id.clone(), (replica, withdrawal(entry, record))),
+                None => self.open_calls.remove(&record.call_id),
+            },
+            Some(Change::Ended(record) | Change::Refused(record)) => {
+                self.open_calls.remove(&record.call_id)
+            }
+            Some(Change::HandedOver(key)) => self.open_calls.remove(&key.call_id),
+            Some(_) | None => None,
+        };
+        if let Some((former, withdrawal)) = former.filter(|(former, _)| Some(*former) != replica) {
+            self.add(former, withdrawal);
+        }
+    }
+
+    pub(super) fn add(&mut self, node: u64, entry: wire::RecordEntry) {
+        let hints = self.by_node.entry(node).or_default();
+        if hints.len() < MAX_HINTS {
+            hints.push(entry);
+        }
+    }
+
+    /// They must precede the new entries, which may open their calls again.
+    pub(super) fn take(&mut self, node: u64) -> Vec<wire::RecordEntry> {
+        self.by_node.remove(&node).unwrap_or_default()
+    }
+
+    /// Undoes [`Self::take`].
+    pub(super) fn put_back(&mut self, node: u64, hints: Vec<wire::RecordEntry>) {
+        for hint in hints {
+            self.add(node, hint);
+        }
+    }
+
+    /// Forgets the nodes that have left the cluster.
+    pub(super) fn retain(&mut self, is_member: impl Fn(u64) -> bool) {
+        self.by_node.retain(|node, _| is_member(*node));
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.by_node.is_empty()
+    }
+}
+
+fn withdrawal(opened: &wire::RecordEntry, record: &wire::StoredRecord) -> wire::RecordEntry {
+    let key = wire::RecordKey {
+        started_unix_nanos: record.started_unix_nanos,
+        call_id: record.call_id.clone(),
+    };
+    wire::RecordEntry {
+        writer: opened.writer.clone(),
+        change: Some(Change::HandedOver(key)),
+        ..Default::default()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn entry(change: fn(wire::StoredRecord) -> Change) -> wire::RecordEntry {
+        let record = wire::StoredRecord {
+            call_id: "SCL_1".to_owned(),
+            ..Default::default()
+        };
+        wire::RecordEntry {
+            change: Some(change(record)),
+            ..Default::default()
+        }
+    }
+
+    #[test]
+    fn former_replica_loses_the_open_call() {
+        let mut hints = Hints::default();
+        hints.note(Some(2), &entry(Change::Opened));
+        hints.note(Some(3), &entry(Change::Opened));
+        hints.note(Some(3), &entry(Change::Ended));
+        let taken = hints.take(2);
+        assert!(
+            matches!(&taken[..], [wire::RecordEntry { change: Some(Change::HandedOver(key)), .. }] if key.call_id == "SCL_1")
+        );
+        assert!(hints.is_empty());
+    }
+}

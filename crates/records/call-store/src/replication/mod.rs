@@ -1,0 +1,133 @@
+//! Keeps every record at two nodes.
+//!
+//! ```text
+//! outbox ─► sender ─► the replica's service ─► its outbox      new entries
+//! calls.db ─► repair ─► another node's service                 when a replica is lost, or this node leaves
+//! ```
+//!
+//! Both ends note in their ledger where the other copy is. So the loss of either makes the other one copy the records
+//! again. `abandoned.rs` closes the calls of a node that is lost.
+
+mod abandoned;
+mod client;
+mod figures;
+mod hints;
+mod ledger;
+mod repair;
+mod replicator;
+mod sender;
+mod service;
+mod split_hours;
+
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+
+use tandem_membership::nodes::Nodes;
+use tandem_outbox::Outbox;
+use tandem_sip_trace::Capture;
+use tandem_tasks::TaskGroup;
+use tandem_wire::internal::records_server::RecordsServer;
+
+use self::abandoned::{close_abandoned_calls, recall_latest_calls};
+pub use self::client::RecordPeers;
+pub use self::figures::ClusterFigures;
+use self::repair::Repair;
+use self::replicator::Replicator;
+use self::sender::Sender;
+pub use self::service::RecordsService;
+use crate::{CallStore, StoreConfig, StoreNode, StoreOwner};
+
+/// The longest request or reply between nodes, in bytes.
+const MAX_MESSAGE_LEN: usize = 64 << 20;
+
+/// The store of a running node, with the tasks that replicate it.
+#[must_use = "dropping it loses the last records: call shutdown"]
+pub struct Records {
+    owner: StoreOwner,
+    replicator: Arc<Replicator>,
+    repair: Arc<Repair>,
+    tasks: TaskGroup,
+}
+
+impl Records {
+    /// Stores this node's calls from now on.
+    ///
+    /// # Errors
+    /// If a thread cannot be started.
+    pub async fn start(
+        config: StoreConfig,
+        nodes: &Arc<Nodes>,
+        capture: Capture,
+    ) -> io::Result<Self> {
+        let plane = nodes.plane();
+        let here = nodes.here();
+        let node = StoreNode {
+            id: here.node,
+            region: here
+                .region
+                .map(|region| region.as_str().to_owned())
+                .unwrap_or_default(),
+            is_copied: plane.cluster().is_some(),
+            calls: plane.calls().clone(),
+            capture,
+        };
+        let owner = StoreOwner::open(config.clone(), node).await?;
+        let store = owner.store().clone();
+        let peers = RecordPeers::new(store.clone(), Arc::clone(nodes));
+        let replicator = Arc::new(Replicator::new(peers.clone(), owner.copies(), &config.dir));
+        let repair = Arc::new(Repair::new(Arc::clone(&replicator)));
+        let tasks = TaskGroup::current();
+        if plane.cluster().is_some() {
+            replicator.read_ledger().await;
+            tasks.spawn(
+                "sender of call records",
+                Sender::new(Arc::clone(&replicator)).run(),
+            );
+            tasks.spawn(
+                "sender of figures",
+                figures::keep_copied(Arc::clone(&replicator)),
+            );
+            tasks.spawn("repair of call records", Arc::clone(&repair).run());
+        }
+        tasks.spawn(
+            "recall of the latest calls",
+            recall_latest_calls(store, plane.clone()),
+        );
+        tasks.spawn(
+            "closer of abandoned calls",
+            close_abandoned_calls(peers, config.max_outage),
+        );
+        Ok(Self {
+            owner,
+            replicator,
+            repair,
+            tasks,
+        })
+    }
+
+    /// The handle for requests.
+    #[must_use]
+    pub fn store(&self) -> &CallStore {
+        self.owner.store()
+    }
+
+    /// The records as one of the node's outboxes.
+    #[must_use]
+    pub fn outbox(&self) -> Arc<dyn Outbox> {
+        Arc::clone(&self.repair) as _
+    }
+
+    /// The service for other nodes.
+    #[must_use]
+    pub fn server(&self) -> RecordsServer<RecordsService> {
+        RecordsServer::new(RecordsService::new(&self.replicator))
+            .max_decoding_message_size(MAX_MESSAGE_LEN)
+    }
+
+    /// Writes the last records, and gives the databases and the replica `limit` to take them.
+    pub async fn shutdown(self, limit: Duration) {
+        self.owner.shutdown(limit).await;
+        self.tasks.finish().await;
+    }
+}

@@ -1,0 +1,365 @@
+//! Copies records again when their other copy is lost, has never been made, or must not be the last one.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant};
+
+use futures::future::BoxFuture;
+use tandem_membership::nodes::Incarnation;
+use tandem_outbox::{Availability, Candidates, Content, Outbox};
+use tandem_tasks::{Backoff, lock};
+use tandem_wire::internal as wire;
+use tandem_wire::internal::record_entry::Change;
+use tokio::time::sleep;
+
+use super::ledger::{Extent, Location, Mark, Shard};
+use super::replicator::{Replicator, replica_for};
+use crate::database::Scan;
+use crate::sql::Sql;
+use crate::{Scope, StoreError};
+
+const CHECK_INTERVAL: Duration = Duration::from_millis(500);
+const RETRIES: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(60));
+/// A replica that is down may only be restarting. It is given up after this time plus a second for each megabyte of the
+/// database, because a needless repair costs more the larger that is.
+const MIN_DOWNTIME: Duration = Duration::from_secs(10);
+const MAX_DOWNTIME: Duration = Duration::from_secs(600);
+/// How long the marks of entries for PostgreSQL stay after it has caught up. A far server is often a little behind.
+const POSTGRES_MARK_LIFETIME: Duration = Duration::from_secs(10);
+/// How long a repair waits for the node's own database to apply the outbox.
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(5);
+
+pub(super) struct Repair {
+    replicator: Arc<Replicator>,
+    /// The database of each replica's present process.
+    databases: Mutex<BTreeMap<u64, (Option<Incarnation>, u64)>>,
+    /// Locked for a round, so that the rounds of the task and of a hand-over do not overlap.
+    history: tokio::sync::Mutex<History>,
+}
+
+#[derive(Default)]
+struct History {
+    down_since: BTreeMap<u64, Instant>,
+    /// The marks that a repair could not remove, with the members that ran then. Only others can help.
+    stuck: BTreeMap<Mark, BTreeSet<u64>>,
+}
+
+#[derive(Debug, thiserror::Error)]
+enum RepairError {
+    #[error(transparent)]
+    Store(#[from] StoreError),
+    #[error("no replica has taken the records: {0}")]
+    Replica(#[from] tonic::Status),
+}
+
+impl Repair {
+    pub(super) fn new(replicator: Arc<Replicator>) -> Self {
+        Self {
+            replicator,
+            databases: Mutex::default(),
+            history: tokio::sync::Mutex::default(),
+        }
+    }
+
+    /// Runs until it is aborted.
+    pub(super) async fn run(self: Arc<Self>) {
+        let mut backoff = RETRIES;
+        loop {
+            sleep(CHECK_INTERVAL).await;
+            if let Err(error) = self.round(false).await {
+                tracing::warn!(%error, "some call records have no second copy yet");
+                backoff.wait().await;
+            } else {
+                backoff = RETRIES;
+            }
+        }
+    }
+
+    /// Repairs each mark that is due. A node that `is_leaving` does not wait for a replica that is down.
+    async fn round(&self, is_leaving: bool) -> Result<(), RepairError> {
+        let mut history = self.history.lock().await;
+        self.drop_marks_for_postgres().await;
+        let marks: Vec<_> = self
+            .replicator
+            .ledger()
+            .marks()
+            .map(|(mark, extent)| (mark.clone(), *extent))
+            .collect();
+        // Without the log, every replica would seem to have left.
+        if marks.is_empty() || !self.replicator.peers.nodes().plane().has_log() {
+            return Ok(());
+        }
+        let candidates = self.replicator.candidates();
+        history.follow(&candidates);
+        let running: BTreeSet<u64> = candidates.running().map(|member| member.node).collect();
+        for (mark, extent) in marks {
+            let is_due = match &mark.location {
+                Location::Nowhere { residency } => replica_for(residency, &candidates).is_some(),
+                Location::Replica { node, .. } if running.contains(node) => {
+                    self.learn_database(*node).await;
+                    self.is_lost(&mark.location, &candidates)
+                }
+                Location::Replica { node, .. } => {
+                    let is_given_up =
+                        |since: &Instant| is_leaving || since.elapsed() >= self.max_downtime();
+                    !running.is_empty()
+                        && history.down_since.get(node).is_none_or(is_given_up)
+                        && history.stuck.get(&mark) != Some(&running)
+                }
+            };
+            if is_due && !self.repair(&mark, extent).await? {
+                history.stuck.insert(mark, running.clone());
+            }
+        }
+        Ok(())
+    }
+
+    fn max_downtime(&self) -> Duration {
+        let megabytes = self.replicator.store().databases.local_size() >> 20;
+        MAX_DOWNTIME.min(MIN_DOWNTIME + Duration::from_secs(megabytes))
+    }
+
+    /// Asks each process of a replica once, because the node may have come back with an empty disk.
+    async fn learn_database(&self, node: u64) {
+        let incarnation = self
+            .replicator
+            .peers
+            .nodes()
+            .pulse_of(node)
+            .map(|(pulse, _)| pulse.incarnation);
+        if lock(&self.databases)
+            .get(&node)
+            .is_some_and(|(asked, _)| *asked == incarnation)
+        {
+            return;
+        }
+        if let Ok(database) = self.replicator.copy(node, &[]).await {
+            lock(&self.databases).insert(node, (incarnation, database));
+        }
+    }
+
+    /// Whether no member has the copy, as far as this node knows.
+    fn is_lost(&self, location: &Location, candidates: &Candidates) -> bool {
+        let Location::Replica { node, database } = location else {
+            return true;
+        };
+        let has_other_disk = lock(&self.databases)
+            .get(node)
+            .is_some_and(|(_, present)| present != database);
+        has_other_disk || candidates.get(*node).is_none()
+    }
+
+    async fn drop_marks_for_postgres(&self) {
+        let positions = self.replicator.store().progress.state().positions;
+        let outdated: Vec<_> = self
+            .replicator
+            .ledger()
+            .marks()
+            .filter(|(mark, extent)| {
+                mark.shard == Shard::ForPostgres
+                    && extent.noted_at.elapsed() >= POSTGRES_MARK_LIFETIME
+            })
+            .map(|(mark, extent)| (mark.clone(), *extent))
+            .collect();
+        for (mark, extent) in outdated
+            .iter()
+            .filter(|_| positions.postgres == positions.head)
+        {
+            self.replicator.ledger().remove(mark, *extent);
+        }
+        self.replicator.save_ledger().await;
+    }
+
+    /// Copies the entries of a mark. Returns whether all of them have another copy now.
+    async fn repair(&self, mark: &Mark, extent: Extent) -> Result<bool, RepairError> {
+        tracing::debug!(?mark, "call records are copied again");
+        let mut transfer = Transfer::new(&self.replicator);
+        match mark.shard {
+            Shard::Origin(origin) => transfer.send_origin(origin, extent.since).await?,
+            Shard::ForPostgres => transfer.send_waiting_for_postgres().await?,
+        }
+        if transfer.records > 0 {
+            tracing::info!(records = transfer.records, replicas = ?transfer.replicas, "call records have a second copy again");
+        }
+        let is_complete = transfer.unplaced.is_empty();
+        if !is_complete && !self.is_lost(&mark.location, &self.replicator.candidates()) {
+            // The replica that is down still has them.
+            return Ok(false);
+        }
+        for residency in transfer.unplaced {
+            let location = Location::Nowhere { residency };
+            self.replicator.ledger().add(
+                Mark {
+                    shard: mark.shard,
+                    location,
+                },
+                extent.since,
+                Instant::now(),
+            );
+        }
+        self.replicator.ledger().remove(mark, extent);
+        self.replicator.save_ledger().await;
+        Ok(true)
+    }
+}
+
+impl History {
+    fn follow(&mut self, candidates: &Candidates) {
+        let is_down = |node: u64| {
+            candidates
+                .get(node)
+                .is_some_and(|member| member.availability == Availability::Down)
+        };
+        self.down_since.retain(|node, _| is_down(*node));
+        for node in candidates.down() {
+            self.down_since.entry(node).or_insert_with(Instant::now);
+        }
+        self.stuck.retain(
+            |mark, _| matches!(mark.location, Location::Replica { node, .. } if is_down(node)),
+        );
+    }
+}
+
+impl Outbox for Repair {
+    fn content(&self) -> Content {
+        Content::CallRecords
+    }
+
+    fn has_last_copies(&self) -> bool {
+        let state = self.replicator.store().progress.state();
+        let positions = state.positions;
+        let candidates = self.replicator.candidates();
+        let is_needed =
+            |mark: &Mark| mark.shard != Shard::ForPostgres || positions.postgres < positions.head;
+        (state.is_copying_stalled && positions.copied < positions.head)
+            || self
+                .replicator
+                .ledger()
+                .marks()
+                .any(|(mark, _)| is_needed(mark) && self.is_lost(&mark.location, &candidates))
+    }
+
+    fn replicas(&self) -> BTreeSet<u64> {
+        self.replicator
+            .ledger()
+            .marks()
+            .filter_map(|(mark, _)| match mark.location {
+                Location::Replica { database, .. } => Some(database),
+                Location::Nowhere { .. } => None,
+            })
+            .collect()
+    }
+
+    fn hand_over(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async {
+            if let Err(error) = self.round(true).await {
+                tracing::warn!(%error, "call records were not handed on");
+            }
+        })
+    }
+}
+
+/// The sending of one mark's entries.
+struct Transfer<'a> {
+    replicator: &'a Replicator,
+    candidates: Candidates,
+    /// The nodes that have got entries.
+    replicas: BTreeSet<u64>,
+    /// The residencies in which no member runs.
+    unplaced: BTreeSet<Vec<String>>,
+    records: usize,
+}
+
+impl<'a> Transfer<'a> {
+    fn new(replicator: &'a Replicator) -> Self {
+        Self {
+            replicator,
+            candidates: replicator.candidates(),
+            replicas: BTreeSet::new(),
+            unplaced: BTreeSet::new(),
+            records: 0,
+        }
+    }
+
+    async fn send_origin(&mut self, origin: u64, since: u64) -> Result<(), RepairError> {
+        let store = self.replicator.store();
+        store.settle(Scope::Node, SETTLE_TIMEOUT).await?;
+        let mut scan = Scan::new(origin, since);
+        while !scan.is_done() {
+            let read = move |sql: &mut dyn Sql| {
+                let mut scan = scan.clone();
+                Ok((scan.next_page(sql)?, scan))
+            };
+            let (page, rest) = store.read_local_now(read).await?;
+            scan = rest;
+            // Figures must follow the new records that they count, or those would count twice.
+            self.replicator.copies.sent().await;
+            self.send(page).await?;
+        }
+        if origin == store.origin() {
+            // The replica's figures lack the calls that have ended since they were read.
+            self.replicator.split_hours.send_present();
+        }
+        Ok(())
+    }
+
+    async fn send_waiting_for_postgres(&mut self) -> Result<(), RepairError> {
+        let mut row = 0;
+        while let Some(entries) = self
+            .replicator
+            .copies
+            .waiting_for_postgres(&mut row)
+            .await?
+        {
+            self.send(entries).await?;
+        }
+        Ok(())
+    }
+
+    async fn send(&mut self, entries: Vec<wire::RecordEntry>) -> Result<(), RepairError> {
+        let mut batches = BTreeMap::<_, Vec<_>>::new();
+        for entry in entries {
+            self.records += usize::from(matches!(entry.change, Some(Change::Ended(_))));
+            batches
+                .entry(entry.residency.clone())
+                .or_default()
+                .push(entry);
+        }
+        for (residency, batch) in batches {
+            let is_deletion = matches!(
+                batch[0].change,
+                Some(Change::ErasedCall(_) | Change::DeletedOrphan(_))
+            );
+            if is_deletion {
+                for replica in &self.replicas {
+                    self.replicator.copy(*replica, &batch).await?;
+                }
+            } else {
+                self.send_to_one(residency, &batch).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Tries one member within the regions after the other.
+    async fn send_to_one(
+        &mut self,
+        residency: Vec<String>,
+        batch: &[wire::RecordEntry],
+    ) -> Result<(), RepairError> {
+        let mut failure = None;
+        while let Some(replica) = replica_for(&residency, &self.candidates) {
+            let Err(status) = self.replicator.copy(replica, batch).await else {
+                self.replicas.insert(replica);
+                return Ok(());
+            };
+            self.candidates.pass_over(replica);
+            failure = Some(status);
+        }
+        if let Some(status) = failure {
+            return Err(status.into());
+        }
+        self.unplaced.insert(residency);
+        Ok(())
+    }
+}

@@ -1,0 +1,87 @@
+//! Answers the requests of other nodes.
+
+use std::sync::{Arc, Weak};
+
+use tandem_model::CallId;
+use tandem_peers::{Sender, upgrade};
+use tandem_wire::internal as wire;
+use tandem_wire::internal::records_server;
+use tonic::{Request, Response, Status};
+
+use super::RecordPeers;
+use super::figures::{copied_figures, own_figures};
+use super::ledger::Location;
+use super::replicator::Replicator;
+use crate::Scope;
+
+/// Serves `tandem.internal.v1.Records`.
+pub struct RecordsService(Weak<Replicator>);
+
+impl RecordsService {
+    pub(super) fn new(replicator: &Arc<Replicator>) -> Self {
+        Self(Arc::downgrade(replicator))
+    }
+}
+
+impl records_server::Records for RecordsService {
+    async fn copy(
+        &self,
+        request: Request<wire::CopyRecordsRequest>,
+    ) -> Result<Response<wire::CopyRecordsReply>, Status> {
+        let replicator = upgrade(&self.0)?;
+        let node = Sender::of(&request)?.node;
+        let wire::CopyRecordsRequest { entries, database } = request.into_inner();
+        if !entries.is_empty() {
+            let kept = replicator.copies.keep(entries.clone()).await;
+            kept.map_err(|error| Status::resource_exhausted(error.to_string()))?;
+            // Not before, because a repair of this mark must find the entries.
+            replicator
+                .note(&entries, &Location::Replica { node, database })
+                .await;
+        }
+        Ok(Response::new(wire::CopyRecordsReply {
+            database: replicator.store().origin(),
+        }))
+    }
+
+    async fn known(
+        &self,
+        request: Request<wire::KnownCalls>,
+    ) -> Result<Response<wire::KnownCalls>, Status> {
+        let calls = known_here(&upgrade(&self.0)?.peers, request.into_inner().calls).await;
+        Ok(Response::new(wire::KnownCalls { calls }))
+    }
+
+    async fn figures(
+        &self,
+        request: Request<wire::FiguresRequest>,
+    ) -> Result<Response<wire::FiguresReply>, Status> {
+        Ok(Response::new(
+            own_figures(upgrade(&self.0)?.store(), request.into_inner()).await,
+        ))
+    }
+
+    async fn copied_figures(
+        &self,
+        request: Request<wire::CopiedFiguresRequest>,
+    ) -> Result<Response<wire::StoredFigures>, Status> {
+        copied_figures(upgrade(&self.0)?.store(), request.into_inner())
+            .await
+            .map(Response::new)
+            .map_err(|error| Status::unavailable(error.to_string()))
+    }
+}
+
+/// The calls among these that are live at this node, or have a record in its databases.
+pub(super) async fn known_here(
+    peers: &RecordPeers,
+    keys: Vec<wire::RecordKey>,
+) -> Vec<wire::RecordKey> {
+    let calls = peers.nodes().plane().calls();
+    let is_live =
+        |key: &wire::RecordKey| CallId::try_new(&key.call_id).is_ok_and(|id| calls.has_live(&id));
+    // Live calls come first, so that one which ends meanwhile is found in the database.
+    let (mut known, others): (Vec<_>, Vec<_>) = keys.into_iter().partition(is_live);
+    known.extend(peers.store().reader(Scope::All).await.stored(others).await);
+    known
+}

@@ -1,0 +1,110 @@
+//! This node among the replicas: the nodes that have its events, and the events that it has of others.
+
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::{Duration, Instant};
+
+use futures::future::BoxFuture;
+use tandem_membership::nodes::Nodes;
+use tandem_model::{Residency, Revision};
+use tandem_outbox::{Availability, Candidate, Candidates, Content, Outbox};
+use tandem_tasks::lock;
+use tandem_telemetry::instruments;
+use tokio::time::sleep;
+
+use super::client::release;
+use super::placement::{Distance, residency_of_events};
+use crate::{HeldCopies, Lease, Webhooks};
+
+/// How often the leases are checked.
+const CHECK_INTERVAL: Duration = Duration::from_millis(500);
+
+pub(super) struct Replicas {
+    pub(super) nodes: Arc<Nodes>,
+    pub(super) webhooks: Webhooks,
+    held: Mutex<HeldCopies>,
+    /// Remembered, because it takes a pass over all trunks and rules.
+    residency: Mutex<Option<(Revision, Residency)>>,
+}
+
+impl Replicas {
+    pub(super) fn new(nodes: Arc<Nodes>, webhooks: Webhooks) -> Self {
+        Self {
+            nodes,
+            webhooks,
+            held: Mutex::default(),
+            residency: Mutex::default(),
+        }
+    }
+
+    pub(super) fn held(&self) -> MutexGuard<'_, HeldCopies> {
+        lock(&self.held)
+    }
+
+    /// The node that should have this node's events at a distance.
+    pub(super) fn choose(&self, distance: Distance) -> Option<Candidate> {
+        let region = self.nodes.here().region;
+        let catalog = self.nodes.plane().catalog();
+        let candidates = Candidates::of(&self.nodes);
+        let mut cached = lock(&self.residency);
+        cached.take_if(|(revision, _)| *revision != catalog.revision());
+        let (_, residency) = cached.get_or_insert_with(|| {
+            (
+                catalog.revision(),
+                residency_of_events(&catalog, region.as_ref()),
+            )
+        });
+        distance
+            .replica(&candidates, region.as_ref(), residency)
+            .cloned()
+    }
+
+    /// Runs until it is aborted.
+    pub(super) async fn keep_adopting(self: Arc<Self>) {
+        loop {
+            sleep(CHECK_INTERVAL).await;
+            self.adopt_orphans().await;
+        }
+    }
+
+    async fn adopt_orphans(&self) {
+        let lost = self.held().take_orphans(Instant::now());
+        let leases: Vec<Lease> = lost.iter().map(|orphans| orphans.lease).collect();
+        for orphans in lost {
+            self.webhooks.adopt(orphans);
+        }
+        instruments::webhook_copies(self.held().count());
+        for lease in leases {
+            // The other replica keeps its copies until this node has the events on its disk.
+            self.webhooks.flush().await;
+            if let Some(replica) = lease.next_replica {
+                release(self.nodes.peers(), replica, lease.owner).await;
+            }
+        }
+    }
+}
+
+impl Outbox for Replicas {
+    fn content(&self) -> Content {
+        Content::WebhookEvents
+    }
+
+    /// A replica that drains may stop before the lease ends, and has the copies only in memory.
+    fn has_last_copies(&self) -> bool {
+        let stays = |distance| {
+            self.choose(distance)
+                .is_some_and(|replica| replica.availability == Availability::Up)
+        };
+        !Distance::ALL.into_iter().any(stays) && self.webhooks.has_pending()
+    }
+
+    /// Adopts the events of nodes that do not run, without waiting for their leases. The senders then copy them.
+    fn hand_over(&self) -> BoxFuture<'_, ()> {
+        let running: Vec<u64> = Candidates::of(&self.nodes)
+            .running()
+            .map(|member| member.node)
+            .collect();
+        self.held()
+            .expire(|owner| !running.contains(&owner), Instant::now());
+        Box::pin(self.adopt_orphans())
+    }
+}
