@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use tandem_api_base::ApiError;
 use tandem_api_base::context::Context;
-use tandem_api_base::messages::to_wire::account::number;
+use tandem_api_base::messages::to_wire::number;
 use tandem_api_base::paging::{Page, PageItem, PageSize, Paging};
 use tandem_catalog::Accounts;
 use tandem_model::{Account, AccountId};

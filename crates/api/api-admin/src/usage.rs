@@ -5,11 +5,11 @@ use std::sync::Arc;
 use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
 use tandem_api_base::keys::LimitsByKey;
-use tandem_api_base::messages::options::shown_limits;
 use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::{Answer, Handles, Outcome};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{Account, Quota, UsageLimits};
+use tandem_settings::write_limits;
 use tandem_usage::{QuotaOwner, Totals, Usage};
 use tandem_wire::admin as wire;
 
@@ -101,7 +101,7 @@ impl UsageService {
         wire::Usage {
             kind: kind.to_owned(),
             id: id.to_owned(),
-            limits: shown_limits(limits),
+            limits: write_limits(limits),
             calls_today: capped(totals.calls),
             seconds_today: capped(totals.talk_ms / 1_000),
             calls_now: capped(totals.live),

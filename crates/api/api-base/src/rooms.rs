@@ -5,9 +5,9 @@ use tandem_rooms::{
     BackendError, ChangedCalls, Cluster, NodeUnreachable, ParticipantInfo, RoomInfo,
     UnknownParticipant,
 };
+use tandem_settings::read_room_name;
 
 use crate::context::Context;
-use crate::messages::from_wire::room_name;
 use crate::{ApiError, Code};
 
 /// Refuses a request that only the external server can serve. An empty list of rooms would mislead its client.
@@ -72,7 +72,7 @@ pub async fn participant_of(
 
 /// The name of a room, if the room is on this node.
 pub fn room_here(rooms: &Cluster, name: &str) -> Result<Option<RoomName>, ApiError> {
-    let name = room_name("room", name)?;
+    let name = read_room_name("room", name)?;
     Ok(rooms.here().has(&name).then_some(name))
 }
 

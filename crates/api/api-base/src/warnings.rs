@@ -12,7 +12,7 @@ use tandem_model::{
     normalize,
 };
 
-use crate::messages::to_wire::account::number;
+use crate::messages::to_wire::number;
 
 /// The most warnings in one response, and the most characters of a name in them. Clients limit the size of headers.
 const MAX_WARNINGS: usize = 4;

@@ -5,8 +5,8 @@ use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use tandem_api_base::ApiError;
-use tandem_api_base::messages::duration::wire_duration;
 use tandem_model::{PhoneNumber, StatusEvent};
+use tandem_settings::write_duration;
 use tandem_twiml::{Target, Verb};
 use tandem_wire::livekit::CreateSipParticipantRequest;
 
@@ -52,8 +52,8 @@ pub(crate) fn new_call(form: &mut Form) -> Result<CreateSipParticipantRequest, A
             .take("SendDigits")
             .unwrap_or_default()
             .replace('W', "ww"),
-        ringing_timeout: Some(wire_duration(timeout.unwrap_or(DEFAULT_TIMEOUT))),
-        max_call_duration: time_limit.map(wire_duration),
+        ringing_timeout: Some(write_duration(timeout.unwrap_or(DEFAULT_TIMEOUT))),
+        max_call_duration: time_limit.map(write_duration),
         participant_attributes: voice_attributes(form)?,
         ..CreateSipParticipantRequest::default()
     })

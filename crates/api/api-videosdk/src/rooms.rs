@@ -5,11 +5,11 @@ use serde::{Deserialize, Serialize};
 use tandem_api_base::auth::Grant;
 use tandem_api_base::call_changes::CallChanges;
 use tandem_api_base::context::Context;
-use tandem_api_base::messages::from_wire::room_name;
 use tandem_api_base::rooms::{check_own_rooms, list_rooms, room_unreachable};
 use tandem_api_base::{ApiError, Code, Handles};
 use tandem_model::{RoomConfig, RoomName};
 use tandem_rooms::{Cluster, RoomInfo};
+use tandem_settings::read_room_name;
 use utoipa::{IntoParams, ToSchema};
 
 use crate::answer::{Time, time};
@@ -56,12 +56,12 @@ impl Rooms {
         )?;
         let new: NewRoom = object.read()?;
         let name = match new.custom_room_id.flatten() {
-            Some(id) => room_name("customRoomId", &id)?,
+            Some(id) => read_room_name("customRoomId", &id)?,
             None => {
                 let id = self
                     .rooms
                     .draw_local(random_id, |id| RoomName::try_new(id).ok());
-                room_name("roomId", &id)?
+                read_room_name("roomId", &id)?
             }
         };
         let departure_timeout_s = new.auto_close_config.and_then(|config| config.duration);
@@ -108,7 +108,7 @@ impl Rooms {
     ) -> Outcome<Room> {
         request.context.caller.check(Grant::RoomCreate)?;
         check_own_rooms(&self.rooms)?;
-        let name = room_name("roomId", &body.parse()?.room_id)?;
+        let name = read_room_name("roomId", &body.parse()?.room_id)?;
         let mut room = self.find(&request.context, name.as_str()).await?;
         // The room may have ended by itself during this request, which counts as success too.
         let deleted = self.rooms.delete_room(&name).await;

@@ -62,7 +62,9 @@ pub use numbering::{
     AllowedDestinations, DialledNumber, EmergencyNumbers, InvalidDestination,
     InvalidEmergencyNumber,
 };
-pub use options::{RuleDirection, RuleOptions, TrunkOptions, international_prefix};
+pub use options::{
+    RuleDirection, RuleOptions, TrunkOptions, TrunkOptionsUpdate, international_prefix,
+};
 pub use other_party::{EARLY_MEDIA_ATTRIBUTE, OtherParty};
 pub use pattern::{CallerPattern, InvalidPattern, matches_pattern};
 pub use place::{CountryCode, InvalidPlace, Region};

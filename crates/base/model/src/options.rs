@@ -1,5 +1,7 @@
 use std::time::Duration;
 
+use struct_patch::Patch;
+
 use crate::{
     AllowedAddress, CallerPattern, CountryCode, DigestOffer, HeaderRules, ReceivedFormat,
     Registration, Residency, TrunkId, TrunkProfile, UsageLimits,
@@ -43,7 +45,13 @@ pub enum RuleDirection {
 }
 
 /// Settings of a trunk that LiveKit's API does not have.
-#[derive(Clone, PartialEq, Eq, Default, Debug)]
+#[derive(Clone, PartialEq, Eq, Default, Debug, Patch)]
+#[patch(name = "TrunkOptionsUpdate")]
+#[patch(attribute(
+    doc = "A partial change of [`TrunkOptions`]. It has each of their fields in an `Option`, and `None` keeps the value."
+))]
+#[patch(attribute(derive(Clone, PartialEq, Eq, Default, Debug)))]
+#[patch(attribute(allow(missing_docs, reason = "the fields are those of `TrunkOptions`")))]
 pub struct TrunkOptions {
     /// The trunk lost its last number and accepts no call. A trunk with a number is never idle.
     pub is_idle: bool,
@@ -106,6 +114,15 @@ impl TrunkOptions {
     #[must_use]
     pub fn boxed(self) -> Option<Box<Self>> {
         (self != Self::default()).then(|| Box::new(self))
+    }
+}
+
+impl TrunkOptionsUpdate {
+    /// Changes the options of a specification.
+    pub fn apply_to(self, stored: &mut Option<Box<TrunkOptions>>) {
+        let mut options = stored.take().map(|options| *options).unwrap_or_default();
+        options.apply(self);
+        *stored = options.boxed();
     }
 }
 

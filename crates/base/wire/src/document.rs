@@ -1,4 +1,4 @@
-//! Objects in the form that files, plans and the history show: LiveKit's fields with `id` and `terms`, without times
+//! Objects in the form that files, plans and the history show: LiveKit's fields with `id` and `options`, without times
 //! and default values. A *path* names a field in this form, such as `media.codecs.0.name`.
 
 use prost::Message;
@@ -37,8 +37,8 @@ pub struct Section {
     pub kind: &'static str,
     /// The field of that message that files call `id`; `None` for routes, whose key is their country.
     pub id: Option<&'static str>,
-    /// The field of [`Object`] that files call `terms`.
-    pub terms: Option<&'static str>,
+    /// The field of [`Object`] that files call `options`.
+    pub options: Option<&'static str>,
 }
 
 impl Section {
@@ -47,7 +47,7 @@ impl Section {
         list: "inbound_trunks",
         kind: "inbound_trunk",
         id: Some("sip_trunk_id"),
-        terms: Some("trunk_terms"),
+        options: Some("trunk_options"),
     };
     /// Trunks that place calls.
     pub const OUTBOUND_TRUNKS: Self = Self {
@@ -60,35 +60,35 @@ impl Section {
         list: "route_sets",
         kind: "route_set",
         id: Some("id"),
-        terms: None,
+        options: None,
     };
     /// Rules of both directions.
     pub const DISPATCH_RULES: Self = Self {
         list: "dispatch_rules",
         kind: "dispatch_rule",
         id: Some("sip_dispatch_rule_id"),
-        terms: Some("rule_terms"),
+        options: Some("rule_options"),
     };
     /// The regions for calls to each country.
     pub const COUNTRY_ROUTES: Self = Self {
         list: "country_routes",
         kind: "country_route",
         id: None,
-        terms: None,
+        options: None,
     };
     /// Endpoints for call events.
     pub const WEBHOOKS: Self = Self {
         list: "webhooks",
         kind: "webhook",
         id: Some("id"),
-        terms: None,
+        options: None,
     };
     /// The credentials and settings of phones.
     pub const ACCOUNTS: Self = Self {
         list: "accounts",
         kind: "account",
         id: Some("sip_account_id"),
-        terms: None,
+        options: None,
     };
     /// All sections, in the order of an export.
     pub const ALL: [Self; 7] = [
@@ -136,13 +136,13 @@ pub fn fields(object: &Object) -> Option<(Section, Map<String, Value>)> {
     if let Some(id) = section.id.and_then(|name| fields.remove(name)) {
         fields.insert("id".to_owned(), id);
     }
-    if let Some(terms) = section.terms.and_then(|name| whole.get_mut(name)) {
-        fields.insert("terms".to_owned(), terms.take());
+    if let Some(options) = section.options.and_then(|name| whole.get_mut(name)) {
+        fields.insert("options".to_owned(), options.take());
     }
     fields.retain(|name, value| match name.as_str() {
         "created_at" | "updated_at" => false,
         // Other empty messages have a meaning, such as `dispatch_rule_individual`.
-        "media" | "terms" => !value.as_object().is_some_and(Map::is_empty),
+        "media" | "options" => !value.as_object().is_some_and(Map::is_empty),
         _ => true,
     });
     Some((section, fields))

@@ -88,10 +88,10 @@ pub(crate) fn document_with(
 
 /// Checks the fields of the object at a JSON pointer, and rewrites them as [`schema::conform`] does.
 pub(crate) fn conform(section: Section, fields: &mut Value, pointer: &str) -> Vec<Violation> {
-    // Files keep options under `terms` inside the object. In the API they are a message beside it, checked separately.
-    let terms = section
-        .terms
-        .and_then(|name| Some((name, take(fields, "terms")?)));
+    // Files keep options under `options` inside the object. In the API they are a message beside it, checked separately.
+    let options = section
+        .options
+        .and_then(|name| Some((name, take(fields, "options")?)));
     // Files say `id` for every kind of object, whereas the messages have names such as `sip_trunk_id`.
     if let Some(name) = section.id.filter(|name| fields.get(name).is_none())
         && let Some(id) = take(fields, "id")
@@ -99,20 +99,24 @@ pub(crate) fn conform(section: Section, fields: &mut Value, pointer: &str) -> Ve
         fields[name] = id;
     }
     let mut violations = conform_field(section.kind, fields, pointer);
-    if let Some(terms) = section.terms {
+    if let Some(options) = section.options {
         violations
             .iter_mut()
-            .for_each(|violation| suggest_terms(terms, violation, pointer));
+            .for_each(|violation| suggest_options(options, violation, pointer));
     }
-    if let Some((name, mut terms)) = terms {
-        violations.extend(conform_field(name, &mut terms, &format!("{pointer}/terms")));
-        fields["terms"] = terms;
+    if let Some((name, mut options)) = options {
+        violations.extend(conform_field(
+            name,
+            &mut options,
+            &format!("{pointer}/options"),
+        ));
+        fields["options"] = options;
     }
     violations
 }
 
-/// The check of LiveKit's message cannot suggest `terms`, or a field that belongs there.
-fn suggest_terms(terms: &str, violation: &mut Violation, object: &str) {
+/// The check of LiveKit's message cannot suggest `options`, or a field that belongs there.
+fn suggest_options(options: &str, violation: &mut Violation, object: &str) {
     let key = violation
         .pointer
         .strip_prefix(object)
@@ -121,10 +125,10 @@ fn suggest_terms(terms: &str, violation: &mut Violation, object: &str) {
     if violation.problem != schema::UNKNOWN_FIELD {
         return;
     }
-    if message_of(terms).get_field_by_name(key).is_some() {
-        violation.remedy = format!("move it below terms, as terms.{key}");
-    } else if strsim::damerau_levenshtein(key, "terms") <= 1 {
-        violation.remedy = suggest(key, &["terms"]);
+    if message_of(options).get_field_by_name(key).is_some() {
+        violation.remedy = format!("move it below options, as options.{key}");
+    } else if strsim::damerau_levenshtein(key, "options") <= 1 {
+        violation.remedy = suggest(key, &["options"]);
     }
 }
 
@@ -140,8 +144,11 @@ fn message_of(name: &str) -> prost_reflect::MessageDescriptor {
 
 /// The JSON of an [`admin::Object`], from fields that have passed [`conform`].
 pub(crate) fn message(section: Section, mut fields: Value) -> Value {
-    let terms = section.terms.zip(take(&mut fields, "terms"));
-    terms.into_iter().chain([(section.kind, fields)]).collect()
+    let options = section.options.zip(take(&mut fields, "options"));
+    options
+        .into_iter()
+        .chain([(section.kind, fields)])
+        .collect()
 }
 
 /// Removes a field; `None` if it is missing or null.

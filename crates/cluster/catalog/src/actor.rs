@@ -64,7 +64,7 @@ impl Origin {
         &self.user_agent
     }
 
-    /// The form for the journal and for other nodes: address, identity and user agent, separated by tabs.
+    /// The form for other nodes: address, identity and user agent, separated by tabs.
     #[must_use]
     pub fn encode(&self) -> String {
         format!("{}\t{}\t{}", self.address, self.identity, self.user_agent)

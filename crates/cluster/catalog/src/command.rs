@@ -3,19 +3,16 @@
 //! The *options* of a trunk or rule are its settings that LiveKit's API does not have.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use tandem_model::{
     AccountId, AccountSpec, AllowedAddress, CallerPattern, CountryCode, CountryRouteSpec,
-    Destination, DigestOffer, DispatchRuleId, DispatchRuleSpec, Headers, InboundTrunkSpec,
-    IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunkSpec, PhoneNumber, PolicyTest,
-    Region, Registration, RouteSetSpec, RuleDirection, RuleKind, Sealed, SealedPin, SipTransport,
-    TrunkId, TrunkOptions, TrunkProfile, UsageLimits, WebhookId, WebhookKey, WebhookSpec,
+    Destination, DispatchRuleId, DispatchRuleSpec, Headers, InboundTrunkSpec, IncludeHeaders,
+    MediaConfig, MediaEncryption, OutboundTrunkSpec, PhoneNumber, PolicyTest, Region, RouteSetSpec,
+    RuleDirection, RuleKind, Sealed, SealedPin, SipTransport, TrunkId, TrunkOptionsUpdate,
+    WebhookId, WebhookKey, WebhookSpec,
 };
 
 use crate::joining::JoinCommand;
-use crate::list_change::change_regions;
-use crate::merge::set;
 use crate::trust::TrustCommand;
 use crate::vault::VaultCommand;
 use crate::{AccountUpdate, AuditEntry, Draft, KeyCommand, ListChange, Rollback};
@@ -126,6 +123,8 @@ pub struct InboundTrunkUpdate {
     pub media: Option<MediaConfig>,
     /// Requests noise suppression.
     pub krisp_enabled: Option<bool>,
+    /// The regions that the trunk's calls never leave.
+    pub regions: Option<ListChange<Region>>,
     /// Settings that LiveKit's API does not have.
     pub options: TrunkOptionsUpdate,
 }
@@ -178,83 +177,6 @@ pub struct DispatchRuleUpdate {
     pub media: Option<MediaConfig>,
     /// The regions that the rule's calls never leave.
     pub regions: Option<ListChange<Region>>,
-}
-
-/// A partial change of a trunk's options; `None` keeps the field.
-#[derive(Clone, PartialEq, Eq, Default, Debug)]
-pub struct TrunkOptionsUpdate {
-    /// Further restricts the callers that `allowed_numbers` accepts.
-    pub allowed_callers: Option<Vec<CallerPattern>>,
-    /// The preferred region of the trunk's calls.
-    pub geo_region: Option<Box<str>>,
-    /// Labels for people.
-    pub tags: Option<Vec<Box<str>>>,
-    /// Requests recordings.
-    pub recording: Option<bool>,
-    /// Requests DTMF events.
-    pub dtmf: Option<bool>,
-    /// Requests noise suppression.
-    pub noise_suppression: Option<bool>,
-    /// Interval between health checks of each target; `Some(None)` disables them.
-    pub health_interval: Option<Option<Duration>>,
-    /// The registration at the provider; `Some(None)` removes it.
-    pub registration: Option<Option<Registration>>,
-    /// How long a call above the rate waits for its turn.
-    pub max_queue_time: Option<Duration>,
-    /// Replaces all conventions of the carrier; `Some(None)` removes them.
-    pub profile: Option<Option<Box<TrunkProfile>>>,
-    /// The outbound trunk for calls that peers request by REFER; `Some(None)` rejects such requests.
-    pub refer_trunk: Option<Option<TrunkId>>,
-    /// This node's host name in Via and Contact; empty uses the configured one.
-    pub advertised_host: Option<Box<str>>,
-    /// Prefix of international numbers in place of `+`, such as `00`; empty means none.
-    pub international_prefix: Option<Box<str>>,
-    /// The country of national numbers on an inbound trunk; `Some(None)` removes it.
-    pub number_country: Option<Option<CountryCode>>,
-    /// The header field with the called number on an inbound trunk; empty means none.
-    pub called_number_header: Option<Box<str>>,
-    /// The algorithms of an inbound trunk's challenges; `Some(None)` restores the default.
-    pub digests: Option<Option<DigestOffer>>,
-    /// Replaces the allowed destinations and all limits on the volume of calls.
-    pub limits: Option<UsageLimits>,
-    /// The regions that the calls of an inbound trunk never leave.
-    pub regions: Option<ListChange<Region>>,
-}
-
-impl TrunkOptionsUpdate {
-    /// Changes the options. A trunk with numbers is not idle.
-    pub fn apply_to(&self, stored: &mut Option<Box<TrunkOptions>>, numbers: &[PhoneNumber]) {
-        let mut options = stored.take().map(|options| *options).unwrap_or_default();
-        set(&mut options.allowed_callers, self.allowed_callers.as_ref());
-        set(&mut options.geo_region, self.geo_region.as_ref());
-        set(&mut options.tags, self.tags.as_ref());
-        set(&mut options.recording, self.recording.as_ref());
-        set(&mut options.dtmf, self.dtmf.as_ref());
-        set(
-            &mut options.noise_suppression,
-            self.noise_suppression.as_ref(),
-        );
-        set(&mut options.health_interval, self.health_interval.as_ref());
-        set(&mut options.registration, self.registration.as_ref());
-        options.max_queue_time = self.max_queue_time.or(options.max_queue_time);
-        set(&mut options.profile, self.profile.as_ref());
-        set(&mut options.refer_trunk, self.refer_trunk.as_ref());
-        set(&mut options.advertised_host, self.advertised_host.as_ref());
-        set(
-            &mut options.international_prefix,
-            self.international_prefix.as_ref(),
-        );
-        set(&mut options.limits, self.limits.as_ref());
-        change_regions(&mut options.residency, self.regions.as_ref());
-        set(&mut options.number_country, self.number_country.as_ref());
-        set(
-            &mut options.called_number_header,
-            self.called_number_header.as_ref(),
-        );
-        set(&mut options.digests, self.digests.as_ref());
-        options.is_idle &= numbers.is_empty();
-        *stored = options.boxed();
-    }
 }
 
 /// A partial change of a routing rule; `None` keeps the field.

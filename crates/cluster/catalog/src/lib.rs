@@ -40,7 +40,7 @@ pub use catalog::Catalog;
 pub use change::Change;
 pub use command::{
     Command, DispatchRuleUpdate, InboundTrunkUpdate, OutboundTrunkUpdate, RoutingRuleUpdate,
-    RuleSwitches, TrunkOptionsUpdate,
+    RuleSwitches,
 };
 pub use decide::{Facts, check_expected, decide};
 pub use draft::Draft;

@@ -1,11 +1,25 @@
 //! Merges a partial change into a stored object.
 
-use tandem_model::{Attributes, Auth, MediaConfig, MediaEncryption, Sealed};
+use tandem_model::{
+    Attributes, Auth, MediaConfig, MediaEncryption, PhoneNumber, Sealed, TrunkOptions,
+    TrunkOptionsUpdate,
+};
 
 /// Overwrites a field if the change sets it.
 pub(crate) fn set<T: Clone>(field: &mut T, change: Option<&T>) {
     if let Some(change) = change {
         field.clone_from(change);
+    }
+}
+
+/// Makes a trunk with numbers take calls again.
+pub(crate) fn clear_idle(options: &mut Option<Box<TrunkOptions>>, numbers: &[PhoneNumber]) {
+    if !numbers.is_empty() {
+        TrunkOptionsUpdate {
+            is_idle: Some(false),
+            ..TrunkOptionsUpdate::default()
+        }
+        .apply_to(options);
     }
 }
 

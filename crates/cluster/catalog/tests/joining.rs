@@ -5,7 +5,7 @@ mod support;
 use std::time::Duration;
 
 use tandem_catalog::joining::{
-    Application, JoinCommand, JoinEvent, JoinRefusal, JoinRole, SecretHash, Standing, TokenSpec,
+    Application, JoinCommand, JoinEvent, JoinRefusal, JoinRole, JoinStage, SecretHash, TokenSpec,
 };
 use tandem_catalog::{Catalog, Command, Event};
 use tandem_model::{JoinTokenId, Timestamp};
@@ -56,8 +56,8 @@ fn enrol(token: &JoinTokenId, host: u16) -> Command {
     Command::Joining(JoinCommand::Enrol(Box::new(application(token, host))))
 }
 
-fn advance(node: u64, to: Standing) -> Command {
-    let from = Standing::Admitted;
+fn advance(node: u64, to: JoinStage) -> Command {
+    let from = JoinStage::Admitted;
     Command::Joining(JoinCommand::Advance { node, from, to })
 }
 
@@ -74,12 +74,12 @@ fn node_takes_one_use_however_often_it_asks() {
     assert_eq!(harness.accepts(&enrol(&token, 1)), []);
     assert!(harness.refuses(&enrol(&token, 2)).contains("used up"));
 
-    harness.accepts(&advance(2, Standing::Absent));
+    harness.accepts(&advance(2, JoinStage::Absent));
     harness.accepts(&enrol(&token, 1));
     let joining = harness.catalog.joining();
     assert_eq!(
-        joining.enrolment(2).expect("kept").standing,
-        Standing::Admitted
+        joining.enrolment(2).expect("kept").stage,
+        JoinStage::Admitted
     );
     assert_eq!(joining.token(&token).expect("kept").used, 1);
 }
@@ -104,7 +104,7 @@ fn absent_node_returns_with_its_expired_token() {
     let mut harness = Harness::default();
     let token = token(&mut harness, 1);
     harness.accepts(&enrol(&token, 1));
-    harness.accepts(&advance(2, Standing::Absent));
+    harness.accepts(&advance(2, JoinStage::Absent));
     let returning = Application {
         is_returning: true,
         ..application(&token, 1)
@@ -123,7 +123,7 @@ fn ids_are_not_reused_after_a_snapshot() {
     let mut harness = Harness::default();
     let token = token(&mut harness, 2);
     harness.accepts(&enrol(&token, 1));
-    harness.accepts(&advance(2, Standing::Joined));
+    harness.accepts(&advance(2, JoinStage::Joined));
     harness.accepts(&Command::Joining(JoinCommand::Forget(2)));
 
     let events = harness.catalog.joining().events().map(Event::Joining);
@@ -138,7 +138,7 @@ fn only_the_newest_absent_nodes_are_kept() {
     let token = token(&mut harness, 2_000);
     for host in 1..=1_001 {
         harness.accepts(&enrol(&token, host));
-        harness.accepts(&advance(u64::from(host) + 1, Standing::Absent));
+        harness.accepts(&advance(u64::from(host) + 1, JoinStage::Absent));
     }
     assert_eq!(ids(&harness), Vec::from_iter(3..=1_002));
 }

@@ -84,7 +84,7 @@ fn replace_keeps_options_and_idle_state() {
     let replace = Box::new(rule(None, &[trunk.as_str()], &[], &[ONE]));
     harness.accepts(&Command::ReplaceDispatchRule(id.clone(), replace));
     let stored = harness.catalog.dispatch_rule(&id).expect("a rule");
-    let options = stored.spec.options.clone().expect("terms");
+    let options = stored.spec.options.clone().expect("options");
     assert!(options.recording && options.tags == ["t".into()]);
 
     let is_idle = |harness: &Harness| {

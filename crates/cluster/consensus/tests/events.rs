@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use tandem_catalog::{Actor, Envelope, Event};
+use tandem_catalog::{Actor, Envelope, Event, Origin};
 use tandem_consensus::{DecodeError, decode, encode};
 use tandem_model::{
     Account, AccountId, AccountOptions, AccountSpec, AgentDispatch, AllowedAddress,
@@ -19,17 +19,11 @@ use tandem_model::{
     TrunkOptions, Webhook, WebhookEvent, WebhookId, WebhookKey, WebhookSpec, WebhookUrl,
 };
 
-/// Files with a number in blanks and brackets, as the first releases stored it. Decoding removes these characters, so
-/// that the file cannot be written again.
-const RAW_NUMBERS: [&str; 3] = ["events_v1.bin", "events_v1_terms.bin", "events_v1_keys.bin"];
-
 #[test]
 fn fixtures_are_read_and_written() {
     for (name, samples) in fixtures() {
         let frozen = fs::read(fixture(name)).expect("the fixture");
-        if !RAW_NUMBERS.contains(&name) {
-            assert_eq!(written(&samples), frozen, "{name}");
-        }
+        assert_eq!(written(&samples), frozen, "{name}");
 
         let mut rest = &*frozen;
         for envelope in samples {
@@ -46,13 +40,13 @@ fn fixtures_are_read_and_written() {
 fn unknown_data_is_refused() {
     let bytes = encode(&samples()[0]).to_vec();
 
-    // Field 1, the version: 1 becomes 2.
+    // Field 1, the version: 2 becomes 3.
     let mut newer = bytes.clone();
-    assert_eq!(newer[..2], [0x08, 0x01]);
-    newer[1] = 2;
+    assert_eq!(newer[..2], [0x08, 0x02]);
+    newer[1] = 3;
     assert_eq!(
         decode(newer.into()),
-        Err(DecodeError::Version { found: 2, known: 1 })
+        Err(DecodeError::Version { found: 3, known: 2 })
     );
 
     // Field 100 of the envelope, an integer.
@@ -80,22 +74,22 @@ fn write_fixture() {
     }
 }
 
-/// The fixtures and their content: the events of the first release, then later additions.
-fn fixtures() -> [(&'static str, Vec<Envelope>); 12] {
-    [
-        ("events_v1.bin", samples()),
-        ("events_v1_clean_numbers.bin", samples()),
-        ("events_v1_routes.bin", route_samples()),
-        ("events_v1_terms.bin", term_samples()),
-        ("events_v1_webhooks.bin", webhook_samples()),
-        ("events_v1_upkeep.bin", upkeep_samples()),
-        ("events_v1_keys.bin", key_samples()),
-        ("events_v1_sealed_urls.bin", sealed_url_samples()),
-        ("events_v1_addresses.bin", address_samples()),
-        ("events_v1_accounts.bin", account_samples()),
-        ("events_v1_ringing_status.bin", ringing_status_samples()),
-        ("events_v1_regions.bin", region_samples()),
-    ]
+/// The fixtures and their content. Samples of later additions get a file of their own.
+fn fixtures() -> [(&'static str, Vec<Envelope>); 1] {
+    let first = [
+        samples(),
+        route_samples(),
+        option_samples(),
+        webhook_samples(),
+        upkeep_samples(),
+        key_samples(),
+        sealed_url_samples(),
+        address_samples(),
+        account_samples(),
+        ringing_status_samples(),
+        region_samples(),
+    ];
+    [("events_v2.bin", first.concat())]
 }
 
 fn fixture(name: &str) -> PathBuf {
@@ -166,7 +160,7 @@ fn samples() -> Vec<Envelope> {
     ]
 }
 
-/// Media settings that the first release did not have.
+/// Keys as tones.
 fn key_samples() -> Vec<Envelope> {
     let mut trunk = inbound_trunk();
     trunk.spec.media = Some(MediaConfig {
@@ -269,7 +263,7 @@ fn route_samples() -> Vec<Envelope> {
     ]
 }
 
-fn term_samples() -> Vec<Envelope> {
+fn option_samples() -> Vec<Envelope> {
     let address = |text| AllowedAddress::try_new(text).expect("an address");
     let pattern = |text| CallerPattern::try_new(text).expect("a pattern");
     let mut whole = rule();
@@ -289,8 +283,6 @@ fn term_samples() -> Vec<Envelope> {
         api_key: "key".into(),
         ..RuleOptions::default()
     }));
-    let mut small = small_rule();
-    small.spec.options = Some(Box::default());
     let options = Some(Box::new(TrunkOptions {
         is_idle: true,
         allowed_callers: vec![pattern("*7"), pattern("+1")],
@@ -307,7 +299,6 @@ fn term_samples() -> Vec<Envelope> {
     outbound.spec.options = options;
     vec![envelope(vec![
         Event::DispatchRuleCreated(Arc::new(whole)),
-        Event::DispatchRuleUpdated(Arc::new(small)),
         Event::InboundTrunkCreated(Arc::new(inbound)),
         Event::OutboundTrunkCreated(Arc::new(outbound)),
     ])]
@@ -412,7 +403,10 @@ fn settings_for_carriers_are_stored() {
 fn envelope(events: Vec<Event>) -> Envelope {
     Envelope {
         event_id: EventId::try_new("EV_abcDEF234567").expect("an id"),
-        actor: Actor::new("devkey"),
+        actor: Actor {
+            key: "devkey".into(),
+            origin: Some(Origin::new([192, 0, 2, 1].into(), "ann", "curl")),
+        },
         recorded_at: Timestamp {
             unix_nanos: 1_763_700_000_123_456_789,
         },
@@ -458,7 +452,10 @@ fn outbound_trunk() -> OutboundTrunk {
             address: "sip.example.test:5061".into(),
             transport: SipTransport::Tls,
             numbers: numbers(&["+15105550100"]),
-            auth: auth(),
+            auth: Auth {
+                realm: "".into(),
+                ..auth()
+            },
             headers: header_rules(),
             media_encryption: MediaEncryption::Allow,
             destination_country: Some(CountryCode::try_new("DE").expect("a country")),

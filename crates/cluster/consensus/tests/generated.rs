@@ -16,6 +16,8 @@ fn generated_code_is_current() {
     let dir = tempdir().expect("a directory");
     let mut config = tonic_prost_build::Config::new();
     config.bytes(["."]).out_dir(dir.path());
+    config.extern_path(".livekit", "::tandem_wire::livekit");
+    config.extern_path(".tandem.admin.v1", "::tandem_wire::admin");
     tonic_prost_build::configure()
         .out_dir(dir.path())
         .compile_fds_with_config(descriptors, config)
@@ -31,7 +33,7 @@ fn generated_code_is_current() {
     }
 }
 
-/// Settings in attributes, as beginnings of `name=value`. Earlier releases would store and ignore them.
+/// Settings in attributes, as beginnings of `name=value`. A release that does not know one would store and ignore it.
 const ATTRIBUTE_SETTINGS: [&str; 5] = [
     "tandem.ring.",
     "tandem.wait.fallback=account:",
@@ -64,37 +66,51 @@ fn schema_ledger_is_current() {
 
 fn ledger_lines(pool: &DescriptorPool) -> Vec<String> {
     let mut lines = Vec::new();
-    for message in pool.all_messages() {
-        let owner = message.full_name();
-        lines.extend(message.fields().map(|field| {
-            format!(
-                "{owner} {} {} {}",
-                field.number(),
-                field.full_name(),
-                content(&field)
-            )
-        }));
-    }
-    for values in pool.all_enums() {
-        let owner = values.full_name();
-        lines.extend(
-            values
-                .values()
-                .map(|value| format!("{owner} {} {} -", value.number(), value.name())),
-        );
-    }
+    let envelope = pool
+        .get_message_by_name("tandem.events.v1.Envelope")
+        .expect("a message");
+    add_lines(&Kind::Message(envelope), &mut Vec::new(), &mut lines);
     lines.extend(
         WebhookEvent::ALL
             .iter()
             .map(|event| format!("WebhookEvent {0} {0} -", event.as_str())),
     );
     lines.extend(ATTRIBUTE_SETTINGS.map(|prefix| format!("Attribute {prefix} {prefix} -")));
-    // Not a part of events. It stays, because the level of each later line is its position.
-    lines.push("Member disk Member.disk -".to_owned());
     lines
         .iter()
         .map(|line| line.replace("tandem.events.v1.", ""))
         .collect()
+}
+
+/// Adds the lines of a type, and of all types that it contains.
+fn add_lines(kind: &Kind, seen: &mut Vec<Kind>, lines: &mut Vec<String>) {
+    if seen.contains(kind) {
+        return;
+    }
+    seen.push(kind.clone());
+    if let Kind::Enum(values) = kind {
+        let owner = values.full_name();
+        lines.extend(
+            values
+                .values()
+                .map(|value| format!("{owner} {} {} -", value.number(), value.name())),
+        );
+    } else if let Kind::Message(message) = kind {
+        // The recordings of a room are stored sealed.
+        for field in message
+            .fields()
+            .filter(|field| field.full_name() != "livekit.RoomConfiguration.egress")
+        {
+            lines.push(format!(
+                "{} {} {} {}",
+                message.full_name(),
+                field.number(),
+                field.full_name(),
+                content(&field)
+            ));
+            add_lines(&field.kind(), seen, lines);
+        }
+    }
 }
 
 fn content(field: &FieldDescriptor) -> String {

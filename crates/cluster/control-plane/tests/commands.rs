@@ -148,7 +148,7 @@ async fn repeated_replacement_is_idempotent() {
     assert_eq!(other, Err(ExecuteError::NameTaken(Revision(2))));
     let kept = plane.catalog().inbound_trunk(&trunk.id).cloned();
     let kept = kept.and_then(|trunk| trunk.spec.options.clone());
-    assert_eq!(kept.expect("terms").tags, ["a".into()]);
+    assert_eq!(kept.expect("options").tags, ["a".into()]);
     drop(plane);
     owner.shutdown().await;
 }

@@ -4,13 +4,13 @@ use tandem_api_base::auth::Grant;
 use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
-use tandem_api_base::messages::from_wire::{agent, room_name};
 use tandem_api_base::messages::limits::{MAX_NAME_LEN, check_participant};
 use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::rooms::{room_here, room_unreachable};
 use tandem_api_base::{ApiError, Code, Handles, Outcome, method_table};
 use tandem_model::{Attributes, DispatchId, RoomConfig, RoomName};
 use tandem_rooms::{Cluster, Dispatch, NoSuchRoom};
+use tandem_settings::{read_agent, read_room_name};
 use tandem_wire::{admin, livekit as wire};
 
 use crate::agent_list::{self, AgentItem};
@@ -50,7 +50,7 @@ impl DispatchService {
             &request.attributes,
             &Attributes::new(),
         )?;
-        let name = room_name("room", &request.room)?;
+        let name = read_room_name("room", &request.room)?;
         let now = tandem_telemetry::now();
         self.rooms
             .create_room(&name, &RoomConfig::default(), now)
@@ -65,7 +65,7 @@ impl DispatchService {
         }
         let dispatch = Dispatch {
             id: DispatchId::from_random(rand::random()),
-            agent: agent(wire::RoomAgentDispatch {
+            agent: read_agent(wire::RoomAgentDispatch {
                 agent_name: request.agent_name,
                 metadata: request.metadata,
                 restart_policy: request.restart_policy,

@@ -201,7 +201,7 @@ export interface WhatIf extends Gaps {
 
 /** Untyped, because the editor must preserve fields that it does not know. */
 export type Settings = Record<string, any>;
-/** The settings under the name of the object's kind, beside its terms. */
+/** The settings under the name of the object's kind, beside its options. */
 export type CatalogObject = Record<string, Settings>;
 
 export interface ObjectChange {

@@ -76,7 +76,7 @@ function SettingList({kind, object}: {kind: Kind; object: CatalogObject}) {
     kind.settings.some(
       (setting) => isWithin(path, setting) && (setting.type !== "agents" || path.endsWith(".agent_name")),
     );
-  const others = flatten({...object[kind.name], terms: object.trunk_terms ?? object.rule_terms}).filter(
+  const others = flatten({...object[kind.name], options: object.trunk_options ?? object.rule_options}).filter(
     ([path]) => !omitted.includes(path) && !isShown(path),
   );
   return <Facts facts={Object.fromEntries([...known, ...others])} />;

@@ -578,14 +578,14 @@ export function withSetting(settings: Settings, {name, parent, type}: Setting, v
 export function valueOf(kind: Kind, object: CatalogObject, setting: Setting) {
   const value = readSetting(object[kind.name], setting);
   if (setting.type === "switch") return value?.toString();
-  return setting.type === "recording" ? value === "true" || object.rule_terms?.recording : value;
+  return setting.type === "recording" ? value === "true" || object.rule_options?.recording : value;
 }
 
 export function withValue(kind: Kind, object: CatalogObject, setting: Setting, value: unknown): CatalogObject {
   const isRecording = setting.type === "recording";
   const settings = withSetting(object[kind.name], setting, isRecording ? value && "true" : value);
-  const endsTerm = isRecording && object.rule_terms?.recording;
-  return {...object, [kind.name]: settings, ...(endsTerm && {rule_terms: {...object.rule_terms, recording: false}})};
+  const endsOption = isRecording && object.rule_options?.recording;
+  return {...object, [kind.name]: settings, ...(endsOption && {rule_options: {...object.rule_options, recording: false}})};
 }
 
 export const objectLink = (kind: Kind, ...rest: string[]) => link([kind.section, kind.name, ...rest].join("/"));

@@ -7,10 +7,10 @@ import type {TrunkNames} from "./objects";
 /** A setting for reading, with up to `shown` values of a list. */
 export function showSetting(kind: Kind, object: CatalogObject, setting: Setting, trunks: TrunkNames, shown: number) {
   const value = valueOf(kind, object, setting);
-  const terms = object.trunk_terms ?? object.rule_terms;
-  if (setting.name === "numbers" && terms?.idle) return <Badge tone="warning">None: idle</Badge>;
+  const options = object.trunk_options ?? object.rule_options;
+  if (setting.name === "numbers" && options?.idle) return <Badge tone="warning">None: idle</Badge>;
   const isCallers = setting.name === "allowed_numbers" || setting.name === "inbound_numbers";
-  if (isCallers && !value?.length && terms?.allowed_callers?.length) return abridged(terms.allowed_callers, shown);
+  if (isCallers && !value?.length && options?.allowed_callers?.length) return abridged(options.allowed_callers, shown);
   if (!value || value.length === 0) return setting.unset && <span class="text-body-secondary">{setting.unset}</span>;
   switch (setting.type) {
     case "list":
@@ -42,7 +42,7 @@ export function showSetting(kind: Kind, object: CatalogObject, setting: Setting,
         <>
           {name}
           {mode !== "dispatch_rule_direct" && "*"} {room.pin && <Badge tone="primary">PIN</Badge>}
-          <small>{terms?.outbound ? "For outbound calls" : ROOM_MODES[mode]}</small>
+          <small>{options?.outbound ? "For outbound calls" : ROOM_MODES[mode]}</small>
         </>
       );
     }

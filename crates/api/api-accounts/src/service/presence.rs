@@ -4,7 +4,7 @@ use tandem_api_base::auth::Grant;
 use tandem_api_base::blocking::on_blocking_thread;
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::from_wire::account::wrong;
-use tandem_api_base::messages::to_wire::account::number;
+use tandem_api_base::messages::to_wire::number;
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::{Answer, ApiError, Code, Outcome};
 use tandem_model::{Account, AccountId};

@@ -7,7 +7,6 @@ use std::time::Duration;
 use tandem_api_base::auth::Grant;
 use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
-use tandem_api_base::messages::duration::duration;
 use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
 use tandem_catalog::joining::{JoinCommand, JoinEvent, JoinRole, JoinToken, TokenSpec};
@@ -16,6 +15,7 @@ use tandem_catalog::{Command, Event};
 use tandem_membership::Membership;
 use tandem_membership::enrolment::{Secret, Token};
 use tandem_model::JoinTokenId;
+use tandem_settings::read_duration;
 use tandem_wire::admin as wire;
 
 const DEFAULT_TTL: Duration = Duration::from_hours(24);
@@ -45,7 +45,7 @@ impl JoinTokenService {
         let secret = Secret::random();
         let spec = TokenSpec {
             role: role(&request.role)?,
-            ttl: duration("ttl", request.ttl)?.unwrap_or(DEFAULT_TTL),
+            ttl: read_duration("ttl", request.ttl)?.unwrap_or(DEFAULT_TTL),
             uses: request.uses.unwrap_or(1),
             description: request.description.into(),
             secret: secret.hash(),

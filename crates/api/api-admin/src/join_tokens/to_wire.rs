@@ -63,7 +63,7 @@ fn updated(token: &JoinToken) -> wire::ObjectChange {
 
 fn enrolled(enrolment: &Enrolment) -> wire::ObjectChange {
     let mut fields = vec![
-        field("standing", enrolment.standing.name()),
+        field("stage", enrolment.stage.name()),
         field("role", enrolment.role.name()),
     ];
     fields.extend(enrolment.token.iter().map(|id| field("token", id.as_str())));

@@ -14,12 +14,12 @@ use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::forward::other_nodes::is_unknown_call;
-use tandem_api_base::messages::from_wire::room_name;
 use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::rooms::check_own_rooms;
 use tandem_api_base::{ApiError, Code, Handles, Outcome};
 use tandem_model::{IdSuffix, RoomName};
 use tandem_rooms::Cluster;
+use tandem_settings::read_room_name;
 use tandem_wire::admin::{
     AddStreamRequest, ListStreamsRequest, ListStreamsResponse, MediaStream, RemoveStreamRequest,
 };
@@ -111,7 +111,7 @@ impl MediaStreamService {
 
     fn own_room(&self, room: &str) -> Result<RoomName, ApiError> {
         check_own_rooms(&self.rooms)?;
-        room_name("room", room)
+        Ok(read_room_name("room", room)?)
     }
 
     /// The streams at all nodes that answer. For a forwarded request, those of this node.

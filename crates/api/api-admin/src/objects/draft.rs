@@ -278,7 +278,7 @@ fn references(object: &mut wire::Object) -> Vec<(Section, String, &mut String)> 
         }
         Some(Kind::DispatchRule(rule)) => {
             let section = if object
-                .rule_terms
+                .rule_options
                 .as_ref()
                 .is_some_and(|options| options.outbound)
             {

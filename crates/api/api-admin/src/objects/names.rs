@@ -25,7 +25,7 @@ pub(super) const OUTBOUND_TARGETS: Section = Section {
     list: "outbound_trunks",
     kind: "outbound_trunk_or_route_set",
     id: None,
-    terms: None,
+    options: None,
 };
 
 /// The ids and names of some objects. Accounts are left out: they are many, and have their own index.

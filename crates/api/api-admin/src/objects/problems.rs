@@ -63,8 +63,8 @@ pub(crate) fn problem(index: usize, error: &ApiError) -> wire::Problem {
     // Errors name fields as the requests of LiveKit's and VideoSDK's APIs do.
     let field = match error.meta.get("field").map_or("", String::as_str) {
         "trunk" => "",
-        "headers" => "terms.headers",
-        "headersToAttributes" => "terms.headers_to_attributes",
+        "headers" => "options.headers",
+        "headersToAttributes" => "options.headers_to_attributes",
         field => without_request(field),
     };
     let text = without_request(&error.message);

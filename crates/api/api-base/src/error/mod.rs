@@ -10,6 +10,7 @@ use http::StatusCode;
 use serde::Serialize;
 use tandem_catalog::Refusal;
 use tandem_control_plane::{ExecuteError, JournalError, MembershipError, NotApplied};
+use tandem_settings::FieldError;
 
 /// An error response, the same in Twirp and gRPC.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
@@ -162,6 +163,16 @@ impl ApiError {
             (Code::Unavailable, Some("no")) => Some(Applied::No),
             (Code::DeadlineExceeded, Some(_)) => Some(Applied::Unknown),
             _ => None,
+        }
+    }
+}
+
+impl From<FieldError> for ApiError {
+    fn from(error: FieldError) -> Self {
+        let invalid = Self::invalid(error.text);
+        match error.field {
+            Some(field) => invalid.with("field", field),
+            None => invalid,
         }
     }
 }

@@ -1,9 +1,9 @@
 //! Request-URI, To and From given in a CreateSIPParticipant request.
 
 use tandem_api_base::ApiError;
-use tandem_api_base::messages::from_wire::transport;
 use tandem_model::SipTransport;
 use tandem_outbound::OwnAddresses;
+use tandem_settings::read_transport;
 use tandem_sip_proto::Uri;
 use tandem_wire::livekit as wire;
 
@@ -165,7 +165,7 @@ fn of_values(values: &wire::SipUri, trunk: SipTransport) -> Result<String, Strin
     if !is_ipv6 && !host.starts_with('[') && host.contains([':', ';', '?']) {
         return Err("host or ip must not contain port".to_owned());
     }
-    let own = transport(values.transport);
+    let own = read_transport(values.transport);
     if let (Some(one), Some(other)) = (own.parameter(), trunk.parameter())
         && one != other
     {

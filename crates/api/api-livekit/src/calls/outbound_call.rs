@@ -6,8 +6,6 @@ use std::time::Duration;
 use rand::seq::IndexedRandom as _;
 use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
-use tandem_api_base::messages::duration::duration;
-use tandem_api_base::messages::from_wire::{encryption, include, map, media, room_name};
 use tandem_api_base::messages::limits::check_call_attributes;
 use tandem_api_base::{Answer, ApiError, Code, Outcome};
 use tandem_catalog::{check_call, check_has_codec, check_inline_trunk, texts};
@@ -20,6 +18,9 @@ use tandem_model::{
     international_prefix,
 };
 use tandem_outbound::{Dial, OutboundLimits, OutboundParticipant, OutboundRequest};
+use tandem_settings::{
+    read_duration, read_encryption, read_include, read_map, read_media, read_room_name,
+};
 use tandem_wire::livekit as wire;
 
 use super::CallService;
@@ -168,7 +169,7 @@ impl CallService {
         trunk: OutboundTrunkSpec,
         revision: Revision,
     ) -> Result<OutboundRequest, ApiError> {
-        let room = room_name("room_name", &request.room_name)?;
+        let room = read_room_name("room_name", &request.room_name)?;
         let prefix = international_prefix(trunk.options.as_deref());
         let called = PhoneNumber::new(&request.sip_call_to).without_prefix(prefix);
         let identity = match (
@@ -215,7 +216,7 @@ impl CallService {
                 identity: identity.into(),
                 name: request.participant_name.into(),
                 metadata: request.participant_metadata.into(),
-                attributes: map(request.participant_attributes),
+                attributes: read_map(request.participant_attributes),
                 hide_phone_number: request.hide_phone_number,
                 dialtone,
                 krisp_enabled: request.krisp_enabled,
@@ -293,16 +294,16 @@ fn merge(
     if spec.address.is_empty() || request.sip_trunk_id.is_empty() {
         check_inline_trunk(spec)?;
     }
-    let own = request.media.clone().map(media).transpose()?;
-    let headers = map(request.headers.clone());
+    let own = request.media.as_ref().map(read_media).transpose()?;
+    let headers = read_map(request.headers.clone());
     check_call(&headers, own.as_ref())?;
     spec.headers.literal.extend(headers);
-    let wanted = include(request.include_headers);
+    let wanted = read_include(request.include_headers);
     if wanted != IncludeHeaders::None {
         spec.headers.include = wanted;
     }
     let stored = MediaConfig::with_legacy(spec.media.as_ref(), spec.media_encryption);
-    let own = MediaConfig::with_legacy(own.as_ref(), encryption(request.media_encryption));
+    let own = MediaConfig::with_legacy(own.as_ref(), read_encryption(request.media_encryption));
     // The deprecated field has been merged into `media`. `Disable` is its unset value.
     spec.media_encryption = MediaEncryption::Disable;
     let merged = stored.overlaid(own);
@@ -325,7 +326,7 @@ fn check(request: &wire::CreateSipParticipantRequest) -> Result<(), ApiError> {
     if no_trunk {
         return Err(ApiError::invalid("missing sip trunk id and sip number"));
     }
-    check_policies(&map(request.participant_attributes.clone()))
+    check_policies(&read_map(request.participant_attributes.clone()))
         .map_err(|error| ApiError::invalid(format!("participant_attributes: {error}")))?;
     check_call_attributes(
         "participant_attributes",
@@ -446,10 +447,10 @@ fn limits(
     context: &Context,
     request: &wire::CreateSipParticipantRequest,
 ) -> Result<OutboundLimits, ApiError> {
-    let ringing = duration("ringing_timeout", request.ringing_timeout)?;
+    let ringing = read_duration("ringing_timeout", request.ringing_timeout)?;
     // Zero means unset.
     let ringing = ringing.filter(|time| !time.is_zero());
-    let max_call_duration = duration("max_call_duration", request.max_call_duration)?;
+    let max_call_duration = read_duration("max_call_duration", request.max_call_duration)?;
     let left = context.time_left().filter(|_| request.wait_until_answered);
     let ringing_timeout = match left {
         Some(left) => Some(left.min(ringing.unwrap_or(MAX_RINGING))),

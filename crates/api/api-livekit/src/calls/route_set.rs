@@ -1,9 +1,9 @@
 //! CreateSIPParticipant with the id of a route set in `sip_trunk_id`.
 
-use tandem_api_base::messages::from_wire::{encryption, include, map, media};
 use tandem_api_base::{ApiError, Code};
 use tandem_model::{MediaConfig, OutboundTrunkSpec, PhoneNumber, TrunkId};
 use tandem_outbound::TrunkRoute;
+use tandem_settings::{read_encryption, read_include, read_map, read_media};
 use tandem_wire::livekit as wire;
 
 use super::CallService;
@@ -63,15 +63,15 @@ fn check_next_hop(request: &wire::CreateSipParticipantRequest) -> Result<(), Api
 
 /// The settings of a request that apply over those of each trunk.
 fn overrides(request: &wire::CreateSipParticipantRequest) -> Result<OutboundTrunkSpec, ApiError> {
-    let own = request.media.clone().map(media).transpose()?;
-    let legacy = encryption(request.media_encryption);
+    let own = request.media.as_ref().map(read_media).transpose()?;
+    let legacy = read_encryption(request.media_encryption);
     let mut spec = OutboundTrunkSpec {
         media: Some(MediaConfig::with_legacy(own.as_ref(), legacy)),
         destination_country: destination_country(request),
         ..OutboundTrunkSpec::default()
     };
-    spec.headers.literal = map(request.headers.clone());
-    spec.headers.include = include(request.include_headers);
+    spec.headers.literal = read_map(request.headers.clone());
+    spec.headers.include = read_include(request.include_headers);
     if let Some(inline) = &request.trunk {
         spec.from_host = inline.from_host.as_str().into();
     }

@@ -7,14 +7,13 @@ use tandem_api_base::auth::Grant;
 use tandem_api_base::call::Call;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::other_nodes::unknown_call;
-use tandem_api_base::messages::duration::{duration, wire_duration};
-use tandem_api_base::messages::from_wire::{map, room_name};
 use tandem_api_base::rooms::participant_of;
 use tandem_api_base::{ApiError, Code, Outcome};
 use tandem_catalog::check_call;
 use tandem_dispatch::placement::Unplaced;
 use tandem_model::{ACCOUNTS_TRUNK, IdSuffix, PhoneNumber};
 use tandem_outbound::{TransferError, TransferRequest, Transferred};
+use tandem_settings::{read_duration, read_map, read_room_name, write_duration};
 use tandem_wire::livekit as wire;
 
 use super::CallService;
@@ -53,13 +52,13 @@ impl CallService {
         }
         context.caller.check(Grant::SipCall)?;
         context.caller.check(Grant::RoomAdmin(&request.room_name))?;
-        let room = room_name("room_name", &request.room_name)?;
+        let room = read_room_name("room_name", &request.room_name)?;
         let to = match self.plane.catalog().accounts().named(&request.transfer_to) {
             // The gateway recognises this host, and rings the account itself.
             Some(account) => format!("<sip:{}@{ACCOUNTS_TRUNK}>", account.spec.user),
             None => target(&request.transfer_to)?,
         };
-        let headers = map(request.headers.clone());
+        let headers = read_map(request.headers.clone());
         check_call(&headers, None)?;
         let wanted = WantedDialtone {
             dialtone: request.dialtone,
@@ -68,7 +67,7 @@ impl CallService {
         let dialtone = wanted.choose(&number_of(&to), None);
         let participant = participant_of(&self.rooms, &room, &request.participant_identity).await?;
         let call = call_of(&participant, &room, &self.plane)?;
-        let ringing_timeout = duration("ringing_timeout", request.ringing_timeout)?;
+        let ringing_timeout = read_duration("ringing_timeout", request.ringing_timeout)?;
         let timeout = transfer_timeout(context, ringing_timeout);
         let transfer = TransferRequest {
             call,
@@ -85,7 +84,7 @@ impl CallService {
                 let unknown = failed(&TransferError::UnknownCall);
                 // The other node does not know the client's deadline.
                 let request = wire::TransferSipParticipantRequest {
-                    ringing_timeout: Some(wire_duration(timeout)),
+                    ringing_timeout: Some(write_duration(timeout)),
                     ..request
                 };
                 let forwarded = Call::protobuf(context, &request);

@@ -25,7 +25,6 @@ use tandem_api_base::context::Context;
 use tandem_api_base::endpoints::Endpoints;
 use tandem_api_base::events::queue::EventQueue;
 use tandem_api_base::forward::Forwarder;
-use tandem_api_base::messages::from_wire::room_name;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
 use tandem_call_store::CallStore;
 use tandem_catalog::AuditedAction;
@@ -34,6 +33,7 @@ use tandem_recorder::{
     FilePart, Filter, Recorder, Recording, RecordingError, RecordingId, RecordingKeys, Status,
 };
 use tandem_rooms::{ChangedCalls, Cluster};
+use tandem_settings::read_room_name;
 use tandem_tasks::CancellationToken;
 use tandem_wire::livekit as wire;
 
@@ -354,7 +354,7 @@ impl EgressService {
     /// Starts a recording on the node of its room. The answer waits until the file exists, or the WebSocket is open.
     async fn start_recording<R: StartRequest>(&self, context: &Context, request: &R) -> Outcome {
         context.caller.check(Grant::RoomRecord)?;
-        let name = room_name("room_name", request.room_name())?;
+        let name = read_room_name("room_name", request.room_name())?;
         let Some(room) = self.rooms.here().snapshot(&name) else {
             return self
                 .forwarder

@@ -7,13 +7,13 @@ use tandem_api_base::call_changes::CallChanges;
 use tandem_api_base::context::Context;
 use tandem_api_base::endpoints::Endpoints;
 use tandem_api_base::forward::Forwarder;
-use tandem_api_base::messages::from_wire::room_name;
 use tandem_api_base::messages::limits::check_metadata;
 use tandem_api_base::messages::to_wire::{participant, room};
 use tandem_api_base::rooms::{list_rooms, room_unreachable};
 use tandem_api_base::secrets::Secrets;
 use tandem_api_base::{ApiError, Code, Handles, Outcome};
 use tandem_rooms::Cluster;
+use tandem_settings::read_room_name;
 use tandem_wire::livekit as wire;
 
 /// The field that contains the room name in most requests.
@@ -46,7 +46,7 @@ impl RoomService {
         request: wire::CreateRoomRequest,
     ) -> Outcome<wire::Room> {
         context.caller.check(Grant::RoomCreate)?;
-        let name = room_name("name", &request.name)?;
+        let name = read_room_name("name", &request.name)?;
         check_metadata(&request.metadata)?;
         if !request.room_preset.is_empty() {
             let text = "unknown room configuration in create room request: leave out room_preset";
@@ -95,7 +95,7 @@ impl RoomService {
         request: wire::DeleteRoomRequest,
     ) -> Outcome<wire::DeleteRoomResponse> {
         context.caller.check(Grant::RoomCreate)?;
-        let name = room_name(ROOM, &request.room)?;
+        let name = read_room_name(ROOM, &request.room)?;
         let calls = self
             .rooms
             .delete_room(&name)
@@ -112,7 +112,7 @@ impl RoomService {
         request: wire::ListParticipantsRequest,
     ) -> Outcome<wire::ListParticipantsResponse> {
         context.caller.check(Grant::RoomRead(&request.room))?;
-        let name = room_name(ROOM, &request.room)?;
+        let name = read_room_name(ROOM, &request.room)?;
         let listed = self.rooms.list_participants(&name).await;
         let participants = listed.unwrap_or_else(|error| {
             context.missing_nodes.add([error.node]);
@@ -132,7 +132,7 @@ impl RoomService {
         request: wire::RoomParticipantIdentity,
     ) -> Outcome<wire::ParticipantInfo> {
         context.caller.check(Grant::RoomRead(&request.room))?;
-        let name = room_name(ROOM, &request.room)?;
+        let name = read_room_name(ROOM, &request.room)?;
         let found = self
             .rooms
             .participant(&name, &request.identity)
@@ -150,7 +150,7 @@ impl RoomService {
         request: wire::RoomParticipantIdentity,
     ) -> Outcome<wire::RemoveParticipantResponse> {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
-        let name = room_name(ROOM, &request.room)?;
+        let name = read_room_name(ROOM, &request.room)?;
         if request.revoke_token_ts != 0 {
             // The client must not believe that the participant is locked out.
             let text = format!(

@@ -6,19 +6,16 @@ use tandem_api_base::auth::Grant;
 use tandem_api_base::commands::{Commands, recorded_or_stored};
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::egress_secrets::with_stored_secrets;
-use tandem_api_base::messages::options::{
-    InboundFields as _, OutboundFields as _, named_regions, replacing,
-};
 use tandem_api_base::messages::to_wire::{ShownSecrets, Writer, legacy_inbound, legacy_outbound};
 use tandem_api_base::secrets::Secrets;
 use tandem_api_base::warnings::RuleWarnings;
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
 use tandem_catalog::{
-    Command, DispatchRuleUpdate, Event, InboundTrunkUpdate, OutboundTrunkUpdate,
-    TrunkOptionsUpdate, texts,
+    Command, DispatchRuleUpdate, Event, InboundTrunkUpdate, ListChange, OutboundTrunkUpdate, texts,
 };
 use tandem_control_plane::{ControlPlane, Receipt, Vault};
-use tandem_model::{DispatchRule, DispatchRuleId, PhoneNumber, RuleDirection, TrunkId};
+use tandem_model::{DispatchRule, DispatchRuleId, PhoneNumber, Region, RuleDirection, TrunkId};
+use tandem_settings::{OwnFields as _, read_residency};
 use tandem_wire::livekit as wire;
 
 use list::{is_after_cursor, matches_ids, numbers_overlap};
@@ -141,10 +138,7 @@ impl SipService {
                 // A replace keeps Tandem's own options, which LiveKit's clients do not know. Those that the request
                 // names are set by an update in the same transaction.
                 let named = InboundTrunkUpdate {
-                    options: TrunkOptionsUpdate {
-                        regions: named_regions(&trunk.regions)?,
-                        ..trunk.inbound_fields()?
-                    },
+                    options: trunk.own_fields()?,
                     ..InboundTrunkUpdate::default()
                 };
                 let spec = Box::new(self.secrets.reader().inbound_trunk(trunk)?);
@@ -178,7 +172,7 @@ impl SipService {
                 same_id(&trunk.sip_trunk_id, id.as_str(), texts::TRUNK_ID_DIFFERS)?;
                 // As for inbound trunks: a replace keeps the options that the request does not name.
                 let named = OutboundTrunkUpdate {
-                    options: trunk.outbound_fields()?,
+                    options: trunk.own_fields()?,
                     ..OutboundTrunkUpdate::default()
                 };
                 let spec = Box::new(self.secrets.reader().outbound_trunk(trunk)?);
@@ -490,4 +484,29 @@ fn no_trunk() -> ApiError {
 
 fn no_rule() -> ApiError {
     ApiError::new(Code::NotFound, texts::RULE_NOT_FOUND)
+}
+
+/// Reads the field `regions` of a replace; `None` if it is empty. LiveKit's clients do not know the field, and must not
+/// lift a restriction by writing a rule back.
+fn named_regions(names: &[String]) -> Result<Option<ListChange<Region>>, ApiError> {
+    let residency = read_residency(names)?;
+    Ok(residency.is_restricted().then(|| ListChange {
+        set: residency.regions().to_vec(),
+        add: Vec::new(),
+        remove: Vec::new(),
+        clear: false,
+    }))
+}
+
+/// Adds the options that a replace names, in the same transaction. The other stored options are kept.
+fn replacing<U: Default + PartialEq>(
+    replace: Command,
+    named: U,
+    update: impl FnOnce(U) -> Command,
+) -> Command {
+    if named == U::default() {
+        replace
+    } else {
+        Command::All(vec![replace, update(named)])
+    }
 }

@@ -6,11 +6,11 @@ use std::collections::BTreeMap;
 
 use serde::Deserialize;
 use tandem_api_base::ApiError;
-use tandem_catalog::{InboundTrunkUpdate, ListChange, OutboundTrunkUpdate, TrunkOptionsUpdate};
+use tandem_catalog::{InboundTrunkUpdate, ListChange, OutboundTrunkUpdate};
 use tandem_control_plane::Vault;
 use tandem_model::{
     Auth, CallerPattern, InboundTrunkSpec, MediaConfig, MediaEncryption, OutboundTrunkSpec,
-    PhoneNumber, Sealed, SipTransport, TrunkOptions,
+    PhoneNumber, Sealed, SipTransport, TrunkOptions, TrunkOptionsUpdate,
 };
 use utoipa::ToSchema;
 

@@ -3,9 +3,9 @@
 use serde::Deserialize;
 use serde_json::Value;
 use tandem_api_base::ApiError;
-use tandem_catalog::{Command, InboundTrunkUpdate, OutboundTrunkUpdate, TrunkOptionsUpdate};
+use tandem_catalog::{Command, InboundTrunkUpdate, OutboundTrunkUpdate};
 use tandem_control_plane::Vault;
-use tandem_model::{InboundTrunk, OutboundTrunk, PhoneNumber};
+use tandem_model::{InboundTrunk, OutboundTrunk, PhoneNumber, TrunkOptionsUpdate};
 use utoipa::openapi::RefOr;
 use utoipa::openapi::schema::{Object, Schema, SchemaType, Type};
 use utoipa::{PartialSchema, ToSchema};

@@ -452,10 +452,10 @@ pub struct RouteChoice {
 pub struct Object {
     /// Only with a trunk.
     #[prost(message, optional, tag = "6")]
-    pub trunk_terms: ::core::option::Option<TrunkTerms>,
+    pub trunk_options: ::core::option::Option<TrunkOptions>,
     /// Only with a dispatch rule.
     #[prost(message, optional, tag = "7")]
-    pub rule_terms: ::core::option::Option<RuleTerms>,
+    pub rule_options: ::core::option::Option<RuleOptions>,
     #[prost(oneof = "object::Kind", tags = "1, 2, 3, 4, 5, 8, 90")]
     pub kind: ::core::option::Option<object::Kind>,
 }
@@ -481,7 +481,7 @@ pub mod object {
 }
 /// The settings of a trunk that LiveKit's messages do not have.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct TrunkTerms {
+pub struct TrunkOptions {
     /// The trunk has no numbers and takes no call. Otherwise a trunk without numbers takes calls to every number.
     #[prost(bool, tag = "1")]
     pub idle: bool,
@@ -502,7 +502,7 @@ pub struct TrunkTerms {
 }
 /// The settings of a rule that LiveKit's messages do not have.
 #[derive(Clone, PartialEq, ::prost::Message)]
-pub struct RuleTerms {
+pub struct RuleOptions {
     /// The rule has no numbers and matches no call. Otherwise a rule without numbers matches calls to every number.
     #[prost(bool, tag = "1")]
     pub idle: bool,

@@ -19965,11 +19965,11 @@ impl serde::Serialize for Object {
             len += 1;
         }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Object", len)?;
-        if let Some(v) = self.trunk_terms.as_ref() {
-            struct_ser.serialize_field("trunk_terms", v)?;
+        if let Some(v) = self.trunk_options.as_ref() {
+            struct_ser.serialize_field("trunk_options", v)?;
         }
-        if let Some(v) = self.rule_terms.as_ref() {
-            struct_ser.serialize_field("rule_terms", v)?;
+        if let Some(v) = self.rule_options.as_ref() {
+            struct_ser.serialize_field("rule_options", v)?;
         }
         if let Some(v) = self.kind.as_ref() {
             match v {
@@ -20006,10 +20006,10 @@ impl<'de> serde::Deserialize<'de> for Object {
         D: serde::Deserializer<'de>,
     {
         const FIELDS: &[&str] = &[
-            "trunk_terms",
-            "trunkTerms",
-            "rule_terms",
-            "ruleTerms",
+            "trunk_options",
+            "trunkOptions",
+            "rule_options",
+            "ruleOptions",
             "inbound_trunk",
             "inboundTrunk",
             "outbound_trunk",
@@ -20026,8 +20026,8 @@ impl<'de> serde::Deserialize<'de> for Object {
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
-            TrunkTerms,
-            RuleTerms,
+            TrunkOptions,
+            RuleOptions,
             InboundTrunk,
             OutboundTrunk,
             DispatchRule,
@@ -20057,8 +20057,8 @@ impl<'de> serde::Deserialize<'de> for Object {
                         E: serde::de::Error,
                     {
                         match value {
-                            "trunkTerms" | "trunk_terms" => Ok(GeneratedField::TrunkTerms),
-                            "ruleTerms" | "rule_terms" => Ok(GeneratedField::RuleTerms),
+                            "trunkOptions" | "trunk_options" => Ok(GeneratedField::TrunkOptions),
+                            "ruleOptions" | "rule_options" => Ok(GeneratedField::RuleOptions),
                             "inboundTrunk" | "inbound_trunk" => Ok(GeneratedField::InboundTrunk),
                             "outboundTrunk" | "outbound_trunk" => Ok(GeneratedField::OutboundTrunk),
                             "dispatchRule" | "dispatch_rule" => Ok(GeneratedField::DispatchRule),
@@ -20085,22 +20085,22 @@ impl<'de> serde::Deserialize<'de> for Object {
                 where
                     V: serde::de::MapAccess<'de>,
             {
-                let mut trunk_terms__ = None;
-                let mut rule_terms__ = None;
+                let mut trunk_options__ = None;
+                let mut rule_options__ = None;
                 let mut kind__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
-                        GeneratedField::TrunkTerms => {
-                            if trunk_terms__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("trunkTerms"));
+                        GeneratedField::TrunkOptions => {
+                            if trunk_options__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("trunkOptions"));
                             }
-                            trunk_terms__ = map_.next_value()?;
+                            trunk_options__ = map_.next_value()?;
                         }
-                        GeneratedField::RuleTerms => {
-                            if rule_terms__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("ruleTerms"));
+                        GeneratedField::RuleOptions => {
+                            if rule_options__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ruleOptions"));
                             }
-                            rule_terms__ = map_.next_value()?;
+                            rule_options__ = map_.next_value()?;
                         }
                         GeneratedField::InboundTrunk => {
                             if kind__.is_some() {
@@ -20157,8 +20157,8 @@ impl<'de> serde::Deserialize<'de> for Object {
                     }
                 }
                 Ok(Object {
-                    trunk_terms: trunk_terms__,
-                    rule_terms: rule_terms__,
+                    trunk_options: trunk_options__,
+                    rule_options: rule_options__,
                     kind: kind__,
                 })
             }
@@ -23842,7 +23842,7 @@ impl<'de> serde::Deserialize<'de> for RouteTarget {
         deserializer.deserialize_struct("tandem.admin.v1.RouteTarget", FIELDS, GeneratedVisitor)
     }
 }
-impl serde::Serialize for RuleTerms {
+impl serde::Serialize for RuleOptions {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
     where
@@ -23892,7 +23892,7 @@ impl serde::Serialize for RuleTerms {
         if true {
             len += 1;
         }
-        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.RuleTerms", len)?;
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.RuleOptions", len)?;
         if true {
             struct_ser.serialize_field("idle", &self.idle)?;
         }
@@ -23940,7 +23940,7 @@ impl serde::Serialize for RuleTerms {
         struct_ser.end()
     }
 }
-impl<'de> serde::Deserialize<'de> for RuleTerms {
+impl<'de> serde::Deserialize<'de> for RuleOptions {
     #[allow(deprecated)]
     fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
     where
@@ -24031,13 +24031,13 @@ impl<'de> serde::Deserialize<'de> for RuleTerms {
         }
         struct GeneratedVisitor;
         impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
-            type Value = RuleTerms;
+            type Value = RuleOptions;
 
             fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-                formatter.write_str("struct tandem.admin.v1.RuleTerms")
+                formatter.write_str("struct tandem.admin.v1.RuleOptions")
             }
 
-            fn visit_map<V>(self, mut map_: V) -> std::result::Result<RuleTerms, V::Error>
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<RuleOptions, V::Error>
                 where
                     V: serde::de::MapAccess<'de>,
             {
@@ -24154,7 +24154,7 @@ impl<'de> serde::Deserialize<'de> for RuleTerms {
                         }
                     }
                 }
-                Ok(RuleTerms {
+                Ok(RuleOptions {
                     idle: idle__.unwrap_or_default(),
                     outbound: outbound__.unwrap_or_default(),
                     random_room: random_room__.unwrap_or_default(),
@@ -24172,7 +24172,7 @@ impl<'de> serde::Deserialize<'de> for RuleTerms {
                 })
             }
         }
-        deserializer.deserialize_struct("tandem.admin.v1.RuleTerms", FIELDS, GeneratedVisitor)
+        deserializer.deserialize_struct("tandem.admin.v1.RuleOptions", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for RunPolicyTestsRequest {
@@ -27934,6 +27934,206 @@ impl<'de> serde::Deserialize<'de> for TrunkHealth {
         deserializer.deserialize_struct("tandem.admin.v1.TrunkHealth", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for TrunkOptions {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.TrunkOptions", len)?;
+        if true {
+            struct_ser.serialize_field("idle", &self.idle)?;
+        }
+        if true {
+            struct_ser.serialize_field("allowed_callers", &self.allowed_callers)?;
+        }
+        if true {
+            struct_ser.serialize_field("geo_region", &self.geo_region)?;
+        }
+        if true {
+            struct_ser.serialize_field("tags", &self.tags)?;
+        }
+        if true {
+            struct_ser.serialize_field("recording", &self.recording)?;
+        }
+        if true {
+            struct_ser.serialize_field("dtmf", &self.dtmf)?;
+        }
+        if true {
+            struct_ser.serialize_field("noise_suppression", &self.noise_suppression)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for TrunkOptions {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "idle",
+            "allowed_callers",
+            "allowedCallers",
+            "geo_region",
+            "geoRegion",
+            "tags",
+            "recording",
+            "dtmf",
+            "noise_suppression",
+            "noiseSuppression",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Idle,
+            AllowedCallers,
+            GeoRegion,
+            Tags,
+            Recording,
+            Dtmf,
+            NoiseSuppression,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "idle" => Ok(GeneratedField::Idle),
+                            "allowedCallers" | "allowed_callers" => Ok(GeneratedField::AllowedCallers),
+                            "geoRegion" | "geo_region" => Ok(GeneratedField::GeoRegion),
+                            "tags" => Ok(GeneratedField::Tags),
+                            "recording" => Ok(GeneratedField::Recording),
+                            "dtmf" => Ok(GeneratedField::Dtmf),
+                            "noiseSuppression" | "noise_suppression" => Ok(GeneratedField::NoiseSuppression),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = TrunkOptions;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.TrunkOptions")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<TrunkOptions, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut idle__ = None;
+                let mut allowed_callers__ = None;
+                let mut geo_region__ = None;
+                let mut tags__ = None;
+                let mut recording__ = None;
+                let mut dtmf__ = None;
+                let mut noise_suppression__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Idle => {
+                            if idle__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("idle"));
+                            }
+                            idle__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::AllowedCallers => {
+                            if allowed_callers__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allowedCallers"));
+                            }
+                            allowed_callers__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::GeoRegion => {
+                            if geo_region__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("geoRegion"));
+                            }
+                            geo_region__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Tags => {
+                            if tags__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("tags"));
+                            }
+                            tags__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Recording => {
+                            if recording__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("recording"));
+                            }
+                            recording__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Dtmf => {
+                            if dtmf__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("dtmf"));
+                            }
+                            dtmf__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::NoiseSuppression => {
+                            if noise_suppression__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("noiseSuppression"));
+                            }
+                            noise_suppression__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(TrunkOptions {
+                    idle: idle__.unwrap_or_default(),
+                    allowed_callers: allowed_callers__.unwrap_or_default(),
+                    geo_region: geo_region__.unwrap_or_default(),
+                    tags: tags__.unwrap_or_default(),
+                    recording: recording__.unwrap_or_default(),
+                    dtmf: dtmf__.unwrap_or_default(),
+                    noise_suppression: noise_suppression__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.TrunkOptions", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for TrunkRegistration {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -28098,206 +28298,6 @@ impl<'de> serde::Deserialize<'de> for TrunkRegistration {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.TrunkRegistration", FIELDS, GeneratedVisitor)
-    }
-}
-impl serde::Serialize for TrunkTerms {
-    #[allow(deprecated)]
-    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
-    where
-        S: serde::Serializer,
-    {
-        use serde::ser::SerializeStruct;
-        let mut len = 0;
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.TrunkTerms", len)?;
-        if true {
-            struct_ser.serialize_field("idle", &self.idle)?;
-        }
-        if true {
-            struct_ser.serialize_field("allowed_callers", &self.allowed_callers)?;
-        }
-        if true {
-            struct_ser.serialize_field("geo_region", &self.geo_region)?;
-        }
-        if true {
-            struct_ser.serialize_field("tags", &self.tags)?;
-        }
-        if true {
-            struct_ser.serialize_field("recording", &self.recording)?;
-        }
-        if true {
-            struct_ser.serialize_field("dtmf", &self.dtmf)?;
-        }
-        if true {
-            struct_ser.serialize_field("noise_suppression", &self.noise_suppression)?;
-        }
-        struct_ser.end()
-    }
-}
-impl<'de> serde::Deserialize<'de> for TrunkTerms {
-    #[allow(deprecated)]
-    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
-    where
-        D: serde::Deserializer<'de>,
-    {
-        const FIELDS: &[&str] = &[
-            "idle",
-            "allowed_callers",
-            "allowedCallers",
-            "geo_region",
-            "geoRegion",
-            "tags",
-            "recording",
-            "dtmf",
-            "noise_suppression",
-            "noiseSuppression",
-        ];
-
-        #[allow(clippy::enum_variant_names)]
-        enum GeneratedField {
-            Idle,
-            AllowedCallers,
-            GeoRegion,
-            Tags,
-            Recording,
-            Dtmf,
-            NoiseSuppression,
-            __SkipField__,
-        }
-        impl<'de> serde::Deserialize<'de> for GeneratedField {
-            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
-            where
-                D: serde::Deserializer<'de>,
-            {
-                struct GeneratedVisitor;
-
-                impl serde::de::Visitor<'_> for GeneratedVisitor {
-                    type Value = GeneratedField;
-
-                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-                        write!(formatter, "expected one of: {:?}", &FIELDS)
-                    }
-
-                    #[allow(unused_variables)]
-                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
-                    where
-                        E: serde::de::Error,
-                    {
-                        match value {
-                            "idle" => Ok(GeneratedField::Idle),
-                            "allowedCallers" | "allowed_callers" => Ok(GeneratedField::AllowedCallers),
-                            "geoRegion" | "geo_region" => Ok(GeneratedField::GeoRegion),
-                            "tags" => Ok(GeneratedField::Tags),
-                            "recording" => Ok(GeneratedField::Recording),
-                            "dtmf" => Ok(GeneratedField::Dtmf),
-                            "noiseSuppression" | "noise_suppression" => Ok(GeneratedField::NoiseSuppression),
-                            _ => Ok(GeneratedField::__SkipField__),
-                        }
-                    }
-                }
-                deserializer.deserialize_identifier(GeneratedVisitor)
-            }
-        }
-        struct GeneratedVisitor;
-        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
-            type Value = TrunkTerms;
-
-            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-                formatter.write_str("struct tandem.admin.v1.TrunkTerms")
-            }
-
-            fn visit_map<V>(self, mut map_: V) -> std::result::Result<TrunkTerms, V::Error>
-                where
-                    V: serde::de::MapAccess<'de>,
-            {
-                let mut idle__ = None;
-                let mut allowed_callers__ = None;
-                let mut geo_region__ = None;
-                let mut tags__ = None;
-                let mut recording__ = None;
-                let mut dtmf__ = None;
-                let mut noise_suppression__ = None;
-                while let Some(k) = map_.next_key()? {
-                    match k {
-                        GeneratedField::Idle => {
-                            if idle__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("idle"));
-                            }
-                            idle__ = Some(map_.next_value()?);
-                        }
-                        GeneratedField::AllowedCallers => {
-                            if allowed_callers__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("allowedCallers"));
-                            }
-                            allowed_callers__ = Some(map_.next_value()?);
-                        }
-                        GeneratedField::GeoRegion => {
-                            if geo_region__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("geoRegion"));
-                            }
-                            geo_region__ = Some(map_.next_value()?);
-                        }
-                        GeneratedField::Tags => {
-                            if tags__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("tags"));
-                            }
-                            tags__ = Some(map_.next_value()?);
-                        }
-                        GeneratedField::Recording => {
-                            if recording__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("recording"));
-                            }
-                            recording__ = Some(map_.next_value()?);
-                        }
-                        GeneratedField::Dtmf => {
-                            if dtmf__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("dtmf"));
-                            }
-                            dtmf__ = Some(map_.next_value()?);
-                        }
-                        GeneratedField::NoiseSuppression => {
-                            if noise_suppression__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("noiseSuppression"));
-                            }
-                            noise_suppression__ = Some(map_.next_value()?);
-                        }
-                        GeneratedField::__SkipField__ => {
-                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
-                        }
-                    }
-                }
-                Ok(TrunkTerms {
-                    idle: idle__.unwrap_or_default(),
-                    allowed_callers: allowed_callers__.unwrap_or_default(),
-                    geo_region: geo_region__.unwrap_or_default(),
-                    tags: tags__.unwrap_or_default(),
-                    recording: recording__.unwrap_or_default(),
-                    dtmf: dtmf__.unwrap_or_default(),
-                    noise_suppression: noise_suppression__.unwrap_or_default(),
-                })
-            }
-        }
-        deserializer.deserialize_struct("tandem.admin.v1.TrunkTerms", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for TrustChange {

@@ -135,9 +135,9 @@ impl Inventory {
         let trunks: HashSet<_> = trunks.collect();
         for mut object in mem::take(&mut self.objects) {
             let is_outbound = object
-                .rule_terms
+                .rule_options
                 .as_ref()
-                .is_some_and(|terms| terms.outbound);
+                .is_some_and(|options| options.outbound);
             if let Some(Kind::DispatchRule(rule)) = &mut object.kind {
                 let ids = rule.trunk_ids.iter().cloned();
                 let (kept, missing): (Vec<_>, Vec<_>) =

@@ -40,10 +40,10 @@ const GATEWAY_FIELDS: [(&str, &str); 12] = [
     ("auth.password", "auth_password"),
     ("headers", "headers"),
     ("headersToAttributes", "headers_to_attributes"),
-    ("record", "terms.recording"),
-    ("enableDtmf", "terms.dtmf"),
-    ("geoRegion", "terms.geo_region"),
-    ("tags", "terms.tags"),
+    ("record", "options.recording"),
+    ("enableDtmf", "options.dtmf"),
+    ("geoRegion", "options.geo_region"),
+    ("tags", "options.tags"),
 ];
 const RULE_FIELDS: [(&str, &str); 13] = [
     ("name", "name"),
@@ -51,14 +51,14 @@ const RULE_FIELDS: [(&str, &str); 13] = [
     ("phoneNumbers", "numbers"),
     ("hidePhoneNumber", "hide_phone_number"),
     ("noiseCancellation", "krisp_enabled"),
-    ("allowedIpAddresses", "terms.allowed_addresses"),
-    ("headers", "terms.headers"),
-    ("headersToAttributes", "terms.headers_to_attributes"),
-    ("recording", "terms.recording"),
-    ("dtmf", "terms.dtmf"),
-    ("priority", "terms.priority"),
-    ("tags", "terms.tags"),
-    ("apiKey", "terms.api_key"),
+    ("allowedIpAddresses", "options.allowed_addresses"),
+    ("headers", "options.headers"),
+    ("headersToAttributes", "options.headers_to_attributes"),
+    ("recording", "options.recording"),
+    ("dtmf", "options.dtmf"),
+    ("priority", "options.priority"),
+    ("tags", "options.tags"),
+    ("apiKey", "options.api_key"),
 ];
 const INCLUDES: [(&str, &str); 2] = [("ALL", "SIP_ALL_HEADERS"), ("NONE", "SIP_NO_HEADERS")];
 const ENCRYPTIONS: [(&str, &str); 4] = [
@@ -189,8 +189,8 @@ impl Conversion {
             // TLS is the default transport in VideoSDK's API.
             self.fields["transport"] = self.take("transport").unwrap_or_else(|| "tls".into());
             self.rename(&[
-                ("noiseCancellation", "terms.noise_suppression"),
-                ("allowedNumbers", "terms.allowed_callers"),
+                ("noiseCancellation", "options.noise_suppression"),
+                ("allowedNumbers", "options.allowed_callers"),
             ]);
         } else {
             self.rename(&[("noiseCancellation", "krisp_enabled")]);
@@ -209,7 +209,7 @@ impl Conversion {
     fn rule(&mut self, trunks: &Trunks) -> Vec<String> {
         let mut findings = Vec::new();
         self.rename(&RULE_FIELDS);
-        self.translate("includeHeaders", "terms.include_headers", &INCLUDES);
+        self.translate("includeHeaders", "options.include_headers", &INCLUDES);
         self.callers("inbound_numbers");
         self.room();
         self.fields["metadata"] = self.take_json("metadata");
@@ -223,7 +223,7 @@ impl Conversion {
         let is_outbound = self.rest["type"]
             .as_str()
             .is_some_and(|word| word.eq_ignore_ascii_case("outbound"));
-        self.fields["terms"]["outbound"] = is_outbound.into();
+        self.fields["options"]["outbound"] = is_outbound.into();
         // VideoSDK's rules name numbers, whereas Tandem's name the trunks that have these numbers.
         let mut ids = BTreeSet::new();
         for number in self.numbers() {
@@ -249,7 +249,7 @@ impl Conversion {
             _ => ("individual", json!({"room_prefix": prefix})),
         };
         room["pin"] = self.take("room.pin").into();
-        self.fields["terms"]["random_room"] = (!is_static && prefix == "random").into();
+        self.fields["options"]["random_room"] = (!is_static && prefix == "random").into();
         self.fields["rule"][format!("dispatch_rule_{kind}")] = room;
     }
 
@@ -259,7 +259,7 @@ impl Conversion {
         self.rename(&[(
             "allowedNumbers",
             if has_pattern {
-                "terms.allowed_callers"
+                "options.allowed_callers"
             } else {
                 exact
             },
@@ -314,8 +314,8 @@ impl Conversion {
 
     fn finish(mut self, section: Section, inventory: &mut Inventory) {
         // Without numbers, VideoSDK's objects take no call, and Tandem's would take every call.
-        if section.terms.is_some() && self.numbers().is_empty() {
-            self.fields["terms"]["idle"] = true.into();
+        if section.options.is_some() && self.numbers().is_empty() {
+            self.fields["options"]["idle"] = true.into();
         }
         for (name, value) in self.rest.as_object().into_iter().flatten() {
             if is_set(value) && !BOOKKEEPING.contains(&name.as_str()) {

@@ -3,11 +3,11 @@ use std::sync::Arc;
 use tandem_model::{InboundTrunk, InboundTrunkSpec, ReceivedFormat, Timestamp, TrunkId};
 
 use super::free_trunk_id;
-use crate::list_change::{change_list, check_list};
-use crate::merge::{change_auth, keep_password, set, sync_encryption};
+use crate::list_change::{change_list, change_regions, check_list};
+use crate::merge::{change_auth, clear_idle, keep_password, set, sync_encryption};
 use crate::object::stamps;
 use crate::validate::{check_auth, check_inbound, check_media, check_trunk_claims};
-use crate::{Catalog, Event, InboundTrunkUpdate, Refusal, TrunkOptionsUpdate, texts};
+use crate::{Catalog, Event, InboundTrunkUpdate, Refusal, texts};
 
 pub(super) fn create(
     catalog: &Catalog,
@@ -37,8 +37,7 @@ pub(super) fn replace(
     keep_password(&mut spec.auth, &stored.spec.auth);
     // The options are the settings that LiveKit's API does not have, so a replacement keeps the stored ones.
     spec.options.clone_from(&stored.spec.options);
-    // The empty update only clears the idle mark of a trunk that has numbers again.
-    TrunkOptionsUpdate::default().apply_to(&mut spec.options, &spec.numbers);
+    clear_idle(&mut spec.options, &spec.numbers);
     let spec = with_e164_numbers(spec);
     check_inbound(&spec)?;
     decide_update(catalog, stored, spec, now)
@@ -98,7 +97,7 @@ fn check_update(update: &InboundTrunkUpdate) -> Result<(), Refusal> {
         update.allowed_addresses.as_ref(),
     )?;
     check_list("update.allowed_numbers", update.allowed_numbers.as_ref())?;
-    check_list("update.regions", update.options.regions.as_ref())?;
+    check_list("update.regions", update.regions.as_ref())?;
     check_media("update.media", update.media.as_ref())
 }
 
@@ -128,6 +127,10 @@ fn updated(stored: &InboundTrunkSpec, update: &InboundTrunkUpdate) -> InboundTru
         spec.media.clone_from(&update.media);
     }
     sync_encryption(&mut spec.media, &mut spec.media_encryption);
-    update.options.apply_to(&mut spec.options, &spec.numbers);
+    update.options.clone().apply_to(&mut spec.options);
+    let mut options = *spec.options.take().unwrap_or_default();
+    change_regions(&mut options.residency, update.regions.as_ref());
+    spec.options = options.boxed();
+    clear_idle(&mut spec.options, &spec.numbers);
     spec
 }

@@ -4,11 +4,11 @@ use tandem_model::{OutboundTrunk, OutboundTrunkSpec, Timestamp, TrunkId, interna
 
 use super::free_trunk_id;
 use crate::list_change::{change_list, check_list};
-use crate::merge::{change_auth, keep_password, set, sync_encryption};
+use crate::merge::{change_auth, clear_idle, keep_password, set, sync_encryption};
 use crate::numbers::replace_prefix;
 use crate::object::stamps;
 use crate::validate::{check_auth, check_media, check_outbound};
-use crate::{Catalog, Event, OutboundTrunkUpdate, Refusal, TrunkOptionsUpdate, texts};
+use crate::{Catalog, Event, OutboundTrunkUpdate, Refusal, texts};
 
 pub(super) fn create(
     catalog: &Catalog,
@@ -37,8 +37,7 @@ pub(super) fn replace(
     keep_password(&mut spec.auth, &stored.spec.auth);
     // The options are the settings that LiveKit's API does not have, so a replacement keeps the stored ones.
     spec.options.clone_from(&stored.spec.options);
-    // The empty update only clears the idle mark of a trunk that has numbers again.
-    TrunkOptionsUpdate::default().apply_to(&mut spec.options, &spec.numbers);
+    clear_idle(&mut spec.options, &spec.numbers);
     let spec = with_replaced_prefix(spec);
     check_outbound(&spec)?;
     decide_update(stored, spec, now)
@@ -113,6 +112,7 @@ fn updated(stored: &OutboundTrunkSpec, update: &OutboundTrunkUpdate) -> Outbound
         spec.media.clone_from(&update.media);
     }
     sync_encryption(&mut spec.media, &mut spec.media_encryption);
-    update.options.apply_to(&mut spec.options, &spec.numbers);
+    update.options.clone().apply_to(&mut spec.options);
+    clear_idle(&mut spec.options, &spec.numbers);
     spec
 }

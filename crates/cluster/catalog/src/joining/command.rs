@@ -6,7 +6,7 @@ use std::time::Duration;
 use tandem_model::{JoinTokenId, Timestamp};
 
 use super::enrol::Application;
-use super::enrolment::{Enrolment, Standing};
+use super::enrolment::{Enrolment, JoinStage};
 use super::state::{JoinEvent, Joining};
 use super::token::{JoinToken, TokenSpec, TokenState};
 use crate::Refusal;
@@ -33,14 +33,14 @@ pub enum JoinCommand {
     Advance {
         /// The node.
         node: u64,
-        /// Its standing when the requester looked.
-        from: Standing,
-        /// Its next standing.
-        to: Standing,
+        /// Its stage when the requester looked.
+        from: JoinStage,
+        /// Its next stage.
+        to: JoinStage,
     },
     /// Deletes the enrolment of a node that an operator has removed.
     Forget(u64),
-    /// Deletes an enrolment whatever its standing, so that a node which is away or still joining cannot become a member.
+    /// Deletes an enrolment whatever its stage, so that a node which is away or still joining cannot become a member.
     Exclude(u64),
     /// Keeps ids up to this one from being assigned.
     TakeNodeIds(u64),
@@ -142,17 +142,17 @@ fn revoke_token(state: &Joining, id: &JoinTokenId) -> Result<Vec<JoinEvent>, Ref
     }))])
 }
 
-fn advance(state: &Joining, node: u64, from: Standing, to: Standing) -> Vec<JoinEvent> {
-    let Some(enrolment) = state.enrolment(node).filter(|one| one.standing == from) else {
+fn advance(state: &Joining, node: u64, from: JoinStage, to: JoinStage) -> Vec<JoinEvent> {
+    let Some(enrolment) = state.enrolment(node).filter(|one| one.stage == from) else {
         return Vec::new();
     };
     let mut events = vec![JoinEvent::EnrolmentSet(Arc::new(Enrolment {
-        standing: to,
+        stage: to,
         ..(**enrolment).clone()
     }))];
-    if to == Standing::Absent {
+    if to == JoinStage::Absent {
         let newest_first = state.enrolments().rev();
-        let absent = newest_first.filter(|one| one.standing == Standing::Absent);
+        let absent = newest_first.filter(|one| one.stage == JoinStage::Absent);
         let surplus = absent.skip(MAX_ABSENT - 1);
         events.extend(surplus.map(|one| JoinEvent::EnrolmentDeleted(one.node)));
     }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use tandem_model::{JoinTokenId, Timestamp};
 
-use super::enrolment::{Enrolment, Standing};
+use super::enrolment::{Enrolment, JoinStage};
 use super::state::{JoinEvent, Joining};
 use super::token::{JoinRole, JoinToken, SecretHash, TokenState};
 
@@ -91,7 +91,7 @@ impl Joining {
             return Err(JoinRefusal::Removed);
         }
         let has_used = known.is_some_and(|known| known.token.as_ref() == Some(&token.id));
-        let present = known.filter(|known| known.standing != Standing::Absent);
+        let present = known.filter(|known| known.stage != JoinStage::Absent);
         // The expiry limits the time in which new nodes join. A gateway may be cut off long after that.
         let is_away = application.is_returning && known.is_some_and(|known| !known.has_joined());
         let may_return = is_away && has_used && !token.is_revoked;
@@ -118,7 +118,7 @@ impl Joining {
             token: Some(token.id.clone()),
             // A member that only needs a new certificate stays what it is.
             role: present.map_or(token.spec.role, |present| present.role),
-            standing: present.map_or(Standing::Admitted, |present| present.standing),
+            stage: present.map_or(JoinStage::Admitted, |present| present.stage),
             schema_level: application.schema_level,
         };
         let mut events = vec![JoinEvent::EnrolmentSet(Arc::new(enrolment))];
@@ -134,7 +134,7 @@ impl Joining {
     fn is_full(&self) -> bool {
         let present = self
             .enrolments()
-            .filter(|one| one.standing != Standing::Absent);
+            .filter(|one| one.stage != JoinStage::Absent);
         present.count() >= MAX_ENROLLED
     }
 

@@ -16,7 +16,7 @@ pub struct Enrolment {
     /// The roles that the node may have.
     pub role: JoinRole,
     /// How far the node has come.
-    pub standing: Standing,
+    pub stage: JoinStage,
     /// The number of stored fields that the node's release can read. It counts until the node reports its own.
     pub schema_level: u32,
 }
@@ -25,13 +25,13 @@ impl Enrolment {
     /// Whether the node has become a member, and was not removed for its absence.
     #[must_use]
     pub fn has_joined(&self) -> bool {
-        matches!(self.standing, Standing::AwaitsVote | Standing::Joined)
+        matches!(self.stage, JoinStage::AwaitsVote | JoinStage::Joined)
     }
 }
 
 /// How far a node has come.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Standing {
+pub enum JoinStage {
     /// It has its certificate, and becomes a member when it runs.
     Admitted,
     /// It is a member, and gets its vote when it has caught up.
@@ -42,7 +42,7 @@ pub enum Standing {
     Absent,
 }
 
-impl Standing {
+impl JoinStage {
     /// The name in the history.
     #[must_use]
     pub fn name(self) -> &'static str {

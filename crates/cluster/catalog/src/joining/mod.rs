@@ -11,6 +11,6 @@ mod token;
 
 pub use command::JoinCommand;
 pub use enrol::{Application, JoinRefusal};
-pub use enrolment::{Enrolment, Standing};
+pub use enrolment::{Enrolment, JoinStage};
 pub use state::{JoinEvent, Joining};
 pub use token::{JoinRole, JoinToken, SecretHash, TokenSpec, TokenState};

@@ -17,7 +17,7 @@ pub enum JoinEvent {
     TokenUpdated(Arc<JoinToken>),
     /// A token that admits no more nodes was dropped from the list.
     TokenDeleted(JoinTokenId),
-    /// A node was admitted, or its standing has changed.
+    /// A node was admitted, or its stage has changed.
     EnrolmentSet(Arc<Enrolment>),
     /// A node can no longer return.
     EnrolmentDeleted(u64),

@@ -4,8 +4,9 @@ use std::sync::Arc;
 
 use tandem_catalog::KeyEvent;
 use tandem_model::{ApiKey, ApiKeyId, ApiKeySpec, KeyLimits, Sealed, Stamps, Timestamp};
+use tandem_settings::{read_limits, write_limits};
 
-use super::{DecodeError, usage_limits};
+use super::DecodeError;
 use crate::generated::events::{self as wire, api_key_event::Kind};
 
 pub(super) fn encode(event: &KeyEvent) -> wire::ApiKeyEvent {
@@ -63,7 +64,7 @@ fn encode_spec(spec: &ApiKeySpec) -> wire::ApiKeySpec {
         role: spec.role.to_string(),
         expires_at_unix_nanos: spec.expires_at.map(|at| at.unix_nanos),
         signs: spec.signs,
-        usage: Some(usage_limits::encode(&limits.usage)),
+        usage: write_limits(&limits.usage),
         allowed_trunks: limits.trunks.clone(),
         deny_changes: limits.denies_changes,
         requests_per_second: limits.requests_per_second,
@@ -73,16 +74,14 @@ fn encode_spec(spec: &ApiKeySpec) -> wire::ApiKeySpec {
 
 fn decode_spec(spec: Option<wire::ApiKeySpec>) -> Result<ApiKeySpec, DecodeError> {
     let spec = spec.ok_or(invalid("api_key.spec"))?;
-    let usage = spec
-        .usage
-        .and_then(|usage| usage_limits::decode(&usage).ok());
+    let usage = read_limits(&spec.usage.unwrap_or_default())?;
     Ok(ApiKeySpec {
         description: spec.description.into(),
         role: spec.role.parse().map_err(|_| invalid("api_key.role"))?,
         expires_at: spec.expires_at_unix_nanos.map(timestamp),
         signs: spec.signs,
         limits: KeyLimits {
-            usage: usage.ok_or(invalid("api_key.usage"))?,
+            usage,
             trunks: spec.allowed_trunks,
             denies_changes: spec.deny_changes,
             requests_per_second: spec.requests_per_second,

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use tandem_catalog::joining::{
-    Enrolment, JoinEvent, JoinRole, JoinToken, SecretHash, Standing, TokenSpec,
+    Enrolment, JoinEvent, JoinRole, JoinStage, JoinToken, SecretHash, TokenSpec,
 };
 use tandem_model::{JoinTokenId, Timestamp};
 
@@ -72,11 +72,11 @@ fn token(token: wire::JoinToken) -> Result<Arc<JoinToken>, DecodeError> {
 }
 
 fn enrolment_to_wire(enrolment: &Enrolment) -> wire::Enrolment {
-    let standing = match enrolment.standing {
-        Standing::Admitted => wire::Standing::Admitted,
-        Standing::AwaitsVote => wire::Standing::AwaitsVote,
-        Standing::Joined => wire::Standing::Joined,
-        Standing::Absent => wire::Standing::Absent,
+    let stage = match enrolment.stage {
+        JoinStage::Admitted => wire::JoinStage::Admitted,
+        JoinStage::AwaitsVote => wire::JoinStage::AwaitsVote,
+        JoinStage::Joined => wire::JoinStage::Joined,
+        JoinStage::Absent => wire::JoinStage::Absent,
     };
     let token = enrolment.token.as_ref();
     wire::Enrolment {
@@ -84,18 +84,18 @@ fn enrolment_to_wire(enrolment: &Enrolment) -> wire::Enrolment {
         secret_hash: Bytes::copy_from_slice(&enrolment.secret.0),
         token_id: token.map(ToString::to_string).unwrap_or_default(),
         allows_vote: enrolment.role == JoinRole::Voter,
-        standing: standing.into(),
+        stage: stage.into(),
         schema_level: enrolment.schema_level,
     }
 }
 
 fn enrolment(enrolment: &wire::Enrolment) -> Result<Arc<Enrolment>, DecodeError> {
-    let standing = match enrolment.standing() {
-        wire::Standing::Admitted => Standing::Admitted,
-        wire::Standing::AwaitsVote => Standing::AwaitsVote,
-        wire::Standing::Joined => Standing::Joined,
-        wire::Standing::Absent => Standing::Absent,
-        wire::Standing::Unspecified => return Err(invalid("standing")),
+    let stage = match enrolment.stage() {
+        wire::JoinStage::Admitted => JoinStage::Admitted,
+        wire::JoinStage::AwaitsVote => JoinStage::AwaitsVote,
+        wire::JoinStage::Joined => JoinStage::Joined,
+        wire::JoinStage::Absent => JoinStage::Absent,
+        wire::JoinStage::Unspecified => return Err(invalid("stage")),
     };
     let token = Some(enrolment.token_id.as_str()).filter(|id| !id.is_empty());
     Ok(Arc::new(Enrolment {
@@ -103,7 +103,7 @@ fn enrolment(enrolment: &wire::Enrolment) -> Result<Arc<Enrolment>, DecodeError>
         secret: SecretHash(hash("secret_hash", &enrolment.secret_hash)?),
         token: token.map(token_id).transpose()?,
         role: role(enrolment.allows_vote),
-        standing,
+        stage,
         schema_level: enrolment.schema_level,
     }))
 }

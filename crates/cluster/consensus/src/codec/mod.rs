@@ -4,24 +4,25 @@ mod api_keys;
 mod audit;
 mod from_wire;
 mod joining;
+mod objects;
 mod outline;
 mod policy_tests;
-mod profile;
 mod to_wire;
 mod trust;
-mod usage_limits;
 mod vault;
 
 use bytes::Bytes;
 use prost::Message;
+use prost::encoding::decode_varint;
 use tandem_catalog::{Envelope, Event};
 use tandem_model::OutboundTrunkSpec;
+use tandem_settings::FieldError;
 
 pub(crate) use self::outline::{Outline, take_field};
 use crate::generated::events as wire;
 
-/// The version of the schema that this release writes, and the highest that it reads.
-const VERSION: u32 = 1;
+/// The version of the schema that this release writes and reads.
+const VERSION: u32 = 2;
 
 /// Why a record of the log cannot be decoded. The node must stop: if it skipped the event, its catalog would differ
 /// from the other nodes'.
@@ -30,14 +31,14 @@ pub enum DecodeError {
     /// The bytes are not a message of the schema: the disk or the writer is faulty.
     #[error("the envelope is malformed: {0}")]
     Malformed(#[from] prost::DecodeError),
-    /// A newer release wrote the envelope; run that release on this node.
+    /// Another release wrote the envelope; run that release on this node.
     #[error(
-        "the envelope has schema version {found}, and this release reads versions up to {known}: upgrade this node"
+        "the envelope has schema version {found}, and this release reads version {known}: run the release that wrote it"
     )]
     Version {
         /// The version of the envelope.
         found: u32,
-        /// The highest version that this release reads.
+        /// The version that this release reads.
         known: u32,
     },
     /// A field has a value that this release does not know.
@@ -46,6 +47,9 @@ pub enum DecodeError {
         /// The name of the field.
         field: &'static str,
     },
+    /// The settings of an object cannot be read.
+    #[error("the envelope has an invalid setting: {0}")]
+    Setting(#[from] FieldError),
     /// The message has fields that this release does not know; run the release that wrote it.
     #[error("the envelope has fields that this release does not know: upgrade this node")]
     UnknownFields,
@@ -62,6 +66,7 @@ pub fn encode(envelope: &Envelope) -> Bytes {
 /// # Errors
 /// [`DecodeError`] when anything in the bytes is unknown to this release.
 pub fn decode(bytes: Bytes) -> Result<Envelope, DecodeError> {
+    check_version(&bytes)?;
     let length = bytes.len();
     let message = wire::Envelope::decode(bytes)?;
     // prost drops unknown fields silently, so they show only as a difference in length.
@@ -71,10 +76,23 @@ pub fn decode(bytes: Bytes) -> Result<Envelope, DecodeError> {
     from_wire::envelope(message)
 }
 
+/// Reads the first field alone, because the others may have other types in another version.
+fn check_version(mut envelope: &[u8]) -> Result<(), DecodeError> {
+    let (_, mut version) = take_field(&mut envelope)?;
+    let found = u32::try_from(decode_varint(&mut version)?).unwrap_or(u32::MAX);
+    if found != VERSION {
+        return Err(DecodeError::Version {
+            found,
+            known: VERSION,
+        });
+    }
+    Ok(())
+}
+
 /// Encodes a trunk's specification for another node.
 #[must_use]
 pub fn encode_trunk(spec: &OutboundTrunkSpec) -> Bytes {
-    to_wire::outbound_spec(spec).encode_to_vec().into()
+    objects::encode_outbound_spec(spec).encode_to_vec().into()
 }
 
 /// Decodes the output of [`encode_trunk`].
@@ -87,7 +105,7 @@ pub fn decode_trunk(bytes: Bytes) -> Result<OutboundTrunkSpec, DecodeError> {
     if message.encoded_len() != length {
         return Err(DecodeError::UnknownFields);
     }
-    from_wire::outbound_spec(message)
+    objects::decode_outbound_spec(message)
 }
 
 /// An envelope for tests.

@@ -16,7 +16,15 @@ use prost::encoding::decode_varint;
 
 use super::SchemaLevel;
 use crate::codec::take_field;
-use crate::generated::events::Pair;
+
+/// An entry of a map, as protobuf encodes it.
+#[derive(prost::Message)]
+struct MapEntry {
+    #[prost(string, tag = "1")]
+    key: String,
+    #[prost(string, tag = "2")]
+    value: String,
+}
 
 pub(super) static LEDGER: LazyLock<Ledger> =
     LazyLock::new(|| Ledger::parse(include_str!("ledger.txt")));
@@ -62,8 +70,8 @@ impl Ledger {
         mut message: &[u8],
         reader: SchemaLevel,
     ) -> Result<(), &'static str> {
-        if owner == "Pair" {
-            self.check_attribute(&Pair::decode(message).or(Err(owner))?, reader)?;
+        if owner.ends_with(".AttributesEntry") {
+            self.check_attribute(&MapEntry::decode(message).or(Err(owner))?, reader)?;
         }
         while !message.is_empty() {
             let (number, mut value) = take_field(&mut message).or(Err(owner))?;
@@ -88,7 +96,7 @@ impl Ledger {
         Ok(())
     }
 
-    fn check_attribute(&self, pair: &Pair, reader: SchemaLevel) -> Result<(), &'static str> {
+    fn check_attribute(&self, pair: &MapEntry, reader: SchemaLevel) -> Result<(), &'static str> {
         let text = format!("{}={}", pair.key, pair.value);
         let mut settings = self.lines.get("Attribute").into_iter().flatten();
         let too_new =
@@ -120,29 +128,23 @@ mod tests {
 
     #[test]
     fn attributes_with_a_new_meaning_have_levels() {
-        let is_readable = |key: &str, value: &str, reader| {
-            let pair = Pair {
-                key: key.into(),
+        let ledger = Ledger::parse(
+            "A.AttributesEntry 1 key -\nA.AttributesEntry 2 value -\nAttribute wait=account: accounts -",
+        );
+        let check = |value: &str, level| {
+            let entry = MapEntry {
+                key: "wait".into(),
                 value: value.into(),
             };
-            LEDGER.check("Pair", &pair.encode_to_vec(), reader).is_ok()
+            ledger.check(
+                "A.AttributesEntry",
+                &entry.encode_to_vec(),
+                SchemaLevel(level),
+            )
         };
-        assert!(is_readable(
-            "tandem.wait.fallback",
-            "room:a",
-            SchemaLevel::FIRST
-        ));
-        assert!(!is_readable(
-            "tandem.wait.fallback",
-            "account:a",
-            SchemaLevel::FIRST
-        ));
-        assert!(!is_readable(
-            "tandem.ring.accounts",
-            "a",
-            SchemaLevel::FIRST
-        ));
-        assert!(is_readable("tandem.ring.accounts", "a", SchemaLevel::own()));
+        assert_eq!(check("room:a", 2), Ok(()));
+        assert_eq!(check("account:a", 2), Err("accounts"));
+        assert_eq!(check("account:a", 3), Ok(()));
     }
 
     #[test]

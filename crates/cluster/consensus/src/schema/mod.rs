@@ -1,6 +1,6 @@
 //! Keeps changes out of the log while a member cannot read them.
 //!
-//! `ledger.txt` has a line for each field and each enumerated value of `tandem.events.v1`, in the order in which they
+//! `ledger.txt` has a line for each field and each enumerated value of `tandem.events.v1` and the messages that it contains, in the order in which they
 //! were added. The test `generated` appends new ones. A release thus knows a prefix of every later ledger, and the length
 //! of that prefix is its *level*. The leader checks the encoded envelope, so new features need no code here.
 
@@ -16,7 +16,7 @@ pub struct SchemaLevel(u32);
 
 impl SchemaLevel {
     /// The level that every release can read. A member counts with it until it has reported its own.
-    pub const FIRST: Self = Self(195);
+    pub const FIRST: Self = Self(526);
 
     /// A reported level; at least [`Self::FIRST`].
     #[must_use]

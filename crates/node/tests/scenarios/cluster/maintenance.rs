@@ -58,7 +58,7 @@ fn new_settings_wait_for_every_member() {
     });
     for part in [
         "upgrade-needed",
-        "TrunkTerms.limits",
+        "TrunkOptions.limits",
         "tandem cluster remove 9",
     ] {
         assert!(refusal.contains(part), "{refusal}");

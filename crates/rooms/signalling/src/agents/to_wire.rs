@@ -9,9 +9,10 @@ use prost::Message as _;
 use serde::Serialize;
 use tandem_agents::{Job, JobKind, JobState};
 use tandem_api_base::messages::from_wire::permissions;
-use tandem_api_base::messages::to_wire::{map, participant, room};
+use tandem_api_base::messages::to_wire::{participant, room};
 use tandem_model::RoomName;
 use tandem_rooms::Dispatch;
+use tandem_settings::write_map;
 use tandem_wire::livekit as wire;
 use tandem_wire::livekit_rtc::server_message::Message;
 use tandem_wire::livekit_rtc::{AvailabilityRequest, AvailabilityResponse, ServerMessage};
@@ -140,7 +141,7 @@ pub(crate) fn job(job: &Job) -> wire::Job {
         state: Some(state),
         dispatch_id: job.dispatch.id.to_string(),
         deployment: agent.deployment.to_string(),
-        attributes: map(&agent.attributes),
+        attributes: write_map(&agent.attributes),
     }
 }
 
@@ -162,7 +163,7 @@ pub(crate) fn dispatch(
         }),
         restart_policy: agent.restart_policy,
         deployment: agent.deployment.to_string(),
-        attributes: map(&agent.attributes),
+        attributes: write_map(&agent.attributes),
     }
 }
 

@@ -4,15 +4,17 @@ mod password;
 
 use std::fmt::Display;
 
-use tandem_catalog::{AccountUpdate, QuotaUpdate};
+use tandem_catalog::AccountUpdate;
 use tandem_model::{
-    Account, AccountOptions, AccountSpec, AllowedDestinations, EmergencyNumbers, MediaConfig,
-    PhoneNumber, Quota, Region, Sealed, TrunkId,
+    Account, AccountSpec, AllowedDestinations, PhoneNumber, Region, Sealed, TrunkId,
+};
+use tandem_settings::{
+    FieldError, parse_or_none, read_account, read_account_media, read_address,
+    read_emergency_numbers, read_map, read_quota,
 };
 use tandem_wire::admin as wire;
-use tandem_wire::livekit::SipMediaConfig;
 
-use super::{Reader, address, addresses, list, map, media};
+use super::{Reader, list};
 use crate::ApiError;
 
 impl Reader<'_> {
@@ -22,25 +24,10 @@ impl Reader<'_> {
         info: wire::SipAccountInfo,
         stored: Option<&Account>,
     ) -> Result<AccountSpec, ApiError> {
-        let options = AccountOptions {
-            is_disabled: info.disabled,
-            identity: info.identity.into(),
-            metadata: info.metadata.into(),
-            attributes: map(info.attributes),
-            allowed_addresses: addresses(&info.allowed_addresses)?,
-            allowed_destinations: destinations(&info.allowed_destinations)?,
-            quota: quota_update(info.limits).applied_to(Quota::default()),
-            region: region(&info.region)?,
-            outbound_trunk: trunk(&info.outbound_trunk_id)?,
-            emergency_numbers: emergency_numbers(&info.emergency_numbers)?,
-            media: boxed_media(info.media.unwrap_or_default())?,
-        };
+        let password = self.account_password(&info.password, stored)?;
         let spec = AccountSpec {
-            user: info.user.into(),
-            password: self.account_password(&info.password, stored)?,
-            name: info.name.into(),
-            number: number(&info.number),
-            options: options.boxed(),
+            password,
+            ..read_account(info)?
         };
         self.check_password_differs(&spec, stored)?;
         Ok(spec)
@@ -62,20 +49,30 @@ impl Reader<'_> {
             is_disabled: update.disabled,
             identity: update.identity.map(Into::into),
             metadata: update.metadata.map(Into::into),
-            attributes: map(update.attributes),
-            allowed_addresses: addresses.map(|change| list(&change, address)).transpose()?,
+            attributes: read_map(update.attributes),
+            allowed_addresses: addresses
+                .map(|change| list(&change, read_address))
+                .transpose()?,
             allowed_destinations: update
                 .allowed_destinations
                 .map(|change| list(&change, destination))
                 .transpose()?,
-            quota: quota_update(update.limits),
-            region: update.region.as_deref().map(region).transpose()?,
-            outbound_trunk: update.outbound_trunk_id.as_deref().map(trunk).transpose()?,
+            quota: read_quota(update.limits),
+            region: update
+                .region
+                .as_deref()
+                .map(|name| parse_or_none("region", name, Region::try_new))
+                .transpose()?,
+            outbound_trunk: update
+                .outbound_trunk_id
+                .as_deref()
+                .map(|id| parse_or_none("outbound_trunk_id", id, TrunkId::try_new))
+                .transpose()?,
             emergency_numbers: update
                 .emergency_numbers
                 .map(|change| list(&change, emergency_number))
                 .transpose()?,
-            media: update.media.map(boxed_media).transpose()?,
+            media: update.media.as_ref().map(read_account_media).transpose()?,
         };
         let before = stored.map(|account| account.spec.clone());
         self.check_password_differs(&update.applied_to(before.unwrap_or_default())?, stored)?;
@@ -125,55 +122,23 @@ impl Reader<'_> {
 
 /// An error about one field of a request.
 pub fn wrong(field: &'static str, text: impl Display) -> ApiError {
-    ApiError::invalid(format!("{field}: {text}")).with("field", field)
-}
-
-fn quota_update(limits: Option<wire::SipAccountLimits>) -> QuotaUpdate {
-    let limits = limits.unwrap_or_default();
-    QuotaUpdate {
-        calls_per_day: limits.calls_per_day,
-        minutes_per_day: limits.minutes_per_day,
-        concurrent_calls: limits.concurrent_calls,
-        calls_per_second: limits.calls_per_second,
-    }
+    FieldError::about(field, text).into()
 }
 
 fn number(text: &str) -> Option<PhoneNumber> {
     (!text.is_empty()).then(|| PhoneNumber::new(text))
 }
 
-fn destinations(texts: &[impl AsRef<str>]) -> Result<AllowedDestinations, ApiError> {
-    AllowedDestinations::try_new(texts).map_err(|error| wrong("allowed_destinations", error))
-}
-
 /// One destination in its stored spelling.
-fn destination(text: &str) -> Result<String, ApiError> {
-    Ok(destinations(&[text])?.to_texts().concat())
-}
-
-fn emergency_numbers(texts: &[impl AsRef<str>]) -> Result<EmergencyNumbers, ApiError> {
-    EmergencyNumbers::try_new(texts).map_err(|error| wrong("emergency_numbers", error))
+fn destination(text: &str) -> Result<String, FieldError> {
+    let destinations = AllowedDestinations::try_new(&[text])
+        .map_err(|error| FieldError::about("allowed_destinations", error))?;
+    Ok(destinations.to_texts().concat())
 }
 
 /// One entry in its stored spelling.
-fn emergency_number(text: &str) -> Result<String, ApiError> {
-    Ok(emergency_numbers(&[text])?.to_texts().concat())
-}
-
-fn region(text: &str) -> Result<Option<Region>, ApiError> {
-    let region = (!text.is_empty()).then(|| Region::try_new(text));
-    region.transpose().map_err(|error| wrong("region", error))
-}
-
-fn trunk(text: &str) -> Result<Option<TrunkId>, ApiError> {
-    let id = (!text.is_empty()).then(|| TrunkId::try_new(text));
-    id.transpose()
-        .map_err(|error| wrong("outbound_trunk_id", error))
-}
-
-fn boxed_media(message: SipMediaConfig) -> Result<Option<Box<MediaConfig>>, ApiError> {
-    let media = media(message)?;
-    Ok((media != MediaConfig::default()).then(|| Box::new(media)))
+fn emergency_number(text: &str) -> Result<String, FieldError> {
+    Ok(read_emergency_numbers(&[text])?.to_texts().concat())
 }
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use tandem_catalog::joining::{
-    Application, Enrolment, JoinCommand, JoinRefusal, JoinRole, SecretHash, Standing,
+    Application, Enrolment, JoinCommand, JoinRefusal, JoinRole, JoinStage, SecretHash,
 };
 use tandem_catalog::{Actor, Command};
 use tandem_consensus::{Member, NodeId, SchemaLevel};
@@ -71,7 +71,7 @@ impl Admission {
             secret,
             token: None,
             role: JoinRole::Voter,
-            standing: Standing::Joined,
+            stage: JoinStage::Joined,
             schema_level: SchemaLevel::own().number(),
         };
         self.record(JoinCommand::Found(Box::new(first))).await
@@ -145,7 +145,7 @@ impl Admission {
     ) -> Result<Announced, JoinError> {
         let node = enrolment.node;
         let _request = self.requests.open(node);
-        if enrolment.standing == Standing::Absent {
+        if enrolment.stage == JoinStage::Absent {
             return Ok(Announced::NeedsToken);
         }
         if member.roles.voter && enrolment.role == JoinRole::Gateway {
@@ -170,7 +170,7 @@ impl Admission {
                 "a node has announced itself"
             );
         }
-        if enrolment.standing == Standing::Admitted {
+        if enrolment.stage == JoinStage::Admitted {
             self.note_membership(node, &member).await?;
         }
         Ok(Announced::Member)
@@ -183,27 +183,27 @@ impl Admission {
         member: &Member,
     ) -> Result<(), JoinError> {
         let to = if member.roles.voter {
-            Standing::AwaitsVote
+            JoinStage::AwaitsVote
         } else {
-            Standing::Joined
+            JoinStage::Joined
         };
-        let from = Standing::Admitted;
+        let from = JoinStage::Admitted;
         self.record(JoinCommand::Advance { node, from, to }).await
     }
 
     /// Removes a node without a vote so that it may return with a token.
     pub(super) async fn remove_absent(&self, enrolment: &Enrolment) -> Result<(), JoinError> {
         let _no_enrolment = self.removal.write().await;
-        let Enrolment { node, standing, .. } = *enrolment;
+        let Enrolment { node, stage, .. } = *enrolment;
         // The mark comes first. Without it, a missing member counts as removed by an operator.
-        if standing != Standing::Absent {
-            let from = standing;
-            let to = Standing::Absent;
+        if stage != JoinStage::Absent {
+            let from = stage;
+            let to = JoinStage::Absent;
             self.record(JoinCommand::Advance { node, from, to }).await?;
         }
         let catalog = self.plane.catalog();
         let marked = catalog.joining().enrolment(node);
-        let is_marked = marked.is_some_and(|marked| marked.standing == Standing::Absent);
+        let is_marked = marked.is_some_and(|marked| marked.stage == JoinStage::Absent);
         let member = self.plane.status().members.remove(&node);
         if is_marked && member.is_some_and(|member| !member.is_voter) {
             self.plane.remove(node).await?;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use tandem_catalog::joining::{Enrolment, JoinCommand, Joining, Standing};
+use tandem_catalog::joining::{Enrolment, JoinCommand, JoinStage, Joining};
 use tandem_consensus::{MemberStatus, NodeId, Status};
 use tandem_control_plane::{ControlPlane, Leader};
 use tokio::time::{Instant, sleep};
@@ -100,7 +100,7 @@ impl Sweeper {
         let senders = self.admission.requests().take_senders();
         joining
             .enrolments()
-            .filter(|enrolment| enrolment.standing != Standing::Absent)
+            .filter(|enrolment| enrolment.stage != JoinStage::Absent)
             .map(|enrolment| enrolment.node)
             .filter(|node| !senders.contains(node) && !self.is_heard(*node))
             .collect()
@@ -142,8 +142,8 @@ impl Sweeper {
     }
 
     async fn settle(&self, node: NodeId) -> Result<(), JoinError> {
-        let from = Standing::AwaitsVote;
-        let to = Standing::Joined;
+        let from = JoinStage::AwaitsVote;
+        let to = JoinStage::Joined;
         self.admission
             .record(JoinCommand::Advance { node, from, to })
             .await
@@ -167,21 +167,21 @@ fn next_step(
     is_overdue: bool,
 ) -> Option<Step> {
     let Some(member) = member else {
-        return match enrolment.standing {
-            Standing::Admitted => is_overdue.then_some(Step::RemoveAbsent),
-            Standing::AwaitsVote | Standing::Joined => Some(Step::Forget),
-            Standing::Absent => None,
+        return match enrolment.stage {
+            JoinStage::Admitted => is_overdue.then_some(Step::RemoveAbsent),
+            JoinStage::AwaitsVote | JoinStage::Joined => Some(Step::Forget),
+            JoinStage::Absent => None,
         };
     };
     let is_removable = !member.is_voter && enrolment.token.is_some();
     let wants_vote = member.member.roles.voter && !member.is_voter;
-    match enrolment.standing {
-        Standing::Absent => is_removable.then_some(Step::RemoveAbsent),
+    match enrolment.stage {
+        JoinStage::Absent => is_removable.then_some(Step::RemoveAbsent),
         _ if is_removable && is_overdue => Some(Step::RemoveAbsent),
-        Standing::Admitted => Some(Step::NoteMembership),
-        Standing::AwaitsVote if wants_vote => Some(Step::Promote),
-        Standing::AwaitsVote => Some(Step::Settle),
-        Standing::Joined => None,
+        JoinStage::Admitted => Some(Step::NoteMembership),
+        JoinStage::AwaitsVote if wants_vote => Some(Step::Promote),
+        JoinStage::AwaitsVote => Some(Step::Settle),
+        JoinStage::Joined => None,
     }
 }
 
@@ -193,13 +193,13 @@ mod tests {
 
     use super::*;
 
-    fn enrolment(standing: Standing) -> Enrolment {
+    fn enrolment(stage: JoinStage) -> Enrolment {
         Enrolment {
             node: 2,
             secret: SecretHash([0; 32]),
             token: Some(JoinTokenId::from_random(1)),
             role: JoinRole::Voter,
-            standing,
+            stage,
             schema_level: 0,
         }
     }
@@ -223,7 +223,7 @@ mod tests {
 
     #[test]
     fn voters_and_the_founder_are_never_removed() {
-        let joined = enrolment(Standing::Joined);
+        let joined = enrolment(JoinStage::Joined);
         let step = next_step(&joined, Some(&member(false)), true);
         assert_eq!(step, Some(Step::RemoveAbsent));
         assert_eq!(next_step(&joined, Some(&member(true)), true), None);
@@ -237,16 +237,16 @@ mod tests {
     #[test]
     fn demoted_voter_is_not_promoted_again() {
         let learner = member(false);
-        let step = |standing| next_step(&enrolment(standing), Some(&learner), false);
-        assert_eq!(step(Standing::AwaitsVote), Some(Step::Promote));
-        assert_eq!(step(Standing::Joined), None);
+        let step = |stage| next_step(&enrolment(stage), Some(&learner), false);
+        assert_eq!(step(JoinStage::AwaitsVote), Some(Step::Promote));
+        assert_eq!(step(JoinStage::Joined), None);
     }
 
     #[test]
     fn interrupted_changes_are_finished() {
         let learner = member(false);
-        let step = |standing| next_step(&enrolment(standing), Some(&learner), false);
-        assert_eq!(step(Standing::Admitted), Some(Step::NoteMembership));
-        assert_eq!(step(Standing::Absent), Some(Step::RemoveAbsent));
+        let step = |stage| next_step(&enrolment(stage), Some(&learner), false);
+        assert_eq!(step(JoinStage::Admitted), Some(Step::NoteMembership));
+        assert_eq!(step(JoinStage::Absent), Some(Step::RemoveAbsent));
     }
 }

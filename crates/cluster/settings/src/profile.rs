@@ -1,4 +1,4 @@
-//! The profile of an outbound trunk, in requests and responses.
+//! The profile of an outbound trunk.
 
 use tandem_model::{
     DtmfMethod, ForwardingStyle, IdentityHeader, NumberFormat, Preset, PrivacyStyle, TrunkProfile,
@@ -6,10 +6,10 @@ use tandem_model::{
 };
 use tandem_wire::livekit as wire;
 
-use crate::ApiError;
+use crate::{FieldError, Result};
 
 /// Reads a profile; `None` if nothing is set.
-pub(super) fn read(profile: &wire::SipTrunkProfile) -> Result<Option<Box<TrunkProfile>>, ApiError> {
+pub(crate) fn read_profile(profile: &wire::SipTrunkProfile) -> Result<Option<Box<TrunkProfile>>> {
     let profile = TrunkProfile {
         preset: Preset::from_name(&profile.preset).map_err(unknown("profile.preset"))?,
         number_format: NumberFormat::from_name(&profile.number_format)
@@ -32,12 +32,12 @@ pub(super) fn read(profile: &wire::SipTrunkProfile) -> Result<Option<Box<TrunkPr
     Ok(profile.boxed())
 }
 
-fn unknown(field: &'static str) -> impl FnOnce(UnknownChoice) -> ApiError {
-    move |error| ApiError::invalid(format!("{field}: {error}")).with("field", field)
+fn unknown(field: &'static str) -> impl FnOnce(UnknownChoice) -> FieldError {
+    move |error| FieldError::about(field, error)
 }
 
 /// The profile as it was written, without the values of its preset.
-pub(super) fn shown(profile: &TrunkProfile) -> wire::SipTrunkProfile {
+pub(crate) fn write_profile(profile: &TrunkProfile) -> wire::SipTrunkProfile {
     wire::SipTrunkProfile {
         preset: Preset::name_of(profile.preset).to_owned(),
         number_format: NumberFormat::name_of(profile.number_format).to_owned(),
